@@ -31,7 +31,7 @@ public struct MetadataUpdate: Hashable, Sendable {
     /// Sorted by key, as all metadata.
     public func applied(to old: Metadata) -> Metadata {
         guard self != .none else { return old }
-        let changed = entries.map(\.key)
+        let changed = entries.map { $0.key }
         let kept = clearsAll ? [] : old.filter { !changed.contains($0.key) }
         return (kept + entries.filter { !$0.value.isEmpty }).sorted {
             $0.key.utf8.lexicographicallyPrecedes($1.key.utf8)

@@ -38,7 +38,9 @@ public struct SearchQuery: Hashable, Sendable {
             let holds =
                 switch comparison {
                 case .equal, .same: found == value
-                case .contains: found.contains(value)
+                // Embedded Swift has no search for substrings.
+                case .contains:
+                    found.utf8.indices.contains { found.utf8[$0...].starts(with: value.utf8) }
                 case .above, .atLeast, .below, .atMost:
                     Int64(found).flatMap { found in
                         Int64(value).map { isInOrder(found, $0) }

@@ -66,7 +66,7 @@ public struct WebhookEndpoint: Hashable, Sendable {
 
     /// The secrets that sign at a moment, the newest first.
     public func signingSecrets(at now: Timestamp) -> [String] {
-        secrets.filter { $0.ends.map { now < $0 } ?? true }.map(\.text)
+        secrets.filter { $0.ends.map { now < $0 } ?? true }.map { $0.text }
     }
 
     /// The next version, after a change by the merchant.
