@@ -18,13 +18,14 @@ extension Instance {
         return moment.now + .nanoseconds(isPreferred ? base + extra : 2 * base + extra)
     }
 
-    /// A random instant within half an election timeout, for a member that was just released: by
-    /// its leader, or by the end of its node's support. It has waited long enough; the rest only
-    /// keeps members from campaigning together.
+    /// A random instant within a quarter of an election timeout, for a member that was just
+    /// released: by its leader, or by the end of its node's support. It has waited long enough; the
+    /// rest only keeps members from campaigning together. Members outside the home region wait half
+    /// a timeout to a whole one.
     mutating func electionDeadlineOnceFree(from moment: Moment) -> MonotonicInstant {
         let spread = max(1, options.electionTimeout.wholeNanoseconds / 2)
         let chance = Int64(random.next() % UInt64(spread))
-        return moment.now + .nanoseconds(isPreferred ? chance : spread + chance)
+        return moment.now + .nanoseconds(isPreferred ? chance / 2 : spread + chance)
     }
 
     /// Whether the member is in the group's home region; true for all members where there is none.
@@ -125,11 +126,23 @@ extension Instance {
         if term > hardState.term, !isRecovering, isUpToDate(candidacy.last) {
             let reply = message(to: candidate, term: term, .preVoteReply(isGranted: true))
             directives.append(.send(reply))
+            withdrawPreVote(ifOutrankedBy: candidate, candidacy)
         } else {
             post(.preVoteReply(isGranted: false), to: candidate, &directives)
             tellRecovery(to: candidate, &directives)
         }
         return .taken
+    }
+
+    /// Two members whose pre-votes cross would both campaign, and split the vote. The one with the
+    /// shorter log, or else the higher id, withdraws. It keeps its deadline, so a rival that cannot
+    /// win delays it by one round only.
+    private mutating func withdrawPreVote(
+        ifOutrankedBy rival: MemberID, _ candidacy: Message.Candidacy
+    ) {
+        guard case .preCandidate(let poll) = role, candidacy.last != log.last || rival < member
+        else { return }
+        role = .follower(Follower(electionDeadline: poll.deadline))
     }
 
     /// Repeats the promise to the leader that this member is bound to, as another member misses
