@@ -99,3 +99,19 @@ def test_a_fault_is_ordered_by_a_header(demo: Demo) -> None:
     with pytest.raises(stripe.InvalidRequestError) as misspelt:
         pay("webhook-twise")
     assert "webhook-twice" in str(misspelt.value)
+
+
+def test_a_fault_is_ordered_for_a_key(demo: Demo) -> None:
+    def payments(key: str):
+        return stripe.StripeClient(key, base_addresses={"api": demo.base}).v1.payment_intents
+
+    terms = {"currency": "usd", "payment_method": "pm_card_visa", "confirm": True}
+    for _ in range(2):
+        with pytest.raises(stripe.CardError):
+            payments(f"{demo.key}+fault=bank-declines").create(terms | {"amount": next_amount()})
+    made = payments(demo.key).create(terms | {"amount": next_amount()})
+    assert payments(f"{demo.key}+fault=request-500").retrieve(made.id).status == "succeeded"
+    with pytest.raises(stripe.InvalidRequestError, match="webhook-twice"):
+        payments(f"{demo.key}+fault=webhook-twise").list()
+    with pytest.raises(stripe.AuthenticationError):
+        payments(f"{demo.key}x+fault=bank-declines").list()

@@ -47,7 +47,7 @@ enum Authentication {
                     + "YOUR_SECRET_KEY'). See https://stripe.com/docs/api#authentication for "
                     + "details.")
         }
-        guard let key = key(in: authorization), !key.isEmpty else {
+        guard let key = credentials(in: authorization).map({ split($0).key }), !key.isEmpty else {
             throw .unauthenticated(
                 "You did not provide an API key, though you did set your Authorization header. "
                     + "Using Bearer auth, your Authorization header should look something like "
@@ -65,6 +65,20 @@ enum Authentication {
         return CallerKey(digest: sha256(key), merchant: account(in: key), shown: shown)
     }
 
+    /// The fault that a key of test mode orders for all its requests: `sk_test_…+fault=NAME`.
+    static func fault(authorization: String?) -> String? {
+        authorization.flatMap(credentials).flatMap { split($0).fault }
+    }
+
+    private static func split(_ credentials: [UInt8]) -> (key: [UInt8], fault: String?) {
+        let mark = "+fault=".utf8
+        guard let start = credentials.lastIndex(of: UInt8(ascii: "+")),
+            credentials[start...].starts(with: mark)
+        else { return (credentials, nil) }
+        let name = String(decoding: credentials[(start + mark.count)...], as: UTF8.self)
+        return (Array(credentials[..<start]), name)
+    }
+
     private static func account(in key: [UInt8]) -> MerchantID? {
         let prefixes = ["sk_test_", "sk_live_", "rk_test_", "rk_live_"]
         guard let prefix = prefixes.first(where: { key.starts(with: $0.utf8) }),
@@ -76,7 +90,7 @@ enum Authentication {
     }
 
     /// The key of `Bearer <key>` or `Basic <base64 of key:>`.
-    private static func key(in authorization: String) -> [UInt8]? {
+    private static func credentials(in authorization: String) -> [UInt8]? {
         let words = authorization.split(separator: " ", maxSplits: 1)
         guard words.count == 2 else { return nil }
         let credentials = Array(words[1].utf8).trimmingBlanks

@@ -3,7 +3,7 @@ import Gateway
 import Primitives
 
 // Faults that a shop's developers order for a request of test mode, to see what their program does:
-// `Sunny-Fault: webhook-twice`.
+// `Sunny-Fault: webhook-twice`, or `+fault=webhook-twice` after the key for each of its POSTs.
 
 extension MerchantService {
     private static let header = "Sunny-Fault"
@@ -12,7 +12,12 @@ extension MerchantService {
 
     /// Notes the fault that the request orders; throws the answer of one that is not done.
     func readFault(_ exchange: inout Exchange, _ caller: Caller) throws(APIError) {
-        guard let name = exchange.request.header(Self.header.lowercased()) else { return }
+        let request = exchange.request
+        let ofRequest = request.header(Self.header.lowercased())
+        guard
+            let name = ofRequest
+                ?? Authentication.fault(authorization: request.header("authorization"))
+        else { return }
         guard !caller.isLive else {
             throw .invalid("\(Self.header) works in test mode only. Nothing was done.")
         }
@@ -23,10 +28,11 @@ extension MerchantService {
                     + names
             )
         }
+        guard ofRequest != nil || request.method == "POST" else { return }
         guard gateway.clusterVersion >= .third else { throw .beingUpdated }
         if let key = exchange.headers.idempotencyKey {
             if faultedKeys.count >= Self.faultedKeyCountMax { faultedKeys = [] }
-            guard faultedKeys.insert(key).inserted else { return }
+            guard faultedKeys.insert("\(caller.merchant) \(key)").inserted else { return }
         }
         exchange.fault = fault
         if let error = fault.refusal { throw error }
