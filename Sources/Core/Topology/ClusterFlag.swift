@@ -11,6 +11,8 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
     case leaderPreference = 2
     /// Whether replicas compare checksums of their states.
     case stateChecksums = 3
+    /// Whether the chaos harness may break this cluster.
+    case chaos = 4
 
     /// As operators write it.
     public var name: String {
@@ -18,6 +20,7 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
         case .rebalancing: "rebalancing"
         case .leaderPreference: "leader_preference"
         case .stateChecksums: "state_checksums"
+        case .chaos: "chaos"
         }
     }
 
@@ -30,11 +33,16 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
             "Shards with a home region are led there, if a node there can."
         case .stateChecksums:
             "Replicas compare checksums of what they have applied, and halt where they differ."
+        case .chaos:
+            "sunny chaos run may break this cluster on purpose."
         }
     }
 
     /// The default.
-    public var defaultValue: Bool { true }
+    public var defaultValue: Bool { self != .chaos }
+
+    /// The first version whose nodes can read it.
+    public var firstVersion: ClusterVersion { self == .chaos ? .third : .first }
 
     public init?(name: String) {
         guard let flag = Self.allCases.first(where: { $0.name == name }) else { return nil }

@@ -44,9 +44,15 @@ package enum ClusterChange {
     package func perform(on node: Node) async -> (status: Int, text: String) {
         switch self {
         case .transfer(let shard, let name):
-            Self.answer(await node.transfer(shard: shard, to: name), shard: shard, name: name)
+            return Self.answer(
+                await node.transfer(shard: shard, to: name), shard: shard, name: name)
         case .topology(let command):
-            Self.answer(await node.change(command), to: command)
+            if case .set(let flag, _) = command,
+                await node.clusterStatus().topology.version < flag.firstVersion
+            {
+                return (409, "\(flag.name) needs version \(flag.firstVersion) on all nodes\n")
+            }
+            return Self.answer(await node.change(command), to: command)
         }
     }
 
