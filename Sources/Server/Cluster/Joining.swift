@@ -43,7 +43,7 @@ public actor Joining {
     private static let nameInUseMax = Duration.seconds(20)
     /// For the connection, and again for the answer, which may wait for an election.
     private static let connectTimeout = Duration.seconds(3)
-    private static let answerTimeout = Duration.seconds(5)
+    static let answerTimeout = Duration.seconds(5)
     private static let pause = Duration.milliseconds(500)
 
     /// - Parameter onFailure: notified of each obstacle; after `unanswered` the attempts continue.
@@ -68,13 +68,14 @@ public actor Joining {
             onFailure(.nobodyToAsk)
             return nil
         }
-        let begunAt = loop.now
+        var inUseSince: MonotonicInstant?
         while true {
             for node in plan.others {
                 switch await ask(node) {
                 case .seat(let seat): return seat
                 case .refused(.nameIsInUse(let address))
-                where loop.now - begunAt < Self.nameInUseMax:
+                where loop.now - (inUseSince ?? loop.now) < Self.nameInUseMax:
+                    inUseSince = inUseSince ?? loop.now
                     onFailure(
                         .unanswered(
                             node: node.profile.name,

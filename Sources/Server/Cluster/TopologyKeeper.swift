@@ -34,6 +34,8 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
     var isChanging = false
     private var changeWaiters: [Resumption<Void>] = []
     private var leaderGuess = LeaderGuess()
+    /// Members that this node has admitted, until they have had the time to connect.
+    private var newcomers: [MemberID: MonotonicInstant] = [:]
     /// The terms of groups led here in which this node has confirmed the newest topology.
     var confirmedTerms: [GroupID: Term] = [:]
     var confirming: Set<GroupID> = []
@@ -259,7 +261,12 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
             if let refusal = refusal(of: command, in: topology) {
                 return .reply(.refused(refusal))
             }
-            return switch topology.decide(command) {
+            let decision = topology.decide(command)
+            if case .success(.change(.joined(let record))) = decision {
+                newcomers = newcomers.filter { loop.now < $0.value }
+                newcomers[record.id] = loop.now + Joining.answerTimeout
+            }
+            return switch decision {
             case .success(.done): .reply(.done(topology))
             case .success(.change(let event)): .propose(event)
             case .failure(let refusal): .reply(.refused(refusal))
@@ -273,9 +280,11 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
     ) -> TopologyRefusal? {
         switch command {
         case .join(let profile, let token, _, _):
-            // A new node of that name replaces the one that has it: not while that one runs.
+            // A new node of that name replaces the one that has it: not while that one runs. One
+            // that was just admitted has not connected yet, and this may be the request of an
+            // earlier process, which has waited for the same election.
             guard let old = topology.node(called: profile.name), old.token != token,
-                node.isPresent(old.id)
+                node.isPresent(old.id) || newcomers[old.id].map({ loop.now < $0 }) == true
             else { return nil }
             return .nameIsInUse(address: old.profile.address)
         case .raise(let version):

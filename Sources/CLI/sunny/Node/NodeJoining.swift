@@ -54,7 +54,7 @@ struct NodeJoining {
     /// A new seat replaces the node of this name: a process that cannot listen, as a second one
     /// beside a running node, must not request one.
     private func checkAddresses() throws(CommandFailure) {
-        let own = file.plan.own.address
+        let own = file.peerListener ?? file.plan.own.address
         for address in [file.httpAddress, file.adminAddress, own] {
             guard let problem = LocalSocket.obstacle(toListeningAt: address) else { continue }
             throw CommandFailure(
