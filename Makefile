@@ -10,7 +10,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
 .PHONY: help setup build install package demo test wasm model mutants fuzz upgrade lint \
-  format bench chaos chaos-all clean
+  format bench chaos chaos-all chaos-figures clean
 
 SUNNY_SCRATCH ?= .build
 SUNNY_VENV ?= .venv
@@ -24,14 +24,14 @@ SOURCES := Package.swift Sources Tests
 # The libraries that the package links, as pkg-config and apt call them, and what else is run.
 LIBRARIES := libuv openssl sqlite3
 PACKAGES := pkg-config libuv1-dev libssl-dev openssl libsqlite3-dev python3 python3-venv nodejs \
-  spin gcc libc6-dev debootstrap
-TOOLS := node openssl spin cc strip
+  spin gcc libc6-dev debootstrap iproute2 nftables
+TOOLS := node openssl spin cc strip ip ss nft
 REQUIREMENTS := Tests/Clients/requirements.txt
 # The Stripe SDK of Debian 12, which test_old_client.py runs instead of the one in REQUIREMENTS.
 OLD_STRIPE := stripe==5.0.0
 
 help: ## List the targets.
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-9s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 setup: $(SUNNY_VENV)/installed.txt $(SUNNY_VENV)/old-stripe ## Install what is missing, by apt and pip.
 
@@ -40,7 +40,7 @@ setup: $(SUNNY_VENV)/installed.txt $(SUNNY_VENV)/old-stripe ## Install what is m
 system:
 	@if ! pkg-config --exists $(LIBRARIES) 2>/dev/null \
 	    || ! python3 -c 'import ensurepip, venv' 2>/dev/null \
-	    || ! type -P $(TOOLS) >/dev/null; then \
+	    || ! PATH="$$PATH:/usr/sbin:/sbin" type -P $(TOOLS) >/dev/null; then \
 	  as_root=; if [ "$$(id -u)" != 0 ]; then as_root=sudo; fi; \
 	  echo "installing $(PACKAGES)"; \
 	  $$as_root apt-get update -qq; \
@@ -111,14 +111,27 @@ mutants: ## Plant known bugs in a copy of the sources, and see that each is foun
 # One each for processes, connections, disks, the acquirer and an upgrade's restarts.
 PROXIED := leader-killed minority-partitioned disk-full acquirer-silent-mid-authorization \
   rolling-restart
+HOSTED := leader-partitioned duplicated-packets
+AS_ROOT = $$([ "$$(id -u)" = 0 ] || echo sudo)
+# A cluster under a scenario's load mostly waits, so several run side by side. On one disk they
+# would stall each other: each gets a gigabyte of memory, or else they run one at a time.
+CHAOS_JOBS ?= 4
+CHAOS_ROOM = $(shell [ "$$(df -BG --output=avail /dev/shm | tr -dc 0-9)" -gt $(CHAOS_JOBS) ] \
+  && ! grep -q ' /dev/shm .*noexec' /proc/mounts && echo /dev/shm)
+PLAY = env $(CHAOS_ROOM:%=TMPDIR=%) "$(BINARY)" chaos run $(if $(CHAOS_ROOM),--jobs $(CHAOS_JOBS))
 
-chaos: build ## Play all chaos scenarios in virtual time, and five with real processes.
+chaos: build ## Play the chaos scenarios in virtual time, five by proxy and two on the host.
 	"$(BINARY)" chaos run --all $(ARGS)
-	"$(BINARY)" chaos run $(PROXIED) --backend proxy $(ARGS)
+	$(PLAY) $(PROXIED) --backend proxy $(ARGS)
+	$(AS_ROOT) $(PLAY) $(HOSTED) --backend host $(ARGS)
 
-chaos-all: build ## Play all chaos scenarios in virtual time, and then with real processes.
+chaos-all: build ## Play every chaos scenario on every back-end that has its faults.
 	"$(BINARY)" chaos run --all $(ARGS)
-	"$(BINARY)" chaos run --all --backend proxy $(ARGS)
+	$(PLAY) --all --backend proxy $(ARGS)
+	$(AS_ROOT) $(PLAY) --all --backend host $(ARGS)
+
+chaos-figures: build ## Measure times of recovery, and the availability of a year, in virtual time.
+	@python3 Chaos/figures.py "$(BINARY)" $(ARGS)
 
 fuzz: ## Mutate messages, FUZZ times for each handler.
 	SUNNY_FUZZ_COUNT=$(FUZZ) swift test $(SWIFT_FLAGS) --disable-testable-imports --filter Fuzz

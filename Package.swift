@@ -194,7 +194,7 @@ let simulation = layer(
             [
                 "CSwiftHooks", "Primitives", "Environment", "Payments", "Linearizability",
                 "ISO8583", "Topology", "Journal", "StateStore", "SQLiteDisk", "Vault", "Cluster",
-                "Gateway", "MerchantAPI", "Acquirer", "Node", "Chaos",
+                "Gateway", "MerchantAPI", "Acquirer", "Node", "Chaos", "Resilience",
             ] + collections),
     ])
 
@@ -211,7 +211,7 @@ let commandLine = layer(
                 "Linearizability", "Ingress", "Settings", "AdminPages", "Reconciliation",
                 "CProcess", "ISO8583", "PeerWire", "NodeTLS", "Renewal", "Signing",
                 "Resilience", "Webhooks", "Chaos", "CFaults", logging, lifecycle, argumentParser,
-            ],
+            ] + collections,
             swiftSettings: strict,
             // The program runs where no Swift is installed. Tests share all objects with it, and
             // have the runtime as a library.

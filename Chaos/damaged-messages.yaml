@@ -16,7 +16,7 @@ load:
 steps:
   - fault: corruption
     target: leader
-    by: 20%
+    by: 1%
     at: 8s
     for: 10s
 

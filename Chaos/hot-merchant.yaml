@@ -1,9 +1,9 @@
 # All payments of a merchant are in one shard, so a sale of one merchant meets a single leader. It
 # gathers the changes that arrive while it waits for its disk, and writes them as one. More
 # customers make larger batches, and not more syncs.
-about: Ten times as many customers come for six seconds, all to the same merchant.
+about: Ten times as many customers come for six seconds, all to one of four merchants.
 expect: >
-  All of them are served as quickly as before.
+  All of them are served as quickly as before, and so are the other merchants' customers.
 
 cluster:
   nodes: [eu, us, ap]
@@ -12,6 +12,7 @@ cluster:
 load:
   rate: 4/s
   duration: 20s
+  merchants: 4
 
 steps:
   - fault: spike

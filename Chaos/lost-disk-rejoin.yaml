@@ -12,6 +12,7 @@ cluster:
 load:
   rate: 5/s
   duration: 30s
+  stored: 2MB
 
 steps:
   - fault: lost-disk

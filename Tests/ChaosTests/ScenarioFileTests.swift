@@ -91,6 +91,26 @@ struct ScenarioFileTests {
                 "load: {rate: 100/s}\nsteps:\n  - {fault: spike, by: 20x, at: 1s, for: 5s}",
                 "more than 500 payments a second", "load.rate"
             ),
+            (
+                "steps:\n  - {fault: partition, target: ring, at: 1s, for: 1s}",
+                "a ring needs five nodes", ""
+            ),
+            (
+                "steps:\n  - {fault: kill, target: bridge, at: 1s, for: 1s}",
+                "ring and bridge name connections", "partition"
+            ),
+            (
+                "steps:\n  - {fault: lost-disk, target: majority, at: 1s, for: 1s}",
+                "one at a time", "follower"
+            ),
+            (
+                "load: {webhooks: no}\nsteps:\n  - {fault: webhooks-failing, at: 1s, for: 1s}",
+                "the shop takes no webhooks", "load.webhooks"
+            ),
+            ("steps:\n  - {fault: reset, target: leader, when: noon}", "no leader or", ""),
+            ("load: {mix: {replays: 100%}}\nsteps: []", "0% to 50%", ""),
+            ("load: {stored: 9999999999999999GB}\nsteps: []", "1MB to 20GB", ""),
+            ("cluster: {nodes: [\"a: b\"]}\nsteps: []", "regions in lower case", ""),
             ("steps: []", "1 to 50 steps", "fault: kill"),
             ("cluster: {nodes: [eu, us]}\nsteps: []", "1, 3, 5 or 7 nodes", ""),
             (
@@ -245,6 +265,10 @@ struct FaultMapTests {
         #expect(tools == ["Jepsen": 24, "Toxiproxy": 8, "Chaos Mesh": 11, "VOPR": 12])
         for line in FaultMap.all {
             #expect(!line.ours.isEmpty || line.note != nil, "\(line.fault)")
+        }
+        let mapped = Set(FaultMap.all.flatMap(\.ours))
+        for fault in ChaosFault.allCases where fault.subject == .connections {
+            #expect(mapped.contains(fault.rawValue))
         }
         #expect(Set(FaultMap.all.map { $0.tool + $0.fault }).count == FaultMap.all.count)
     }

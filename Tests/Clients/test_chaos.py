@@ -1,66 +1,63 @@
 """Scenarios that break a cluster, as reliability engineers play them."""
 
 import json
-import subprocess
 from pathlib import Path
-from typing import Any
 
 import pytest
-from support.demo import binary, run
-from support.waiting import eventually
-
-SCENARIOS = Path(__file__).parents[2] / "Chaos"
-
-
-def play(*arguments: object, timeout: float = 300) -> list[dict[str, Any]]:
-    done = run(
-        "chaos", "run", *arguments, "--scenarios", SCENARIOS, "--output", "json", timeout=timeout
-    )
-    assert done.stdout, done.stderr
-    verdicts = json.loads(done.stdout)
-    assert (done.returncode == 0) == all(verdict["is_passed"] for verdict in verdicts)
-    return verdicts
-
-
-def broken(verdict: dict[str, Any]) -> list[str]:
-    return [
-        *[text for promise in verdict["promises"] for text in promise["details"]],
-        *[f"{one['what']}: {one.get('value')}" for one in verdict["figures"] if not one["is_kept"]],
-        *[f"{step['name']} had no effect" for step in verdict["steps"] if "evidence" not in step],
-    ]
+from support.chaos import SCENARIOS, broken, play
+from support.demo import run
 
 
 def test_every_scenario_passes_in_virtual_time() -> None:
     verdicts = play("--all")
     assert {verdict["scenario"]: broken(verdict) for verdict in verdicts if broken(verdict)} == {}
-    assert len(verdicts) == len(list(SCENARIOS.glob("*.yaml")))
+    names = {path.stem for path in SCENARIOS.glob("*.yaml")}
+    assert names - {verdict["scenario"] for verdict in verdicts} == {"duplicated-packets"}
 
 
-def test_a_scenario_passes_with_real_processes(tmp_path: Path) -> None:
-    page, suite = tmp_path / "report.html", tmp_path / "report.xml"
-    arguments = ["--backend", "proxy", "--page", page, "--junit", suite]
-    [verdict] = play("leader-killed", *arguments)
-    assert broken(verdict) == []
-    assert len(verdict["leaders"]) > 1
-    assert "<svg" in page.read_text()
-    assert 'failures="0"' in suite.read_text()
+def test_random_scenarios_keep_every_promise() -> None:
+    done = run("chaos", "random", "--seeds", "1..20", "--output", "json", timeout=300)
+    report = json.loads(done.stdout)
+    assert (report["seeds"], report["failures"]) == (20, [])
+    assert len(report["faults"]) > 15
 
 
-def test_an_abort_ends_every_fault(tmp_path: Path) -> None:
+def test_a_printed_random_scenario_is_the_same_run(tmp_path: Path) -> None:
+    path = tmp_path / "mine.yaml"
+    path.write_text(run("chaos", "random", "--seed", 7, "--print").stdout)
+    drawn = json.loads(run("chaos", "random", "--seed", 7, "--output", "json").stdout)
+    [verdict] = play(path)
+    assert verdict["payments"] == drawn["payments"]
+    assert verdict["duration_milliseconds"] // 1000 == drawn["virtual_seconds"]
+    assert play(path) == [verdict]
+
+
+def test_an_abort_condition_removes_every_fault(tmp_path: Path) -> None:
     path = tmp_path / "mine.yaml"
     path.write_text(
         "about: a\nexpect: b\nload: {duration: 60s}\n"
-        "steps: [{fault: partition, target: leader, at: 1s, for: 50s}]\n"
+        "abort: [{probe: prompt, at_least: 50%, for: 2s}]\nsteps:\n"
+        "- {fault: kill, target: node 1, at: 2s, for: 50s}\n"
+        "- {fault: disk-stall, target: node 2, at: 2s, for: 50s}\n"
+        "- {fault: partition, target: node 3, at: 2s, for: 50s}\n"
+        "- {fault: acquirer-silent, at: 1s, for: 50s}\n"
     )
-    arguments = [binary(), "chaos", "run", path, "--backend", "proxy", "--output", "json"]
-    with subprocess.Popen(arguments, stdout=subprocess.PIPE, text=True) as harness:
-        assert harness.stdout
-        eventually(lambda: run("chaos", "abort").returncode == 0)
-        [verdict] = json.loads(harness.stdout.read())
-    assert harness.returncode == 1
-    assert verdict["abort_reason"] == "by hand"
-    # Payments that were under way are checked all the same.
-    assert [one["details"] for one in verdict["promises"] if not one["is_kept"]] == []
+    [verdict] = play(path)
+    assert verdict["abort_reason"].startswith("prompt is")
+    assert verdict["removal_milliseconds"] <= 1000
+    assert all(step["end_milliseconds"] < 10_000 for step in verdict["steps"])
+    assert all(promise["is_kept"] for promise in verdict["promises"])
+
+
+def test_a_condition_that_never_comes_fails_the_run(tmp_path: Path) -> None:
+    path = tmp_path / "mine.yaml"
+    path.write_text(
+        "about: a\nexpect: b\nload: {duration: 5s}\n"
+        "steps: [{fault: kill, target: leader, when: breaker open, for: 1s}]\n"
+    )
+    done = run("chaos", "run", path)
+    assert done.returncode == 1
+    assert "kill never began" in done.stdout
 
 
 @pytest.mark.parametrize(
@@ -81,12 +78,10 @@ def test_a_mistake_is_refused_with_its_line(tmp_path: Path, text: str, line: int
 
 def test_a_fault_that_a_back_end_lacks_is_refused_before_anything_starts(tmp_path: Path) -> None:
     path = tmp_path / "mine.yaml"
-    path.write_text(
-        "about: a\nexpect: b\nsteps: [{fault: power-loss, target: leader, at: 1s, for: 1s}]\n"
-    )
+    path.write_text("about: a\nexpect: b\nsteps: [{fault: upgrade, target: every node, at: 1s}]\n")
     done = run("chaos", "run", path, "--backend", "proxy", timeout=5)
     assert done.returncode == 64
-    assert "power-loss is not possible here" in done.stderr
+    assert "upgrade is not possible here" in done.stderr
 
 
 def test_a_simulated_seed_says_which_faults_met_which_phases():

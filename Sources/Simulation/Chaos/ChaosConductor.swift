@@ -22,6 +22,7 @@ public struct ChaosConductor: Sendable {
     private var states: [State]
     /// Since when figures of aborts are out of their bounds.
     private var badSince: [Duration?]
+    private var firstLeader: Int?
     public private(set) var isAborted = false
 
     public init(_ scenario: ChaosScenario) {
@@ -34,16 +35,12 @@ public struct ChaosConductor: Sendable {
         isAborted || states.allSatisfy { if case .over = $0 { true } else { false } }
     }
 
-    /// What is broken now.
-    public var lasting: [Disturbance] {
-        states.compactMap { if case .lasting(let disturbance, _) = $0 { disturbance } else { nil } }
-    }
-
     /// - Parameter now: the time since the first customer.
     public mutating func advance(
         to now: Duration, _ view: ClusterView, _ traffic: TrafficLog
     ) -> [Directive] {
         guard !isAborted else { return [] }
+        firstLeader = firstLeader ?? view.leader
         var directives: [Directive] = []
         for (number, state) in states.enumerated() {
             if case .lasting(let disturbance, let end) = state, now >= end {
@@ -52,7 +49,13 @@ public struct ChaosConductor: Sendable {
             }
         }
         for (number, step) in scenario.steps.enumerated() {
-            guard case .waiting = states[number], isDue(step, now, traffic),
+            // A condition that the load has not brought about will not come.
+            if case .waiting = states[number], case .when = step.start,
+                now >= scenario.load.duration
+            {
+                states[number] = .over(at: now)
+            }
+            guard case .waiting = states[number], isDue(step, now, view, traffic),
                 let disturbance = step.disturbance(in: view, seed: scenario.seed)
             else { continue }
             directives.append(.begin(number, disturbance))
@@ -67,21 +70,25 @@ public struct ChaosConductor: Sendable {
         return directives
     }
 
-    private func isDue(_ step: ChaosStep, _ now: Duration, _ traffic: TrafficLog) -> Bool {
+    private func isDue(
+        _ step: ChaosStep, _ now: Duration, _ view: ClusterView, _ traffic: TrafficLog
+    ) -> Bool {
         switch step.start {
         case .at(let time): return now >= time
         case .after(let place, let pause):
             guard case .over(let end) = states[place] else { return false }
             return now >= end + pause
         case .payments(let count): return traffic.paymentCount >= count
+        case .when(.noLeader): return firstLeader != nil && view.leader == nil
+        case .when(.newLeader): return view.leader != nil && view.leader != firstLeader
+        case .when(.breakerOpen): return view.isBreakerOpen
+        case .when(.slowAnswers): return (traffic.recent(.prompt, at: now) ?? 100) < 80
         }
     }
 
     private mutating func abortReason(_ now: Duration, _ traffic: TrafficLog) -> String? {
         for (number, abort) in scenario.aborts.enumerated() {
-            // Requests of the last second may still be answered in time.
-            let window = max(.zero, now - .seconds(4))..<max(.zero, now - .seconds(1))
-            guard let figure = traffic.figure(abort.probe, in: [window]),
+            guard let figure = traffic.recent(abort.probe, at: now),
                 !abort.bound.holds(figure)
             else {
                 badSince[number] = nil

@@ -1,13 +1,18 @@
 /// Something that a scenario can break, by its name in scenario files.
 public enum ChaosFault: String, CaseIterable, Sendable {
     case partition, latency, loss, bandwidth, corruption, reset, flapping
-    case kill, stop, pause, restart
+    case jitter, duplication, reordering
+    case slowClose = "slow-close"
+    case kill, stop, pause, restart, upgrade
     case powerLoss = "power-loss"
     case clockJump = "clock-jump"
+    case clockDrift = "clock-drift"
     case diskFull = "disk-full"
+    case diskSlow = "disk-slow"
     case diskStall = "disk-stall"
     case syncFailure = "sync-failure"
     case bitFlip = "bit-flip"
+    case stateBitFlip = "state-bit-flip"
     case lostDisk = "lost-disk"
     case newAddresses = "new-addresses"
     case acquirerSilent = "acquirer-silent"
@@ -21,6 +26,7 @@ public enum ChaosFault: String, CaseIterable, Sendable {
     case webhooksFailing = "webhooks-failing"
     case webhooksHanging = "webhooks-hanging"
     case spike
+    case retryStorm = "retry-storm"
 }
 
 /// Where a scenario runs.
@@ -29,7 +35,7 @@ public enum ChaosBackend: String, CaseIterable, Sendable {
     case simulated
     /// Real processes; the harness relays all of their connections.
     case proxy
-    /// Real processes, and the system's own means, as root.
+    /// Real processes, each in a network namespace of its own; faults meet IP packets. As root.
     case host
 }
 
@@ -46,6 +52,8 @@ extension ChaosFault {
         /// A time that may lead backwards.
         case offset(example: String)
         case percent(example: String)
+        /// A share that may be negative.
+        case drift(example: String)
         case factor(example: String)
         /// Kilobytes a second.
         case rate(example: String)
@@ -53,69 +61,61 @@ extension ChaosFault {
 
     public var subject: Subject {
         switch self {
-        case .partition, .latency, .loss, .bandwidth, .corruption, .reset, .flapping: .connections
+        case .partition, .latency, .loss, .bandwidth, .corruption, .reset, .flapping, .jitter,
+            .duplication, .reordering, .slowClose:
+            .connections
         case .kill, .stop, .pause, .restart, .powerLoss, .clockJump, .diskFull, .diskStall,
-            .syncFailure, .bitFlip, .lostDisk, .newAddresses:
+            .syncFailure, .bitFlip, .lostDisk, .newAddresses, .upgrade, .clockDrift, .diskSlow,
+            .stateBitFlip:
             .nodes
         case .acquirerSilent, .acquirerSlow, .acquirerLate, .acquirerTwice, .acquirerDeclining,
             .acquirerRefusing, .acquirerHangingUp, .acquirerKilled:
             .acquirer
-        case .webhooksFailing, .webhooksHanging, .spike: .clients
+        case .webhooksFailing, .webhooksHanging, .spike, .retryStorm: .clients
         }
     }
 
     public var measure: Measure {
         switch self {
-        case .latency: .duration(example: "200ms")
-        case .loss, .corruption: .percent(example: "20%")
+        case .latency, .jitter, .diskSlow: .duration(example: "200ms")
+        case .clockDrift: .drift(example: "-20%")
+        case .loss, .corruption, .duplication, .reordering: .percent(example: "20%")
         case .bandwidth: .rate(example: "64KB/s")
-        case .flapping: .duration(example: "1s")
+        case .flapping, .slowClose: .duration(example: "1s")
         case .clockJump: .offset(example: "-30min")
         case .acquirerSlow: .duration(example: "3s")
         case .acquirerLate: .duration(example: "15s")
-        case .spike: .factor(example: "5x")
+        case .spike, .retryStorm: .factor(example: "5x")
         case .partition, .reset, .kill, .stop, .pause, .restart, .powerLoss, .diskFull, .diskStall,
             .syncFailure, .bitFlip, .lostDisk, .newAddresses, .acquirerSilent, .acquirerTwice,
             .acquirerDeclining, .acquirerRefusing, .acquirerHangingUp, .acquirerKilled,
-            .webhooksFailing, .webhooksHanging:
+            .webhooksFailing, .webhooksHanging, .upgrade, .stateBitFlip:
             .nothing
         }
     }
 
     /// Whether it is over at once; others last for as long as `for` says.
     public var isMomentary: Bool {
-        switch self {
-        case .reset, .clockJump, .syncFailure, .restart, .newAddresses: true
-        case .partition, .latency, .loss, .bandwidth, .corruption, .flapping, .kill, .stop, .pause,
-            .powerLoss, .diskFull, .diskStall, .bitFlip, .lostDisk, .acquirerSilent, .acquirerSlow,
-            .acquirerLate, .acquirerTwice, .acquirerDeclining, .acquirerRefusing,
-            .acquirerHangingUp, .acquirerKilled, .webhooksFailing, .webhooksHanging, .spike:
-            false
-        }
+        [.reset, .clockJump, .syncFailure, .restart, .upgrade, .newAddresses].contains(self)
     }
 
     /// Whether the node is down meanwhile, so that nothing else can be done to it.
     public var endsProcess: Bool {
-        switch self {
-        case .kill, .stop, .restart, .powerLoss, .bitFlip, .lostDisk, .newAddresses, .syncFailure:
-            true
-        case .partition, .latency, .loss, .bandwidth, .corruption, .reset, .flapping, .pause,
-            .clockJump, .diskFull, .diskStall, .acquirerSilent, .acquirerSlow, .acquirerLate,
-            .acquirerTwice, .acquirerDeclining, .acquirerRefusing, .acquirerHangingUp,
-            .acquirerKilled, .webhooksFailing, .webhooksHanging, .spike:
-            false
-        }
+        destroysData
+            || [.kill, .stop, .restart, .upgrade, .powerLoss, .newAddresses, .syncFailure]
+                .contains(self)
     }
+
+    /// Whether the node needs its peers to get its data back.
+    public var destroysData: Bool { [.bitFlip, .stateBitFlip, .lostDisk].contains(self) }
 
     /// Why a back-end cannot do it; nil where it can.
     public func obstacle(on backend: ChaosBackend) -> String? {
         switch (self, backend) {
-        case (_, .host): "the back-end host is not built yet"
-        case (.bitFlip, .proxy):
-            "only the simulator knows which part of a journal is old enough to be damaged"
-        case (.bandwidth, .simulated): "simulated connections have delays, and no width"
-        case (.powerLoss, .proxy):
-            "the power of a real machine is not the harness's to cut; kill is near it"
+        case (.duplication, .simulated), (.duplication, .proxy):
+            "this back-end carries streams, from which TCP has removed all copies"
+        case (.upgrade, .proxy), (.upgrade, .host):
+            "it needs the program of the first release, which make upgrade builds and plays"
         default: nil
         }
     }
@@ -130,6 +130,15 @@ extension ChaosFault {
         case .corruption: "damages messages: the receiver notices, and ends the connection"
         case .reset: "breaks all connections at once"
         case .flapping: "cuts connections and mends them in turn, each for a time"
+        case .jitter: "delays each message by a random part of a time"
+        case .duplication: "delivers packets twice"
+        case .reordering: "lets packets be overtaken by later ones"
+        case .slowClose: "delays the end of each connection that is closed"
+        case .upgrade: "starts the nodes with the first version, and upgrades one after the other"
+        case .clockDrift: "lets the wall clock run fast or slow, and sets it afterwards"
+        case .diskSlow: "delays every sync of the disk"
+        case .stateBitFlip: "ends the node and damages a row of its stored state"
+        case .retryStorm: "has clients send each change several times at once, with the same key"
         case .kill: "ends the process as kill -9 does, and starts it again afterwards"
         case .stop: "ends the process in order, and starts it again afterwards"
         case .pause: "stops the process as SIGSTOP does: its memory stays, its clocks go on"

@@ -16,6 +16,7 @@ extension ChaosVerdict {
         <p class="word">\(isPassed ? "Passed" : "Failed")</p>
         <h1>\(Markup.text(scenario))</h1>
         <p>\(Markup.text(about))</p>
+        <p>\(Markup.text(headline))</p>
         </header>
         \(abortReason.map { "<p class=\"alarm\">Aborted: \(Markup.text($0)).</p>" } ?? "")
         \(brokenPromises)
@@ -23,12 +24,13 @@ extension ChaosVerdict {
         <h2>What customers felt</h2>
         \(ChaosPlot(self).svg)
         <p class="note">\(requests) requests of \(payments) payments. A request is slow if its
-        answer took more than a second, whatever number of tries it needed.</p>
+        answer took more than a second, whatever number of tries it needed. Errors are tries without
+        a definite answer, and payments that failed although their card is good.</p>
         </section>
         <section>
         <h2>What broke</h2>
         <table>
-        <tr><th>step<th>whom<th>when<th>felt for<th>proof that it took effect</tr>
+        <tr><th>step<th>target<th>when<th>felt for<th>proof that it took effect</tr>
         \(steps.map(row).joined(separator: "\n"))
         </table>
         <p class="note">Expected: \(Markup.text(expect))</p>
@@ -54,6 +56,13 @@ extension ChaosVerdict {
         </html>
 
         """
+    }
+
+    /// The availability and the slowest answers, in a few words.
+    public var headline: String {
+        guard let availability, let p99Milliseconds else { return "no request was answered" }
+        return "\(ChaosText.figure(availability, .served)) served within a second, "
+            + "p99 \(p99Milliseconds) ms"
     }
 
     private var brokenPromises: String {
@@ -125,7 +134,8 @@ private struct ChaosPlot {
     var svg: String {
         let faultsEnd = 8 + verdict.steps.count * Self.rowHeight
         let leadersEnd = faultsEnd + Self.rowHeight
-        let requestsTop = leadersEnd + 24
+        let errorsTop = leadersEnd + Self.rowHeight
+        let requestsTop = errorsTop + Self.rowHeight + 24
         let latencyTop = requestsTop + Self.plotHeight + 34
         let height = latencyTop + Self.plotHeight + 30
         return """
@@ -134,6 +144,8 @@ private struct ChaosPlot {
             \(bands(through: height - 26))
             \(faults)
             \(leaders(at: faultsEnd))
+            \(breakers(at: leadersEnd))
+            \(errors(at: errorsTop))
             \(requests(at: requestsTop))
             \(latency(at: latencyTop))
             \(axis(at: latencyTop + Self.plotHeight))
@@ -181,6 +193,35 @@ private struct ChaosPlot {
                 markup +=
                     "<text x=\"\(from + 6)\" y=\"\(top + 13)\">\(Markup.text(leader.node))</text>"
             }
+        }
+        return markup
+    }
+
+    private func breakers(at top: Int) -> String {
+        let changes = [ChaosVerdict.Breaker(isOpen: false, sinceMilliseconds: 0)] + verdict.breakers
+        let ends = changes.dropFirst().map(\.sinceMilliseconds) + [.max]
+        var markup = "<text class=\"name\" x=\"0\" y=\"\(top + 13)\">breakers</text>"
+        for (change, end) in zip(changes, ends) {
+            let from = x(change.sinceMilliseconds)
+            let (style, word) = change.isOpen ? ("fault", "open") : ("leader", "closed")
+            markup +=
+                "<rect class=\"\(style)\" x=\"\(from)\" y=\"\(top)\" "
+                + "width=\"\(max(0, x(end) - from - 2))\" height=\"16\" rx=\"3\"/>"
+            guard x(end) - from > 45 else { continue }
+            markup += "<text x=\"\(from + 6)\" y=\"\(top + 13)\">\(word)</text>"
+        }
+        return markup
+    }
+
+    private func errors(at top: Int) -> String {
+        let most = max(1, verdict.seconds.map(\.errors).max() ?? 1)
+        let total = verdict.seconds.reduce(0) { $0 + $1.errors }
+        var markup = "<text class=\"name\" x=\"0\" y=\"\(top + 13)\">errors: \(total)</text>"
+        for (second, load) in verdict.seconds.enumerated() where load.errors > 0 {
+            let height = max(2, load.errors * 16 / most)
+            markup +=
+                "<rect class=\"slow\" x=\"\(x(Int64(second) * 1000))\" y=\"\(top + 16 - height)\" "
+                + "width=\"\(max(1, Self.width / seconds - 2))\" height=\"\(height)\"/>"
         }
         return markup
     }

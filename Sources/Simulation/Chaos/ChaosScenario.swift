@@ -42,6 +42,19 @@ public struct ChaosCluster: Sendable {
     public let places: [Place]
     public let roundTrips: [RoundTrip]
 
+    public init(places: [Place], roundTrips: [RoundTrip] = []) {
+        self.places = places
+        self.roundTrips = roundTrips
+    }
+
+    public var machines: [ChaosMachine] { places.indices.map { .node($0) } + [.acquirer] }
+
+    /// The time that data takes in one direction while nothing is broken.
+    public func distance(_ way: ChaosWay) -> Duration {
+        guard case .node(let from) = way.from, case .node(let to) = way.to else { return .zero }
+        return (roundTrip(from, to) ?? .zero) / 2
+    }
+
     /// Between two nodes; nil within a region, and where nothing was said.
     public func roundTrip(_ first: Int, _ second: Int) -> Duration? {
         let regions = [places[first].region, places[second].region]
@@ -54,8 +67,41 @@ public struct ChaosCluster: Sendable {
 /// The customers of a scenario. They come whether others are served or not.
 public struct ChaosLoad: Sendable {
     /// New payments in ten seconds.
-    public let paymentsInTenSeconds: Int
-    public let duration: Duration
+    public var paymentsInTenSeconds = 50
+    public var duration = Duration.seconds(30)
+    public var mix = ChaosMix()
+    /// Customers go to them in turn. The first is "the shop", which targets and spikes mean.
+    public var merchantCount = 1
+    /// How often a request without a definite answer is sent again; nil for until it has one.
+    public var retryCount: Int?
+    /// Whether the shop has a server for events.
+    public var hasWebhooks = true
+    /// Data in the shop's shard before the first customer.
+    public var storedMegabytes = 0
+}
+
+/// The operations of a load, in per cent; nil for the usual share.
+public struct ChaosMix: Hashable, Sendable {
+    /// Payments that are authorized first, and captured, raised or canceled later.
+    public var holds: Int?
+    /// Captured payments that are refunded.
+    public var refunds: Int?
+    /// Payments with a card that the bank declines.
+    public var declines: Int?
+    /// Answered requests that are sent once more.
+    public var replays: Int?
+
+    public init() {}
+}
+
+/// A state of the cluster that a step can wait for.
+public enum ChaosCondition: String, CaseIterable, Sendable {
+    case noLeader = "no leader"
+    /// The shop's shard has another leader than at the beginning.
+    case newLeader = "new leader"
+    case breakerOpen = "breaker open"
+    /// More than one in five of the last seconds' requests took over a second.
+    case slowAnswers = "slow answers"
 }
 
 /// One thing that breaks.
@@ -67,6 +113,7 @@ public struct ChaosStep: Sendable {
         case after(Int, Duration)
         /// Once so many payments were begun.
         case payments(Int)
+        case when(ChaosCondition)
     }
 
     public enum Direction: String, CaseIterable, Sendable {
@@ -94,7 +141,7 @@ public struct ChaosStep: Sendable {
 /// The value of `by`.
 public enum ChaosAmount: Hashable, Sendable {
     case time(Duration)
-    /// 1 to 100.
+    /// 1 to 90; negative for a clock that runs slow.
     case percent(Int)
     case factor(Int)
     case kilobytesPerSecond(Int)
@@ -106,10 +153,14 @@ public enum ChaosProbe: String, CaseIterable, Sendable {
     case answered
     /// The share of requests with a definite answer within a second, in per cent.
     case prompt
+    /// The same without payments that failed although their card is good: the availability.
+    case served
     /// The time within which half of the answers came, in milliseconds.
     case median
     /// The same for 99 of 100.
     case p99
+
+    var isShare: Bool { self != .median && self != .p99 }
 }
 
 /// What a figure has to be.
@@ -136,6 +187,8 @@ public struct ChaosExpectation: Sendable {
         case during
         case after
         case always
+        /// In every five seconds of the load.
+        case continuous
     }
 
     public let probe: ChaosProbe
@@ -148,4 +201,21 @@ public struct ChaosAbort: Sendable {
     public let probe: ChaosProbe
     public let bound: ChaosBound
     public let patience: Duration
+}
+
+extension ChaosScenario {
+    /// Simulated disks are in memory, with every replica's journal and state.
+    private static let simulatedMegabytesMax = 50
+
+    /// Why a back-end cannot play it, with the line of the file; nil where it can.
+    public func obstacle(on backend: ChaosBackend) -> (reason: String, line: Int?)? {
+        for step in steps {
+            guard let reason = step.fault.obstacle(on: backend) else { continue }
+            return ("\(step.fault.rawValue) is not possible here: \(reason)", step.line)
+        }
+        guard backend == .simulated, load.storedMegabytes > Self.simulatedMegabytesMax else {
+            return nil
+        }
+        return ("load.stored is at most \(Self.simulatedMegabytesMax)MB in virtual time", nil)
+    }
 }

@@ -19,6 +19,12 @@ public enum ChaosTarget: Hashable, Sendable {
     /// As many nodes as can be missing.
     case minority
     case majority
+    /// A share of the nodes in per cent, rounded up.
+    case share(Int)
+    /// For connections: each node keeps a majority of neighbours, and no two keep the same.
+    case ring
+    /// For connections: two halves, and one node that reaches both.
+    case bridge
     case acquirer
     /// All other nodes; only as the other side of a connection.
     case rest
@@ -26,7 +32,8 @@ public enum ChaosTarget: Hashable, Sendable {
     /// The words that `init` takes.
     public static let words = [
         "node N", "any node", "every node", "region NAME", "zone NAME", "leader", "follower",
-        "followers", "topology leader", "link owner", "minority", "majority", "acquirer", "rest",
+        "followers", "topology leader", "link owner", "minority", "majority", "N% of nodes", "ring",
+        "bridge", "acquirer", "rest",
     ]
 
     /// Reads one of `words`; nil for others.
@@ -49,6 +56,11 @@ public enum ChaosTarget: Hashable, Sendable {
         case ("majority", 1): self = .majority
         case ("acquirer", 1): self = .acquirer
         case ("rest", 1): self = .rest
+        case ("ring", 1): self = .ring
+        case ("bridge", 1): self = .bridge
+        case (_, 3) where words[1...] == ["of", "nodes"]:
+            guard let percent = ChaosText.percent(words[0], in: 1...100) else { return nil }
+            self = .share(percent)
         default: return nil
         }
     }
@@ -69,27 +81,12 @@ extension ChaosTarget: CustomStringConvertible {
         case .linkOwner: "the node that holds the acquirer's link"
         case .minority: "as many nodes as may be missing"
         case .majority: "a majority of the nodes"
+        case .share(let percent): "\(percent) % of the nodes"
+        case .ring: "nodes that are no neighbours in a ring"
+        case .bridge: "two halves that one node bridges"
         case .acquirer: "the acquirer"
         case .rest: "all others"
         }
-    }
-}
-
-/// The cluster at a moment, as far as targets depend on it. Nodes count from 0.
-public struct ClusterView: Sendable {
-    public var places: [ChaosCluster.Place]
-    public var leader: Int?
-    public var topologyLeader: Int?
-    public var linkOwner: Int?
-
-    public init(
-        places: [ChaosCluster.Place], leader: Int? = nil, topologyLeader: Int? = nil,
-        linkOwner: Int? = nil
-    ) {
-        self.places = places
-        self.leader = leader
-        self.topologyLeader = topologyLeader
-        self.linkOwner = linkOwner
     }
 }
 
@@ -114,7 +111,25 @@ extension ChaosTarget {
         case .linkOwner: return view.linkOwner.map { [$0] } ?? []
         case .minority: return pick((all.count - 1) / 2, of: all)
         case .majority: return pick(all.count / 2 + 1, of: all)
-        case .acquirer, .rest: return []
+        case .share(let percent): return pick((all.count * percent + 99) / 100, of: all)
+        case .acquirer, .rest, .ring, .bridge: return []
+        }
+    }
+
+    /// Whether it names connections by itself, without another side.
+    var isShape: Bool { self == .ring || self == .bridge }
+
+    /// The connections that a shape breaks.
+    func ways(among count: Int, _ random: inout SeededRandom) -> [ChaosWay] {
+        let order = Array(0..<count).shuffled(using: &random)
+        let middle = count / 2
+        func isBroken(_ first: Int, _ second: Int) -> Bool {
+            guard self == .ring else { return (first - middle) * (second - middle) < 0 }
+            return min(abs(first - second), count - abs(first - second)) > (middle + 1) / 2
+        }
+        return order.indices.flatMap { first in
+            order.indices.filter { isBroken(first, $0) }
+                .map { ChaosWay(from: .node(order[first]), to: .node(order[$0])) }
         }
     }
 }

@@ -13,11 +13,18 @@ public enum ChaosText {
 
     public static func figure(_ value: Double, _ probe: ChaosProbe) -> String {
         switch probe {
-        case .answered, .prompt:
+        case .answered, .prompt, .served:
             let tenths = Int((value * 10).rounded(.down))
             return tenths % 10 == 0 ? "\(tenths / 10) %" : "\(tenths / 10).\(tenths % 10) %"
         case .median, .p99: return "\(Int(value.rounded())) ms"
         }
+    }
+
+    /// Reads `20%`; nil for another text.
+    static func percent(_ text: String, in range: ClosedRange<Int>) -> Int? {
+        guard text.hasSuffix("%"), let number = Int(text.dropLast().filter { $0 != " " })
+        else { return nil }
+        return range.contains(number) ? number : nil
     }
 
     static func amount(_ amount: ChaosAmount) -> String {
@@ -36,6 +43,7 @@ extension ChaosProbe {
         switch self {
         case .answered: "requests with a definite answer"
         case .prompt: "requests answered within a second"
+        case .served: "requests served within a second"
         case .median: "half of the answers come within"
         case .p99: "99 of 100 answers come within"
         }
@@ -51,13 +59,14 @@ extension ChaosExpectation {
             case .during: "while something is broken"
             case .after: "once it has recovered"
             case .always: "over the whole load"
+            case .continuous: "in every five seconds"
             }
         return "\(probe.words) \(side) \(ChaosText.figure(Double(bound.value), probe)) \(moment)"
     }
 }
 
 extension ChaosStep {
-    /// What happens, whom it meets, and when.
+    /// The fault, its target and its time.
     public var words: String {
         let moment =
             switch start {
@@ -65,10 +74,12 @@ extension ChaosStep {
             case .after(_, .zero): "Then"
             case .after(_, let pause): "\(ChaosText.time(pause)) after that"
             case .payments(let count): "After \(count) payments"
+            case .when(let condition): "On \"\(condition.rawValue)\""
             }
         let whom =
             switch fault.subject {
             case .nodes: " of \(target)"
+            case .connections where target.isShape: " between \(target)"
             case .connections:
                 " between \(target) and \(from)"
                     + (direction == .both
@@ -93,13 +104,13 @@ extension ChaosScenario {
                 + "\(ChaosText.time(load.duration)), each confirmed, and captured, refunded or "
                 + "canceled later.",
         ]
+        lines += load.particulars
         lines += steps.map { "  \($0.words)" }
         lines += ["", "What has to hold, beside every promise about money:"]
         lines += hypothesis.map { "  \($0.words)" }
         lines.append(
             "  requests are answered promptly again \(ChaosText.time(recovery)) after the "
-                + "beginning "
-                + "of each fault, or after its end")
+                + "end of each fault")
         for abort in aborts {
             let side = abort.bound.side == .atLeast ? "at least" : "at most"
             lines.append(
@@ -107,5 +118,22 @@ extension ChaosScenario {
                     + "\(side) \(ChaosText.figure(Double(abort.bound.value), abort.probe))")
         }
         return lines.joined(separator: "\n")
+    }
+}
+
+extension ChaosLoad {
+    /// A sentence for each way in which it differs from the usual load.
+    fileprivate var particulars: [String] {
+        let sentences: [String?] = [
+            merchantCount > 1 ? "Customers go to \(merchantCount) merchants in turn." : nil,
+            mix.holds.map { "\($0) % of the payments are holds." },
+            mix.refunds.map { "\($0) % of the captured payments are refunded." },
+            mix.declines.map { "\($0) % of the cards are declined." },
+            mix.replays.map { "\($0) % of the answered requests are sent again." },
+            retryCount.map { "Clients give a request up after \($0) retries." },
+            hasWebhooks ? nil : "The shop takes no webhooks.",
+            storedMegabytes > 0 ? "The shop's shard has \(storedMegabytes) MB before." : nil,
+        ]
+        return sentences.compactMap { $0 }
     }
 }

@@ -22,10 +22,16 @@ public struct ChaosObservation: Sendable {
     public var steps: [Int: StepRecord] = [:]
     /// When which node began to lead the shop's shard.
     public var leaders: [(at: Duration, node: String)] = []
+    /// When a breaker opened, and when all were closed again.
+    public var breakers: [(at: Duration, isOpen: Bool)] = []
     public var paymentCount = 0
     /// Broken promises: each begins with its number, such as P2.
     public var violations: [String] = []
     public var abortReason: String?
+    /// After an abort: how long the probes took, and the faults that they still found.
+    public var removal: (took: Duration, leftovers: [String])?
+    /// The time of the whole run on its back-end's clock, with start and checks.
+    public var duration = Duration.zero
 
     public init() {}
 }
@@ -64,12 +70,20 @@ public struct ChaosVerdict: Encodable, Sendable {
     public struct Second: Encodable, Sendable {
         public let requests: Int
         public let prompt: Int
+        public let served: Int
+        /// Tries without a definite answer, and payments that failed with a good card.
+        public let errors: Int
         public let medianMilliseconds: Int?
         public let p99Milliseconds: Int?
     }
 
     public struct Leader: Encodable, Sendable {
         public let node: String
+        public let sinceMilliseconds: Int64
+    }
+
+    public struct Breaker: Encodable, Sendable {
+        public let isOpen: Bool
         public let sinceMilliseconds: Int64
     }
 
@@ -84,10 +98,17 @@ public struct ChaosVerdict: Encodable, Sendable {
     public let abortReason: String?
     public let payments: Int
     public let requests: Int
+    /// The share of requests that were served within a second, in per cent.
+    public let availability: Double?
+    public let p99Milliseconds: Int?
+    public let durationMilliseconds: Int64
+    /// From an abort until probes found every fault removed.
+    public let removalMilliseconds: Int64?
     public let promises: [Promise]
     public let figures: [Figure]
     public let steps: [Step]
     public let leaders: [Leader]
+    public let breakers: [Breaker]
     public let seconds: [Second]
     /// The command that plays the same again.
     public let replay: String
@@ -97,7 +118,8 @@ public struct ChaosVerdict: Encodable, Sendable {
         ("P2", "every payment is charged once, and the acquirer's journal agrees"),
         ("P3", "no outcome stays unknown"),
         ("P4", "what customers saw is linearizable, and replays are equal to the byte"),
-        ("P6", "the books balance, and are equal on all nodes"),
+        ("P5", "all replicas have the same state"),
+        ("P6", "the books balance"),
         ("P7", "every request is answered within its time"),
         ("P8", "no event is missing, doubled or untrue"),
     ]
@@ -115,6 +137,16 @@ public struct ChaosVerdict: Encodable, Sendable {
         abortReason = seen.abortReason
         payments = seen.paymentCount
         requests = seen.traffic.count
+        let whole = [Duration.zero..<scenario.load.duration]
+        availability = seen.traffic.figure(.served, in: whole)
+        p99Milliseconds = seen.traffic.figure(.p99, in: whole).map { Int($0) }
+        durationMilliseconds = seen.duration.wholeMilliseconds
+        removalMilliseconds = seen.removal.flatMap {
+            $0.leftovers.isEmpty ? $0.took.wholeMilliseconds : nil
+        }
+        breakers = seen.breakers.map {
+            Breaker(isOpen: $0.isOpen, sinceMilliseconds: $0.at.wholeMilliseconds)
+        }
         self.replay = replay
         let promises = Self.promises(seen.violations)
         let figures = Self.figures(scenario, seen)
@@ -154,7 +186,10 @@ public struct ChaosVerdict: Encodable, Sendable {
     ) -> [Figure] {
         let phases = Phases(scenario, seen)
         var figures = scenario.hypothesis.map { expectation in
-            let value = seen.traffic.figure(expectation.probe, in: phases.ranges(expectation.phase))
+            let ranges = phases.ranges(expectation.phase)
+            let values = (expectation.phase == .continuous ? ranges.map { [$0] } : [ranges])
+                .compactMap { seen.traffic.figure(expectation.probe, in: $0) }
+            let value = expectation.bound.side == .atLeast ? values.min() : values.max()
             return Figure(
                 what: expectation.words,
                 value: value.map { ChaosText.figure($0, expectation.probe) },
@@ -164,14 +199,21 @@ public struct ChaosVerdict: Encodable, Sendable {
         for (number, step) in scenario.steps.enumerated() {
             guard let record = seen.steps[number] else { continue }
             let end = record.ended ?? record.begun
-            let sinceBegin = seen.traffic.recovery(since: record.begun, until: phases.end)
-            let sinceEnd = seen.traffic.recovery(since: end, until: phases.end)
-            let isKept = min(sinceBegin, sinceEnd) <= scenario.recovery
+            // Slow answers after the beginning of a later step are that step's.
+            let next = seen.steps.values.map(\.begun).filter { $0 > end }.min() ?? phases.end
+            let took = seen.traffic.recovery(since: end, until: min(next, phases.end))
             figures.append(
                 Figure(
                     what: "\(step.name): answers come promptly again within "
                         + ChaosText.time(scenario.recovery),
-                    value: ChaosText.time(min(sinceBegin, sinceEnd)), isKept: isKept))
+                    value: ChaosText.time(took), isKept: took <= scenario.recovery))
+        }
+        if let (took, leftovers) = seen.removal {
+            figures.append(
+                Figure(
+                    what: "the abort removes every fault within 1 s",
+                    value: ([ChaosText.time(took)] + leftovers).joined(separator: "; "),
+                    isKept: leftovers.isEmpty && took <= .seconds(1)))
         }
         return figures
     }
@@ -192,7 +234,9 @@ public struct ChaosVerdict: Encodable, Sendable {
             }
             return Second(
                 requests: requests.count,
-                prompt: requests.count { ($0.latency ?? .seconds(3600)) <= TrafficLog.promptly },
+                prompt: requests.count(where: \.isPrompt),
+                served: requests.count(where: \.isServed),
+                errors: requests.reduce(0) { $0 + $1.errorCount + ($1.isFailed ? 1 : 0) },
                 medianMilliseconds: percentile(50), p99Milliseconds: percentile(99))
         }
     }
@@ -233,6 +277,10 @@ private struct Phases {
         case .during: disturbed
         case .after: last < end ? [last..<end] : []
         case .always: [.zero..<end]
+        case .continuous:
+            (0...max(0, end.wholeMilliseconds / 1000 - 5)).map {
+                Duration.seconds($0)..<Duration.seconds($0 + 5)
+            }
         }
     }
 }

@@ -23,6 +23,8 @@ public struct ChaosWay: Hashable, Sendable {
         self.from = from
         self.to = to
     }
+
+    public var back: ChaosWay { ChaosWay(from: to, to: from) }
 }
 
 /// A fault with the machines that it meets: all that a back-end has to know of it.
@@ -35,13 +37,16 @@ public struct Disturbance: Hashable, Sendable {
     public let amount: ChaosAmount?
     public let duration: Duration
 
+    /// The amount of a fault that is measured in time.
+    public var time: Duration { if case .time(let time)? = amount { time } else { .zero } }
+
     /// In words, for logs and reports.
     public var subject: String {
         if !nodes.isEmpty { return nodes.map { "node\($0 + 1)" }.joined(separator: ", ") }
         guard !ways.isEmpty else { return fault.subject == .acquirer ? "acquirer" : "customers" }
         var pairs: [String] = []
         for way in ways {
-            let isBoth = ways.contains(ChaosWay(from: way.to, to: way.from))
+            let isBoth = ways.contains(way.back)
             if isBoth, way.from > way.to { continue }
             pairs.append("\(way.from.name)\(isBoth ? "–" : "→")\(way.to.name)")
         }
@@ -78,6 +83,7 @@ extension ChaosStep {
     }
 
     private func ways(in view: ClusterView, _ random: inout SeededRandom) -> [ChaosWay] {
+        if target.isShape { return target.ways(among: view.places.count, &random) }
         func machines(_ target: ChaosTarget) -> [ChaosMachine] {
             target == .acquirer
                 ? [.acquirer] : target.nodes(in: view, &random).map { .node($0) }
@@ -98,23 +104,30 @@ extension ChaosStep {
 }
 
 extension Disturbance {
-    /// The line of the acquirer's control port that begins it, for so many messages; nil for what
-    /// is no fault of its answers.
-    public func acquirerCommand(count: Int) -> String? {
-        func milliseconds() -> Int64 {
-            if case .time(let duration)? = amount { duration.wholeMilliseconds } else { 0 }
-        }
+    /// More messages than any scenario sends.
+    private static let messageCount = 1_000_000
+
+    /// The number of messages that have met a fault, from the acquirer's answer to `status`; nil
+    /// while it has none.
+    public static func metCount(inAcquirerStatus lines: [String]) -> Int? {
+        lines.first { $0.hasPrefix("fault ") }?.split(separator: " ").last
+            .flatMap { Int($0) }.map { messageCount - $0 }
+    }
+
+    /// The line of the acquirer's control port that begins it; nil for other faults than those of
+    /// its answers.
+    public var acquirerCommand: String? {
         let command: String? =
             switch fault {
             case .acquirerSilent: "silence authorization"
-            case .acquirerSlow: "delay all \(milliseconds())"
-            case .acquirerLate: "late authorization \(milliseconds())"
+            case .acquirerSlow: "delay all \(time.wholeMilliseconds)"
+            case .acquirerLate: "late authorization \(time.wholeMilliseconds)"
             case .acquirerTwice: "duplicate all"
             case .acquirerDeclining: "decline 05"
             case .acquirerRefusing: "refuse advice 96"
             case .acquirerHangingUp: "disconnect after authorization"
             default: nil
             }
-        return command.map { "\($0) count \(count)" }
+        return command.map { "\($0) count \(Self.messageCount)" }
     }
 }

@@ -10,8 +10,9 @@ public enum ScenarioFile {
     /// Payments a second with a spike. The simulator and one machine's processes take no more.
     private static let peakMax = 500
 
+    /// - Parameter running: a cluster that runs already, in place of the file's.
     public static func read(
-        _ bytes: [UInt8], name: String, file: String
+        _ bytes: [UInt8], name: String, file: String, for running: ChaosCluster? = nil
     ) throws(CommandFailure) -> ChaosScenario {
         let text = try ConfigurationText.read(bytes, file: file)
         let root = try ConfigurationSection(
@@ -20,7 +21,8 @@ public enum ScenarioFile {
                 "about", "expect", "cluster", "load", "steps", "hypothesis", "abort", "recovery",
                 "seed",
             ], guide: "Chaos/README.md")
-        let cluster = try readCluster(root)
+        let described = try readCluster(root)
+        let cluster = running ?? described
         let load = try readLoad(root)
         let steps = try readSteps(root, cluster, load)
         return ChaosScenario(
@@ -42,11 +44,11 @@ public enum ScenarioFile {
         }
         let section = try root.section("cluster", keys: ["nodes", "round_trips"])
         let places = try section.list(
-            "nodes", expecting: "regions, such as eu, or with a zone eu/a"
+            "nodes", expecting: "regions in lower case, such as eu, or with a zone eu/a"
         ) { text -> ChaosCluster.Place? in
             let parts = text.split(separator: "/", omittingEmptySubsequences: false).map(
                 String.init)
-            guard parts.count < 3, parts.allSatisfy({ !$0.isEmpty && $0.utf8.count < 20 }) else {
+            guard parts.count < 3, parts.allSatisfy(isName) else {
                 return nil
             }
             return ChaosCluster.Place(region: parts[0], zone: parts.count > 1 ? parts[1] : "")
@@ -73,11 +75,16 @@ public enum ScenarioFile {
         return ChaosCluster(places: places, roundTrips: roundTrips)
     }
 
+    /// Regions and zones go into the nodes' files and certificates.
+    private static func isName(_ text: String) -> Bool {
+        (1..<20).contains(text.utf8.count) && text.first != "-"
+            && text.allSatisfy { $0.isASCII && ($0.isLowercase || $0.isNumber || $0 == "-") }
+    }
+
     private static func readLoad(_ root: ConfigurationSection) throws(CommandFailure) -> ChaosLoad {
-        guard root.has("load") else {
-            return ChaosLoad(paymentsInTenSeconds: 50, duration: .seconds(30))
-        }
-        let section = try root.section("load", keys: ["rate", "duration"])
+        guard root.has("load") else { return ChaosLoad() }
+        let section = try root.section(
+            "load", keys: ["rate", "duration", "mix", "merchants", "retries", "webhooks", "stored"])
         let rate = try section.value(
             "rate", expecting: "payments a second, such as 5/s or 0.5/s", else: 50
         ) { text in
@@ -92,7 +99,35 @@ public enum ScenarioFile {
                 "duration", "customers come for 5 s to 10 min",
                 remedy: "such as 30s; time to recover and to settle is added")
         }
-        return ChaosLoad(paymentsInTenSeconds: rate, duration: duration)
+        let stored = try section.value("stored", expecting: "1MB to 20GB", else: 0) { text in
+            guard let unit = ["MB": 1, "GB": 1000][String(text.suffix(2))],
+                let number = Int(text.dropLast(2)), (1...20_000 / unit).contains(number)
+            else { return nil }
+            return number * unit
+        }
+        return ChaosLoad(
+            paymentsInTenSeconds: rate, duration: duration, mix: try readMix(section),
+            merchantCount: try section.integer("merchants", in: 1...50, else: 1),
+            retryCount: try section.has("retries") ? section.integer("retries", in: 0...100) : nil,
+            hasWebhooks: try section.flag("webhooks", else: true), storedMegabytes: stored)
+    }
+
+    private static func readMix(_ load: ConfigurationSection) throws(CommandFailure) -> ChaosMix {
+        var mix = ChaosMix()
+        guard load.has("mix") else { return mix }
+        let section = try load.section("mix", keys: ["holds", "refunds", "declines", "replays"])
+        func share(_ key: String, upTo most: Int = 100) throws(CommandFailure) -> Int? {
+            guard section.has(key) else { return nil }
+            return try section.value(key, expecting: "a share of 0% to \(most)%") {
+                ChaosText.percent($0, in: 0...most)
+            }
+        }
+        mix.holds = try share("holds")
+        mix.refunds = try share("refunds")
+        mix.declines = try share("declines")
+        // A replay may be replayed in turn.
+        mix.replays = try share("replays", upTo: 50)
+        return mix
     }
 
     // MARK: Steps
@@ -104,7 +139,7 @@ public enum ScenarioFile {
             "steps",
             keys: [
                 "name", "fault", "target", "from", "direction", "by", "at", "after", "wait",
-                "payments", "for",
+                "payments", "when", "for",
             ])
         guard (1...stepCountMax).contains(sections.count) else {
             throw root.failure(
@@ -147,6 +182,9 @@ public enum ScenarioFile {
             throw section.failure(
                 "target", "between \(target) and \(from) there are no connections",
                 remedy: "name fewer nodes, or others as from")
+        }
+        if let (what, remedy) = fault.contradiction(target, cluster, load) {
+            throw section.failure("fault", what, remedy: remedy)
         }
         guard fault.subject == .connections || !section.has("direction") else {
             throw section.failure(
@@ -202,12 +240,19 @@ public enum ScenarioFile {
         let target = try section.value(
             key, expecting: "one of \(ChaosTarget.words.joined(separator: ", "))"
         ) { ChaosTarget($0) }
-        if let reason = target.selectsNobody(in: cluster) {
+        if let reason = target.emptiness(in: cluster) {
             throw section.failure(key, reason, remedy: "the nodes are \(cluster.words)")
         }
         guard fault.subject == .connections || target != .acquirer else {
             throw section.failure(
                 key, "this happens to nodes", remedy: "for the acquirer see acquirer-killed")
+        }
+        if target.isShape,
+            fault.subject != .connections || section.has("from") || section.has("direction")
+        {
+            throw section.failure(
+                key, "ring and bridge name connections in both directions",
+                remedy: "use them as the target of a fault such as partition, without from")
         }
         guard key == "from" || target != .rest else {
             throw section.failure(key, "the rest of what?", remedy: "name the others as from")
@@ -218,11 +263,11 @@ public enum ScenarioFile {
     private static func readStart(
         _ section: ConfigurationSection, _ load: ChaosLoad, _ earlier: [ChaosStep]
     ) throws(CommandFailure) -> ChaosStep.Start {
-        let given = ["at", "after", "payments"].filter { section.has($0) }
+        let given = ["at", "after", "payments", "when"].filter { section.has($0) }
         guard given.count == 1, let key = given.first else {
             throw section.failure(
                 given.last ?? "fault", "a step begins in one way",
-                remedy: "name at: 5s, after: NAME of an earlier step, or payments: 50")
+                remedy: "name at: 5s, after: NAME of a step, payments: 50, or when: no leader")
         }
         guard key == "after" || !section.has("wait") else {
             throw section.failure(
@@ -239,6 +284,7 @@ public enum ScenarioFile {
                         : "earlier ones are \(earlier.map(\.name).joined(separator: ", "))")
             }
             return .after(place, try section.duration("wait", else: .zero))
+        case "when": return .when(try section.choice("when"))
         case "payments":
             let most = Int(load.duration.wholeMilliseconds / 1000) * load.paymentsInTenSeconds / 10
             return .payments(try section.integer("payments", in: 1...max(1, most)))
@@ -275,10 +321,11 @@ public enum ScenarioFile {
             }
         case .percent(let example):
             return try section.value("by", expecting: "a share, such as \(example)") { text in
-                guard text.hasSuffix("%"), let number = Int(text.dropLast()),
-                    (1...90).contains(number)
-                else { return nil }
-                return .percent(number)
+                ChaosText.percent(text, in: 1...90).map { .percent($0) }
+            }
+        case .drift(let example):
+            return try section.value("by", expecting: "a share, such as \(example)") { text in
+                ChaosText.percent(text, in: -90...90).flatMap { $0 == 0 ? nil : .percent($0) }
             }
         case .factor(let example):
             let factor = try section.value("by", expecting: "2x to 20x, such as \(example)") {
@@ -357,16 +404,14 @@ public enum ScenarioFile {
                 "probe", "it needs one bound", remedy: "add at_least: 99% or at_most: 500ms")
         }
         let key = section.has("at_least") ? "at_least" : "at_most"
-        let isShare = probe == .answered || probe == .prompt
+        let isShare = probe.isShare
         let value = try section.value(
             key, expecting: isShare ? "a share, such as 99%" : "a time, such as 500ms"
         ) { text -> Int? in
             if !isShare {
                 return ConfigurationSection.time(text).map { Int($0.wholeMilliseconds) }
             }
-            guard text.hasSuffix("%"), let number = Int(text.dropLast()), (0...100) ~= number
-            else { return nil }
-            return number
+            return ChaosText.percent(text, in: 0...100)
         }
         return ChaosBound(side: key == "at_least" ? .atLeast : .atMost, value: value)
     }
@@ -378,76 +423,5 @@ extension ConfigurationSection {
             let plain = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
             return (1...300).contains(plain.count) ? plain : nil
         }
-    }
-}
-
-// MARK: Contradictions
-
-extension ChaosTarget {
-    /// Why no machine of the cluster can be meant; nil where one can.
-    fileprivate func selectsNobody(in cluster: ChaosCluster) -> String? {
-        switch self {
-        case .node(let number) where number > cluster.places.count: "there is no node \(number)"
-        case .region(let name) where !cluster.places.contains { $0.region == name }:
-            "no node is in the region \(name)"
-        case .zone(let name) where !cluster.places.contains { $0.zone == name }:
-            "no node is in the zone \(name)"
-        case .follower, .followers, .minority:
-            cluster.places.count == 1 ? "a single node has no others" : nil
-        default: nil
-        }
-    }
-
-    /// The nodes that are meant whatever happens; nil where that depends on the moment.
-    fileprivate func fixedNodes(in cluster: ChaosCluster) -> Set<Int>? {
-        let all = cluster.places.indices
-        return switch self {
-        case .node(let number): [number - 1]
-        case .everyNode: Set(all)
-        case .region(let name): Set(all.filter { cluster.places[$0].region == name })
-        case .zone(let name): Set(all.filter { cluster.places[$0].zone == name })
-        case .anyNode, .leader, .follower, .followers, .topologyLeader, .linkOwner, .minority,
-            .majority, .acquirer, .rest:
-            nil
-        }
-    }
-}
-
-extension ChaosTarget {
-    /// Whether both sides of a connection are the same node, or one has none, at any time.
-    fileprivate func leavesNothing(to other: ChaosTarget, in cluster: ChaosCluster) -> Bool {
-        guard self != .acquirer, other != .acquirer else { return self == other }
-        let own = cluster.places.count == 1 ? [0] : fixedNodes(in: cluster)
-        guard let own else { return false }
-        if other == .rest { return own.count == cluster.places.count }
-        return own.count == 1 && other.fixedNodes(in: cluster) == own
-    }
-}
-
-extension ChaosStep {
-    /// Whether both cannot happen to one machine at the same time, and would.
-    fileprivate func excludes(_ other: ChaosStep, in cluster: ChaosCluster) -> Bool {
-        let subject = fault.subject
-        guard subject == other.fault.subject,
-            // The acquirer has one fault at a time.
-            subject == .acquirer || fault == other.fault || fault.endsProcess
-                || other.fault.endsProcess,
-            case .at(let begin) = start, case .at(let otherBegin) = other.start,
-            begin < otherBegin + other.duration || begin == otherBegin,
-            otherBegin < begin + duration || begin == otherBegin
-        else { return false }
-        guard subject != .clients, subject != .acquirer else { return true }
-        guard let own = target.fixedNodes(in: cluster),
-            let others = other.target.fixedNodes(in: cluster)
-        else { return target == other.target && from == other.from }
-        return !own.isDisjoint(with: others) && from == other.from
-    }
-}
-
-extension ChaosCluster {
-    fileprivate var words: String {
-        places.enumerated().map { number, place in
-            "node \(number + 1) in \(place.region)" + (place.zone.isEmpty ? "" : "/\(place.zone)")
-        }.joined(separator: ", ")
     }
 }

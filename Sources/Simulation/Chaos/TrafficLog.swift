@@ -6,6 +6,13 @@ public struct TrafficLog: Sendable {
         public let begun: Duration
         /// Nil until a definite answer came, of whichever try.
         public internal(set) var latency: Duration?
+        /// Whether the answer was a failed payment although the card is good.
+        public internal(set) var isFailed = false
+        /// Tries that ended with 409, 429, 503 or a broken connection.
+        public internal(set) var errorCount = 0
+
+        var isPrompt: Bool { latency.map { $0 <= TrafficLog.promptly } ?? false }
+        var isServed: Bool { isPrompt && !isFailed }
     }
 
     /// In the order of their beginnings.
@@ -26,8 +33,16 @@ public struct TrafficLog: Sendable {
         return requests.count - 1
     }
 
-    public mutating func end(_ number: Int, at time: Duration) {
+    public mutating func end(_ number: Int, at time: Duration, isFailed: Bool = false) {
         requests[number].latency = time - requests[number].begun
+        requests[number].isFailed = isFailed
+    }
+
+    public mutating func noteError(of number: Int) { requests[number].errorCount += 1 }
+
+    /// A figure of the last seconds, without the very last: its requests may still be prompt.
+    public func recent(_ probe: ChaosProbe, at now: Duration) -> Double? {
+        figure(probe, in: [max(.zero, now - .seconds(4))..<max(.zero, now - Self.promptly)])
     }
 
     /// The requests that were begun within one of the ranges.
@@ -63,7 +78,8 @@ public struct TrafficLog: Sendable {
         }
         switch probe {
         case .answered: return share { $0.latency != nil }
-        case .prompt: return share { ($0.latency ?? .seconds(3600)) <= Self.promptly }
+        case .prompt: return share(\.isPrompt)
+        case .served: return share(\.isServed)
         case .median: return percentile(50)
         case .p99: return percentile(99)
         }
@@ -81,9 +97,7 @@ public struct TrafficLog: Sendable {
     /// The last slow request that is not alone: of those that were begun within half a second of
     /// it, less than four in five were prompt.
     private func lastSlow(in places: Range<Int>) -> Request? {
-        func isSlow(_ place: Int) -> Bool {
-            (requests[place].latency ?? .seconds(3600)) > Self.promptly
-        }
+        func isSlow(_ place: Int) -> Bool { !requests[place].isPrompt }
         var window = places.upperBound..<places.upperBound
         var slowCount = 0
         for place in places.reversed() {

@@ -1,13 +1,12 @@
+import Chaos
 import Environment
 import Primitives
 
 /// One direction between two processes.
 final class Link {
     var latency: LatencyModel
-    /// What is added to the latency.
-    var extraNanoseconds: Int64 = 0
-    /// The share of packets that get lost, which TCP sends again.
-    var lossPercent: UInt64 = 0
+    /// The faults of a chaos scenario.
+    var way = TroubledWay()
     var isCut = false
     var stalledUntilNanoseconds: Int64 = 0
     /// Data that arrived while the link was blocked. The senders' windows bound it.
@@ -19,21 +18,6 @@ final class Link {
 
     func isBlocked(at nanoseconds: Int64) -> Bool {
         isCut || stalledUntilNanoseconds > nanoseconds
-    }
-
-    /// The first retransmission comes after the minimum of Linux, each later one after twice the
-    /// time.
-    func draw(_ random: inout SeededRandom) -> Int64 {
-        var delay = latency.draw(&random)
-        if extraNanoseconds > 0 {
-            delay += Int64.random(in: extraNanoseconds...(extraNanoseconds * 6 / 5), using: &random)
-        }
-        var pause: Int64 = 200_000_000
-        while lossPercent > 0, pause < 10_000_000_000, random.chance(lossPercent, in: 100) {
-            delay += pause
-            pause *= 2
-        }
-        return delay
     }
 }
 
@@ -84,10 +68,18 @@ public final class NetworkFabric: @unchecked Sendable {
         for link in [link(from: first, to: second), link(from: second, to: first)] {
             link.isCut = false
             link.stalledUntilNanoseconds = 0
-            link.extraNanoseconds = 0
-            link.lossPercent = 0
             release(link)
         }
+    }
+
+    /// Replaces a scenario's faults of one direction.
+    func set(
+        _ faults: TroubledWay.Faults, from sender: SimulatedProcess, to receiver: SimulatedProcess
+    ) {
+        let link = link(from: sender, to: receiver)
+        link.way.faults = faults
+        link.isCut = link.way.isCut
+        release(link)
     }
 
     /// Ends all faults.
@@ -144,18 +136,28 @@ public final class NetworkFabric: @unchecked Sendable {
     /// The same over a link that was looked up before.
     func carry(
         _ kind: StepKind, over link: Link, to receiver: SimulatedProcess,
-        notBefore earliest: Int64 = 0, _ arrival: @escaping () -> Void
+        notBefore earliest: Int64 = 0, fate: TroubledWay.Fate? = nil,
+        _ arrival: @escaping () -> Void
     ) -> Int64 {
-        let time = max(
-            world.elapsedNanoseconds + link.draw(&random), earliest)
-        world.schedule(kind, subject: receiver.identifier, atNanoseconds: time) { [world] in
+        let delay = (fate ?? self.fate(on: link))?.delay.wholeNanoseconds ?? 0
+        let time = max(world.elapsedNanoseconds + link.latency.draw(&random) + delay, earliest)
+        world.schedule(kind, subject: receiver.identifier, atNanoseconds: time) {
+            [world = world!] in
             if link.isBlocked(at: world.elapsedNanoseconds) {
+                link.way.noteHeld()
                 link.held.append(arrival)
             } else {
                 arrival()
             }
         }
         return time
+    }
+
+    /// Nil for a link without faults of a scenario.
+    func fate(on link: Link, byteCount: Int = 0, isClosing: Bool = false) -> TroubledWay.Fate? {
+        guard !link.way.faults.isEmpty else { return nil }
+        return link.way.pass(
+            byteCount: byteCount, isClosing: isClosing, on: .stream, at: world.elapsed, &random)
     }
 
     func listener(at address: SocketAddress) -> SimulatedListener? { listeners[address] }
@@ -208,7 +210,7 @@ public final class NetworkFabric: @unchecked Sendable {
         guard !link.isBlocked(at: world.elapsedNanoseconds) else { return }
         let held = link.held
         link.held = []
-        let latency = link.draw(&random)
+        let latency = link.latency.draw(&random)
         for (index, arrival) in held.enumerated() {
             world.schedule(.link, subject: 0, afterNanoseconds: latency + Int64(index)) {
                 [world] in

@@ -17,6 +17,8 @@ public struct DiskCounters: Hashable, Sendable {
 public final class SimulatedDisk: @unchecked Sendable {
     public private(set) var counters = DiskCounters()
     public var faults = DiskFaults()
+    /// Writes and new files that `faults.isFull` has refused.
+    private(set) var refusedCount = 0
 
     private var names = DiskNames()
     private var random: SeededRandom
@@ -108,7 +110,7 @@ public final class SimulatedDisk: @unchecked Sendable {
         case nil:
             guard create else { throw .make("open", path, .notFound) }
             try requireDirectory(DiskNames.parent(of: path), for: "open")
-            guard !faults.isFull else { throw .make("open", path, .noSpace) }
+            guard !refuses() else { throw .make("open", path, .noSpace) }
             let file = DiskFile()
             names.apply([(path, .file(file))])
             return file
@@ -177,9 +179,14 @@ public final class SimulatedDisk: @unchecked Sendable {
         file.synchronize()
     }
 
+    private func refuses() -> Bool {
+        if faults.isFull { refusedCount += 1 }
+        return faults.isFull
+    }
+
     private func hasRoom(for byteCount: Int, in file: DiskFile) -> Bool {
         guard byteCount > file.current.byteCount else { return true }
-        if faults.isFull { return false }
+        if refuses() { return false }
         guard let capacity = faults.capacityByteCount else { return true }
         return usedByteCount - file.current.byteCount + byteCount <= capacity
     }

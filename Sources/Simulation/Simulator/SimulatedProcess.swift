@@ -40,6 +40,10 @@ public final class SimulatedProcess: CustomStringConvertible, @unchecked Sendabl
     private var workersStallUntilNanoseconds: Int64 = 0
     private var actionsOnResume: [() -> Void] = []
     var random: SeededRandom
+    /// Added to the time of each work: a slow disk.
+    var workDelay = Duration.zero
+    /// Works that a slow or stalled disk has delayed.
+    var delayedWorkCount = 0
 
     init(world: World, name: String, identifier: Int) {
         self.world = world
@@ -152,6 +156,11 @@ public final class SimulatedProcess: CustomStringConvertible, @unchecked Sendabl
         max(0, workersStallUntilNanoseconds - world.elapsedNanoseconds)
     }
 
+    func endWorkerStall() {
+        workersStallUntilNanoseconds = 0
+        incarnation?.wakeWorkers()
+    }
+
     func onResume(_ action: @escaping () -> Void) {
         actionsOnResume.append(action)
     }
@@ -209,6 +218,8 @@ public final class Incarnation: @unchecked Sendable {
         workers.append(worker)
         return worker
     }
+
+    func wakeWorkers() { for worker in workers { worker.wake() } }
 
     func die(_ kind: CrashKind) {
         guard isAlive else { return }

@@ -1,3 +1,4 @@
+import Chaos
 import DequeModule
 import Environment
 import Primitives
@@ -21,6 +22,8 @@ final class SimulatedStream: ByteStream, @unchecked Sendable {
     private enum Segment {
         case bytes([UInt8])
         case end
+        /// Bytes that fail the receiver's check.
+        case damaged
     }
 
     private let identifier: Int
@@ -204,9 +207,12 @@ final class SimulatedStream: ByteStream, @unchecked Sendable {
 
     private func send(_ segment: Segment) {
         guard let peer, let link else { return }
-        segments.append(segment)
+        let byteCount = if case .bytes(let bytes) = segment { bytes.count } else { 0 }
+        let fate = world.fabric.fate(on: link, byteCount: byteCount, isClosing: byteCount == 0)
+        segments.append(fate?.isDamaged == true ? .damaged : segment)
         lastArrivalNanoseconds = world.fabric.carry(
-            .segment, over: link, to: peer.process, notBefore: lastArrivalNanoseconds + 1
+            .segment, over: link, to: peer.process, notBefore: lastArrivalNanoseconds + 1,
+            fate: fate
         ) { [self] in
             // Arrivals come in order, whatever was held on the way.
             if let first = segments.popFirst() { peer.arrived(first) }
@@ -218,8 +224,9 @@ final class SimulatedStream: ByteStream, @unchecked Sendable {
     }
 
     private func sendReset() {
-        guard let peer else { return }
-        _ = world.fabric.carry(.segment, from: process, to: peer.process) {
+        guard let peer, let link else { return }
+        let fate = world.fabric.fate(on: link, isClosing: true)
+        _ = world.fabric.carry(.segment, over: link, to: peer.process, fate: fate) {
             peer.fail(.reset(reason: "connection reset by peer"))
         }
     }
@@ -272,6 +279,9 @@ final class SimulatedStream: ByteStream, @unchecked Sendable {
         case (.bytes, .closing), (.bytes, .ended):
             // They will never be read, so that the system breaks the stream.
             sendReset()
+        case (.damaged, _):
+            sendReset()
+            fail(.reset(reason: "a message was damaged"))
         case (.end, .open):
             isEndReceived = true
             queueDelivery()

@@ -1,5 +1,6 @@
 import DequeModule
 public import Environment
+import Primitives
 
 /// A thread for blocking work, in the world: each work takes a seeded while, in order, and is done
 /// at one instant; its completion follows on the loop. A crash may fall between the two.
@@ -14,6 +15,9 @@ public final class SimulatedWorker: BlockingWorker, @unchecked Sendable {
     private let loop: SimulatedLoop
     private var waiting = Deque<Submission>()
     private var isBusy = false
+    private var isStalled = false
+    /// Only the newest wait counts.
+    private var waitCount = 0
     private var isAlive = true
     /// Completions come in the order of the work.
     private var lastCompletionNanoseconds: Int64 = 0
@@ -41,16 +45,26 @@ public final class SimulatedWorker: BlockingWorker, @unchecked Sendable {
     private func takeUp() {
         guard isAlive, !waiting.isEmpty else { return }
         isBusy = true
-        wait(world.parameters.workLatency.draw(&process.random))
+        let delay = process.workDelay.wholeNanoseconds
+        if delay > 0 { process.delayedWorkCount += 1 }
+        wait(world.parameters.workLatency.draw(&process.random) + delay)
     }
 
+    /// A stall has ended before its time.
+    func wake() { if isStalled { wait(0) } }
+
     private func wait(_ nanoseconds: Int64) {
+        waitCount += 1
+        let turn = waitCount
         world.schedule(.work, subject: loop.identifier, afterNanoseconds: nanoseconds) { [self] in
-            guard isAlive else { return }
+            guard isAlive, turn == waitCount else { return }
+            isStalled = false
             if process.isPaused { return process.onResume { self.wait(0) } }
             let stall = process.remainingWorkerStallNanoseconds
-            if stall > 0 { return wait(stall) }
-            perform()
+            guard stall > 0 else { return perform() }
+            isStalled = true
+            process.delayedWorkCount += 1
+            wait(stall)
         }
     }
 

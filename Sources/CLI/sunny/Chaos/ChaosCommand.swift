@@ -19,7 +19,7 @@ struct ChaosCommand: ParsableCommand {
         subcommands: [
             ChaosListCommand.self, ChaosExplainCommand.self, ChaosRunCommand.self,
             ChaosReplayCommand.self, ChaosPreviewCommand.self, ChaosAbortCommand.self,
-            ChaosShopCommand.self,
+            ChaosShopCommand.self, ChaosRandomCommand.self, ChaosGuardCommand.self,
         ])
 }
 
@@ -39,6 +39,9 @@ struct ScenarioOption: ParsableArguments {
         return "/\(prefix)/share/sunny/chaos"
     }
 
+    /// The option again, for a command that replays a scenario of the folder.
+    var arguments: [String] { folder.map { ["--scenarios", $0] } ?? [] }
+
     private static let ending = ".yaml"
 
     func names() throws(CommandFailure) -> [String] {
@@ -52,7 +55,9 @@ struct ScenarioOption: ParsableArguments {
     }
 
     /// Reads a scenario by its name in the folder, or by its path.
-    func read(_ name: String) throws(CommandFailure) -> ChaosScenario {
+    func read(_ name: String, for running: ChaosCluster? = nil) throws(CommandFailure)
+        -> ChaosScenario
+    {
         let isPath = name.hasSuffix(Self.ending)
         let path = isPath ? name : "\(place)/\(name)\(Self.ending)"
         guard let bytes = Files.read(path) else {
@@ -63,7 +68,7 @@ struct ScenarioOption: ParsableArguments {
         }
         let title = path.split(separator: "/").last.map { $0.dropLast(Self.ending.count) }
         var scenario = try ScenarioFile.read(
-            bytes, name: title.map(String.init) ?? name, file: path)
+            bytes, name: title.map(String.init) ?? name, file: path, for: running)
         if isPath { scenario.path = path }
         return scenario
     }

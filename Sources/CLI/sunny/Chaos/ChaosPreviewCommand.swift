@@ -6,13 +6,13 @@ import Settings
 
 struct ChaosPreviewCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "preview", abstract: "Show whom a scenario would meet, and when.",
+        commandName: "preview", abstract: "Show which machines a scenario would meet, and when.",
         discussion: """
             EXAMPLE:
               sunny chaos preview leader-killed --seed 7
 
             Nothing is started. What leads at a moment is known only then: here node1 leads \
-            everything.
+            everything, and steps that wait for a condition are left out.
             """)
 
     @Argument(help: "A scenario's name, or its file.")
@@ -57,7 +57,7 @@ struct ChaosPreviewCommand: ParsableCommand {
             }
             now += .milliseconds(50)
         }
-        var table = TextTable("AT", "FAULT", "", "WHOM")
+        var table = TextTable("AT", "FAULT", "", "TARGET")
         for line in lines {
             table.add(
                 ChaosText.time(.milliseconds(line.milliseconds)), line.fault, line.what,
@@ -80,16 +80,7 @@ struct ChaosAbortCommand: ParsableCommand {
             """)
 
     func run() throws {
-        let folders = Files.names(in: "/tmp").filter { $0.hasPrefix("sunny-chaos-") }
-        let harnesses = folders.compactMap { folder -> pid_t? in
-            let path = "/tmp/\(folder)/harness.pid"
-            let text = String(decoding: Files.read(path) ?? [], as: UTF8.self)
-            guard let pid = pid_t(text), pid > 1,
-                let command = Files.read("/proc/\(pid)/cmdline"),
-                String(decoding: command, as: UTF8.self).contains("chaos")
-            else { return nil }
-            return pid
-        }
+        let harnesses = RunFolder.harnesses
         guard !harnesses.isEmpty else {
             throw CommandFailure(
                 .usage, "no scenario runs here",

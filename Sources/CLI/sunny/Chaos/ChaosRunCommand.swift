@@ -1,13 +1,9 @@
 import AdminPages
-import ArgumentParser
-import Chaos
-import Dispatch
-import Glibc
+public import ArgumentParser
+public import Chaos
 import Settings
-import Simulator
-import Synchronization
 
-/// Where reports go, and how many scenarios run at the same time.
+/// Where reports go.
 struct ChaosReportOption: ParsableArguments {
     @Option(help: "Write a page for people to this file.", completion: .file(extensions: ["html"]))
     var page: String?
@@ -47,6 +43,8 @@ struct ChaosRunCommand: ParsableCommand {
               sunny chaos run leader-killed --page report.html
               sunny chaos run --all --junit chaos.xml
               sunny chaos run Chaos/mine.yaml --seed 7
+              sudo sunny chaos run minority-partitioned --backend host
+              sunny chaos run follower-killed --dir /tmp/shop --may-touch eu-1,us-1,ap-1
 
             Exit code 0 when every promise was kept, 1 when one was broken, a fault had no effect \
             or a figure was out of its bound.
@@ -62,11 +60,16 @@ struct ChaosRunCommand: ParsableCommand {
     var seed: UInt64?
 
     @Option(
-        help: "simulated (whole nodes in virtual time) or proxy (real processes on this machine).")
-    var backend = ChaosBackendArgument.simulated
+        help: """
+            simulated (whole nodes in virtual time; the default), proxy (real processes), or host \
+            (real processes in network namespaces, as root).
+            """)
+    var backend: ChaosBackend?
 
-    @Option(help: "How many simulated scenarios run at the same time.")
-    var jobs = 2
+    @Option(help: "How many scenarios run at the same time. [default: 2 simulated ones, or 1]")
+    var jobs: Int?
+
+    @OptionGroup var running: ForeignClusterOption
 
     @Flag(help: "Print every step of the simulated world. With one scenario only.")
     var trace = false
@@ -81,22 +84,24 @@ struct ChaosRunCommand: ParsableCommand {
         guard !trace || names.count == 1 else {
             throw ValidationError("--trace goes with one scenario")
         }
-        guard (1...64).contains(jobs) else { throw ValidationError("--jobs takes 1 to 64") }
+        guard running.dir == nil || backend == nil && jobs == nil && !all else {
+            throw ValidationError("--dir goes without --backend, --jobs and --all")
+        }
+        guard (1...64).contains(jobs ?? 1) else { throw ValidationError("--jobs takes 1 to 64") }
     }
 
     func run() throws {
+        let foreign = try running.dir.map { try ForeignCluster(dir: $0, mayTouch: running.names) }
         // All are read before the first begins.
         let wanted = try (all ? scenarios.names() : names).map { name throws(CommandFailure) in
-            var scenario = try scenarios.read(name)
+            var scenario = try scenarios.read(name, for: foreign?.cluster)
             if let seed { scenario.seed = seed }
             return scenario
         }
-        var player = ChaosPlayer(
-            output: reports.output, backend: backend.backend, isLive: wanted.count == 1)
-        player.isTraced = trace
-        let possible = all ? player.possible(of: wanted) : wanted
-        try player.check(possible)
-        try reports.report(try player.play(possible, jobs: backend == .simulated ? jobs : 1))
+        let player = ChaosPlayer(
+            output: reports.output, backend: backend ?? (foreign == nil ? .simulated : .proxy),
+            options: scenarios.arguments, foreign: foreign, isTraced: trace)
+        try reports.report(try player.play(all ? player.possible(of: wanted) : wanted, jobs: jobs))
     }
 }
 
@@ -135,134 +140,9 @@ struct ChaosReplayCommand: ParsableCommand {
         }
         let backend = played.first.flatMap { ChaosBackend(rawValue: $0.backend) } ?? .simulated
         let player = ChaosPlayer(
-            output: reports.output, backend: backend, isLive: wanted.count == 1)
-        try player.check(wanted)
-        try reports.report(try player.play(wanted, jobs: backend == .simulated ? 2 : 1))
+            output: reports.output, backend: backend, options: scenarios.arguments)
+        try reports.report(try player.play(wanted, jobs: nil))
     }
 }
 
-/// Plays scenarios side by side, and prints each verdict when it is there.
-struct ChaosPlayer {
-    let output: OutputOption
-    let backend: ChaosBackend
-    /// Whether progress is printed within a scenario.
-    let isLive: Bool
-    var isTraced = false
-
-    /// Leaves out what the back-end cannot play, and says so.
-    func possible(of scenarios: [ChaosScenario]) -> [ChaosScenario] {
-        scenarios.filter { scenario in
-            let obstacle = scenario.steps.lazy.compactMap { $0.fault.obstacle(on: backend) }.first
-            if let obstacle { output.tellProgress("skipped \(scenario.name): \(obstacle)") }
-            return obstacle == nil
-        }
-    }
-
-    /// Refuses scenarios that the back-end cannot play, before anything is started.
-    func check(_ scenarios: [ChaosScenario]) throws(CommandFailure) {
-        for scenario in scenarios {
-            for step in scenario.steps {
-                guard let obstacle = step.fault.obstacle(on: backend) else { continue }
-                throw CommandFailure(
-                    .usage, "\(step.fault.rawValue) is not possible here: \(obstacle)",
-                    at: "\(scenario.name), line \(step.line)",
-                    remedy: "take another back-end: --backend "
-                        + (backend == .simulated ? "proxy" : "simulated"))
-            }
-        }
-    }
-
-    func play(_ scenarios: [ChaosScenario], jobs: Int) throws -> [ChaosVerdict] {
-        guard backend == .simulated else {
-            // Before any other thread begins, so that signals come here.
-            let signals = Signals(SIGINT, SIGTERM)
-            return try scenarios.map { try play($0, signals) }
-        }
-        let verdicts = Mutex([Int: Result<ChaosVerdict, any Error>]())
-        let next = Mutex(0)
-        DispatchQueue.concurrentPerform(iterations: min(jobs, scenarios.count)) { _ in
-            while true {
-                let place = next.withLock { next in
-                    defer { next += 1 }
-                    return next
-                }
-                guard place < scenarios.count else { return }
-                let result = Result { try play(scenarios[place]) }
-                verdicts.withLock { $0[place] = result }
-            }
-        }
-        let played = verdicts.withLock { $0 }
-        return try scenarios.indices.compactMap { try played[$0]?.get() }
-    }
-
-    /// Plays a scenario with real processes.
-    private func play(_ scenario: ChaosScenario, _ signals: Signals) throws -> ChaosVerdict {
-        let run = try ProcessChaos(scenario, signals: signals) { time, line in tell(time, line) }
-        return conclude(scenario, run.play(), " --backend \(backend.rawValue)")
-    }
-
-    private func play(_ scenario: ChaosScenario) throws -> ChaosVerdict {
-        let trace: (@Sendable (String) -> Void)? =
-            isTraced ? { @Sendable line in Console.print(line) } : nil
-        let seen = try SimulatedChaos.run(scenario, onTraceLine: trace) { time, line in
-            tell(time, line)
-        }
-        return conclude(scenario, seen, "")
-    }
-
-    private func conclude(
-        _ scenario: ChaosScenario, _ seen: ChaosObservation, _ options: String
-    ) -> ChaosVerdict {
-        let verdict = ChaosVerdict(
-            scenario, on: backend, seen,
-            replay: "sunny chaos run \(Self.shellWord(scenario.path ?? scenario.name)) --seed "
-                + "\(scenario.seed)" + options)
-        output.tellProgress(verdict.summary)
-        return verdict
-    }
-
-    /// A text as a shell takes it for one word.
-    private static func shellWord(_ text: String) -> String {
-        let isPlain = text.allSatisfy {
-            $0.isASCII && ($0.isLetter || $0.isNumber || "._/-".contains($0))
-        }
-        return isPlain ? text : "'" + text.replacing("'", with: "'\\''") + "'"
-    }
-
-    private func tell(_ time: Duration, _ line: String) {
-        guard isLive, output.format == .text else { return }
-        Console.progress("\(ChaosText.time(.seconds(time / .seconds(1))))  \(line)")
-    }
-}
-
-extension ChaosVerdict {
-    /// The verdict in a line, and below it what is wrong.
-    fileprivate var summary: String {
-        var lines = ["\(isPassed ? "passed" : "FAILED")  \(scenario)"]
-        if let abortReason { lines.append("  aborted: \(abortReason)") }
-        for promise in promises where !promise.isKept {
-            lines.append("  broken: \(promise.promise)")
-            lines += promise.details.prefix(5).map { "    \($0)" }
-        }
-        for figure in figures where !figure.isKept {
-            lines.append("  \(figure.what): it is \(figure.value ?? "not known")")
-        }
-        for step in steps where step.evidence == nil {
-            lines.append("  \(step.name): \(step.fault) had no effect")
-        }
-        if !isPassed { lines.append("  again: \(replay)") }
-        return lines.joined(separator: "\n")
-    }
-}
-
-enum ChaosBackendArgument: String, ExpressibleByArgument, CaseIterable {
-    case simulated, proxy, host
-
-    var backend: ChaosBackend {
-        switch self {
-        case .simulated: .simulated
-        case .proxy: .proxy
-        case .host: .host
-        }
-    }
-}
+extension ChaosBackend: ExpressibleByArgument {}

@@ -87,12 +87,9 @@ struct ChaosShopCommand: ParsableCommand {
 
     func run() throws {
         let (node, _) = try merchant.place()
-        guard let proxy = ShopProxy(to: node, port: port) else {
-            throw CommandFailure(
-                .unavailable, "the port is taken", at: "127.0.0.1", remedy: "name another: --port")
-        }
-        defer { proxy.close() }
-        setenv("SUNNY_API", "http://127.0.0.1:\(proxy.port)", 1)
+        let proxy = try ShopProxy(to: node, port: port)
+        defer { proxy.server.close() }
+        setenv("SUNNY_API", "http://\(proxy.server.address)", 1)
         if let webhook { setenv("SUNNY_WEBHOOK_SECRET", try subscribe(webhook), 1) }
         let before = Set(try payments().map(\.id))
         var ordered: [(fault: OrderedFault, payments: Set<String>)] = []

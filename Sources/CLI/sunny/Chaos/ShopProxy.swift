@@ -1,40 +1,25 @@
 import Environment
 import Foundation
 import Glibc
+import Settings
 import Synchronization
 
 /// Passes a shop's requests on to a node, and orders a fault for some of them.
 final class ShopProxy: Sendable {
-    let port: UInt16
+    let server: LocalServer
     private let node: SocketAddress
     private let state = Mutex(State())
 
     private struct State {
         var fault: String?
         var requestCount = 0
-        var isClosed = false
     }
 
-    /// Nil when there is no free port.
-    init?(to node: SocketAddress, port wanted: UInt16?) {
-        guard let port = wanted ?? LocalSocket.freePorts(1)?.first,
-            let listener = LocalSocket.openListener(port)
-        else { return nil }
-        self.port = port
+    init(to node: SocketAddress, port: UInt16?) throws(CommandFailure) {
         self.node = node
-        Thread.detachNewThread { [self] in
-            while !state.withLock({ $0.isClosed }) {
-                guard let (client, _) = LocalSocket.nextConnection(listener) else { continue }
-                Thread.detachNewThread { [self] in
-                    serve(client)
-                    Glibc.close(client)
-                }
-            }
-            Glibc.close(listener)
-        }
+        server = try LocalServer(port: port)
+        server.start { [self] client, _ in serve(client) }
     }
-
-    func close() { state.withLock { $0.isClosed = true } }
 
     /// Requests that change something get this fault from now on, until there is another.
     func order(_ fault: String?) { state.withLock { $0.fault = fault } }

@@ -71,6 +71,8 @@ struct DemoSettings: Codable, Sendable {
         var controlPort: UInt16 = 0
         /// Where nodes connect instead, if something relays their messages.
         var relayPort: UInt16?
+        /// Another address of the loopback than 127.0.0.1.
+        var host: String?
     }
 
     struct Node: Codable, Sendable {
@@ -85,6 +87,9 @@ struct DemoSettings: Codable, Sendable {
         var peerPort: UInt16
         /// Where the node itself listens, if something relays its peers' messages.
         var listenPort: UInt16?
+        /// Another address of the loopback than 127.0.0.1.
+        var host: String?
+        var zone: String?
     }
 
     struct Signer: Codable, Sendable {

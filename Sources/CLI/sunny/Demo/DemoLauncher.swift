@@ -20,6 +20,7 @@ struct DemoLauncher: Sendable {
     func startAcquirer(
         _ settings: inout DemoSettings.Acquirer
     ) throws(CommandFailure) -> DemoFile.Acquirer {
+        let host = settings.host ?? "127.0.0.1"
         let journal = folder.journal(of: settings.id)
         let ports = folder.portsFile(of: settings.id)
         Files.remove(ports)
@@ -27,8 +28,8 @@ struct DemoLauncher: Sendable {
         let process = try DemoProcess.start(
             settings.id,
             [
-                "acquirer", "--id", settings.id, "--listen", "127.0.0.1:\(settings.port)",
-                "--control", "127.0.0.1:\(settings.controlPort)", "--journal", journal,
+                "acquirer", "--id", settings.id, "--listen", "\(host):\(settings.port)",
+                "--control", "\(host):\(settings.controlPort)", "--journal", journal,
             ] + supervision(ports), mark: journal, log: folder.log(of: settings.id))
         let addresses = try waitForAddresses(of: process, ports)
         guard let address = addresses["address"], let control = addresses["control"] else {
@@ -234,25 +235,25 @@ enum DemoConfiguration {
             nodes: demo.nodes.map { node in
                 ClusterPlan.Node(
                     id: MemberID(node.number), name: node.id, region: node.region,
-                    address: local(node.peerPort))
+                    zone: node.zone ?? "", address: local(node.peerPort, node.host))
             })
         var template = NodeFileTemplate(
             heading: "# Written by sunny demo, and again at each start.",
             clusterName: clusterName, plan: plan, jurisdiction: "world",
-            dataDirectory: node.id, httpAddress: local(node.httpPort),
-            adminAddress: local(node.adminPort), vaultKeyFile: "vault.key",
+            dataDirectory: node.id, httpAddress: local(node.httpPort, node.host),
+            adminAddress: local(node.adminPort, node.host), vaultKeyFile: "vault.key",
             credentialFolder: "\(node.id).tls", signer: demo.signer.map { local($0.port) },
             links: demo.acquirers.map {
-                NodeFileTemplate.Link(name: $0.id, address: local($0.relayPort ?? $0.port))
+                NodeFileTemplate.Link(name: $0.id, address: local($0.relayPort ?? $0.port, $0.host))
             }, merchant: demo.keys.section(name: "Demo shop"))
         template.allowsPrivateWebhooks = true
-        template.peerListener = node.listenPort.map { local($0) }
-        template.https = (local(node.httpsPort ?? 0), "https/node.crt", "https/node.key")
+        template.peerListener = node.listenPort.map { local($0, node.host) }
+        template.https = (local(node.httpsPort ?? 0, node.host), "https/node.crt", "https/node.key")
         template.operatorAuthorities = "authority/authority.crt"
         return template.text
     }
 
-    private static func local(_ port: UInt16) -> SocketAddress {
-        SocketAddress(host: "127.0.0.1", port: port)
+    private static func local(_ port: UInt16, _ host: String? = nil) -> SocketAddress {
+        SocketAddress(host: host ?? "127.0.0.1", port: port)
     }
 }

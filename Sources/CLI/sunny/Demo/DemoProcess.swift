@@ -71,6 +71,12 @@ struct DemoProcess: Sendable {
         return !isOver || Files.names(in: "/proc/\(pid)/task").count > 1
     }
 
+    /// Whether a signal has stopped the process with this number.
+    static func isStopped(_ pid: pid_t) -> Bool {
+        let text = String(decoding: Files.read("/proc/\(pid)/stat") ?? [], as: UTF8.self)
+        return text.split(separator: ")").last?.hasPrefix(" T") ?? false
+    }
+
     private static func names(_ command: String) -> Bool {
         command == "node" || command == "acquirer" || command == "cluster"
     }

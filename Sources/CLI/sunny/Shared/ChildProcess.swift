@@ -1,19 +1,49 @@
-import Foundation
+import Glibc
 
 /// A program that is run to its end.
 enum ChildProcess {
-    /// Its exit code and standard output; nil when it cannot be started.
+    /// Its exit code, as a shell has it, and standard output; nil when it cannot be started. It is
+    /// started by the calling thread, and so in that thread's network namespace.
     static func run(_ program: String, _ arguments: [String]) -> (code: Int32, output: String)? {
-        let process = Process()
-        process.executableURL = URL(filePath: program)
-        process.arguments = arguments
-        let output = Pipe()
-        process.standardOutput = output
-        process.standardError = FileHandle.nullDevice
-        guard (try? process.run()) != nil else { return nil }
-        let text = String(
-            decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
-        process.waitUntilExit()
-        return (process.terminationStatus, text)
+        // Unlike a pipe's, these ends are never inherited by the children of other threads.
+        var ends: [Int32] = [0, 0]
+        let type = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
+        guard socketpair(AF_UNIX, type, 0, &ends) == 0 else { return nil }
+        defer { close(ends[0]) }
+        let pid = start(program, arguments, output: ends[1])
+        close(ends[1])
+        guard let pid else { return nil }
+        var output: [UInt8] = []
+        var buffer = [UInt8](repeating: 0, count: 64 << 10)
+        while case let count = read(ends[0], &buffer, buffer.count),
+            count > 0 || count < 0 && errno == EINTR
+        {
+            output += buffer[..<max(0, count)]
+        }
+        var status: Int32 = 0
+        while waitpid(pid, &status, 0) < 0, errno == EINTR {}
+        let signal = status & 0x7F
+        return (
+            signal == 0 ? status >> 8 & 0xFF : Signals.status(of: signal),
+            String(decoding: output, as: UTF8.self)
+        )
+    }
+
+    /// Runs this program again.
+    static func sunny(_ arguments: [String]) -> (code: Int32, output: String)? {
+        run("/proc/self/exe", arguments)
+    }
+
+    private static func start(_ program: String, _ arguments: [String], output: Int32) -> pid_t? {
+        var actions = posix_spawn_file_actions_t()
+        posix_spawn_file_actions_init(&actions)
+        defer { posix_spawn_file_actions_destroy(&actions) }
+        posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO)
+        posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0)
+        var pid: pid_t = 0
+        let code = withCStrings([program] + arguments) {
+            posix_spawn(&pid, program, &actions, nil, $0, environ)
+        }
+        return code == 0 ? pid : nil
     }
 }

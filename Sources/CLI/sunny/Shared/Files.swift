@@ -10,20 +10,6 @@ enum Files {
         FileManager.default.contents(atPath: path).map { Array($0) }
     }
 
-    /// Reads a file that the system makes up: it has no size, and may be long. Empty when there is
-    /// none.
-    static func readSystemFile(_ path: String) -> [UInt8] {
-        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { return [] }
-        defer { close(descriptor) }
-        var content: [UInt8] = []
-        var buffer = [UInt8](repeating: 0, count: 64 << 10)
-        while case let count = Glibc.read(descriptor, &buffer, buffer.count), count > 0 {
-            content += buffer[..<count]
-        }
-        return content
-    }
-
     static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
     /// The names in a folder, sorted.

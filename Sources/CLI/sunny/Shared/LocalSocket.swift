@@ -1,8 +1,12 @@
 import Environment
 import Glibc
+import Synchronization
 
 /// Blocking TCP to processes on this machine.
 enum LocalSocket {
+    /// A child that inherited a socket would keep its connection open.
+    private static let streamType = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
+
     /// Connects, sends `text`, ends the sending side where `endsSending`, and returns all bytes
     /// until the other side closes; nil without a listener or when a step takes more than
     /// `seconds`.
@@ -56,7 +60,7 @@ enum LocalSocket {
 
     /// Whether the loopback's port is free now.
     static func isFree(_ port: UInt16) -> Bool {
-        let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+        let descriptor = socket(AF_INET, streamType, 0)
         guard descriptor >= 0 else { return false }
         defer { close(descriptor) }
         var reuse: Int32 = 1
@@ -67,13 +71,20 @@ enum LocalSocket {
         }
     }
 
+    /// Ports that `freePorts` has returned lately: another thread may be about to listen there.
+    private static let offeredPorts = Mutex(Set<UInt16>())
+
     /// Ports of the loopback that are free now and differ; nil when not so many were found. They
     /// are below those that the system gives to outgoing connections, so that they stay free.
     static func freePorts(_ count: Int) -> [UInt16]? {
         var ports: [UInt16] = []
         for _ in 0..<(count * 100) where ports.count < count {
             let port = UInt16.random(in: 20_000..<32_000)
-            if !ports.contains(port), isFree(port) { ports.append(port) }
+            let isNew = offeredPorts.withLock { offered in
+                if offered.count >= 6000 { offered = Set(ports) }
+                return offered.insert(port).inserted
+            }
+            if isNew, isFree(port) { ports.append(port) }
         }
         return ports.count == count ? ports : nil
     }
@@ -82,8 +93,8 @@ enum LocalSocket {
     /// gives none.
     static func pair() -> (Int32, Int32)? {
         let (listener, client) = (
-            socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0),
-            socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+            socket(AF_INET, streamType, 0),
+            socket(AF_INET, streamType, 0)
         )
         defer { close(listener) }
         var name = sockaddr_in()
@@ -115,7 +126,9 @@ enum LocalSocket {
 
     /// A connection to the first that takes one of the addresses that the host has: a listener is
     /// at one of them only, where a name such as localhost has an IPv4 and an IPv6 address.
-    static func connect(to address: SocketAddress, seconds: Int) -> Int32? {
+    static func connect(to address: SocketAddress, from source: String? = nil, seconds: Int)
+        -> Int32?
+    {
         var hints = addrinfo()
         hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
         hints.ai_flags = AI_NUMERICSERV
@@ -124,21 +137,30 @@ enum LocalSocket {
         defer { freeaddrinfo(found) }
         var next = found
         while let candidate = next?.pointee {
-            if let descriptor = connect(to: candidate, seconds: seconds) { return descriptor }
+            if let descriptor = connect(to: candidate, from: source, seconds: seconds) {
+                return descriptor
+            }
             next = candidate.ai_next
         }
         return nil
     }
 
-    private static func connect(to candidate: addrinfo, seconds: Int) -> Int32? {
+    private static func connect(to candidate: addrinfo, from source: String?, seconds: Int)
+        -> Int32?
+    {
         let descriptor = socket(
-            candidate.ai_family, candidate.ai_socktype, candidate.ai_protocol)
+            candidate.ai_family, streamType, candidate.ai_protocol)
         guard descriptor >= 0 else { return nil }
         var limit = timeval(tv_sec: seconds, tv_usec: 0)
         let limitSize = socklen_t(MemoryLayout<timeval>.size)
         setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &limit, limitSize)
         setsockopt(descriptor, SOL_SOCKET, SO_SNDTIMEO, &limit, limitSize)
-        guard Glibc.connect(descriptor, candidate.ai_addr, candidate.ai_addrlen) == 0 else {
+        let isBound = source.map { host in
+            withName(SocketAddress(host: host, port: 0)) { bind(descriptor, $0, $1) == 0 }
+        }
+        guard isBound != false,
+            Glibc.connect(descriptor, candidate.ai_addr, candidate.ai_addrlen) == 0
+        else {
             close(descriptor)
             return nil
         }
@@ -183,14 +205,14 @@ enum LocalSocket {
 // MARK: Listening
 
 extension LocalSocket {
-    /// Listens at a port of the loopback; nil when it is taken.
-    static func openListener(_ port: UInt16) -> Int32? {
-        let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+    /// Nil when the address is taken.
+    static func openListener(at address: SocketAddress) -> Int32? {
+        let descriptor = socket(AF_INET, streamType, 0)
         guard descriptor >= 0 else { return nil }
         var reuse: Int32 = 1
         setsockopt(
             descriptor, SOL_SOCKET, SO_REUSEADDR, &reuse, socklen_t(MemoryLayout<Int32>.size))
-        let isListening = withName(SocketAddress(host: "127.0.0.1", port: port)) {
+        let isListening = withName(address) {
             bind(descriptor, $0, $1) == 0 && Glibc.listen(descriptor, 128) == 0
         }
         guard isListening else {
@@ -200,8 +222,8 @@ extension LocalSocket {
         return descriptor
     }
 
-    /// The next connection and its caller's port; nil after a second without one.
-    static func nextConnection(_ listener: Int32) -> (descriptor: Int32, port: UInt16)? {
+    /// The next connection and its caller's host; nil after a second without one.
+    static func nextConnection(_ listener: Int32) -> (descriptor: Int32, host: String)? {
         var waiting = pollfd(fd: listener, events: Int16(POLLIN), revents: 0)
         guard poll(&waiting, 1, 1000) > 0 else { return nil }
         var name = sockaddr_in()
@@ -211,7 +233,10 @@ extension LocalSocket {
                 Glibc.accept(listener, $0, &size)
             }
         }
-        return descriptor < 0 ? nil : (descriptor, UInt16(bigEndian: name.sin_port))
+        guard descriptor >= 0 else { return nil }
+        _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
+        let parts = withUnsafeBytes(of: name.sin_addr) { $0.map { "\($0)" } }
+        return (descriptor, parts.joined(separator: "."))
     }
 
     static func sendAll(_ descriptor: Int32, _ bytes: [UInt8]) -> Bool {

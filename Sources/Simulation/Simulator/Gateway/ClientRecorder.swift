@@ -27,6 +27,9 @@ struct ClientRequest {
         if case .command(_, let key) = question { key } else { nil }
     }
 
+    /// Whether it names a test card that the bank declines.
+    var hasBadCard: Bool { body.contains("chargeDeclined") }
+
     static func retrieve(_ payment: String, id: String) -> ClientRequest {
         ClientRequest(
             payment: payment, question: .retrieve, path: "/v1/payment_intents/\(id)")
@@ -37,15 +40,18 @@ struct ClientRequest {
     }
 }
 
-/// The answers of all clients of a world: one history for each payment.
+/// The answers of all clients of a merchant: one history for each payment.
 package final class ClientRecorder {
     private let world: any GatewayFront
+    let secretKey: String
     package private(set) var history = PaymentHistory()
     package private(set) var subjects: [PaymentSubject] = []
     private var places: [String: Int] = [:]
     private var firstAnswers: [String: [UInt8]] = [:]
 
-    package init(_ world: any GatewayFront) {
+    /// - Parameter secretKey: of another merchant than the gateway's first.
+    package init(_ world: any GatewayFront, secretKey: String? = nil) {
+        self.secretKey = secretKey ?? world.secretKey
         self.world = world
     }
 
@@ -116,9 +122,9 @@ package final class ClientRecorder {
     }
 
     /// Answers under one key are equal to the byte.
-    private func checkReplay(_ key: String, _ response: APIResponse) {
+    func checkReplay(_ key: String, _ response: APIResponse) {
         if let first = firstAnswers[key] {
-            if first != response.body { world.fail("\(key): a replay with other bytes") }
+            if first != response.body { world.fail("P4 \(key): a replay with other bytes") }
         } else {
             firstAnswers[key] = response.body
         }

@@ -69,43 +69,15 @@ public enum DamageScenario {
     }
 
     /// Flips a bit of an older batch. Returns how many there were.
-    ///
-    /// Spared are batches with a record of the promises of support, as from the loss of the newest
-    /// of them no node comes back under its name.
     static func decay(_ disk: SimulatedDisk, _ random: inout SeededRandom) -> Int {
         let folder = "/data/journal"
         let segments = disk.names(in: folder).filter { $0.hasSuffix(".journal") }
         guard let segment = segments.last, let bytes = disk.contents("\(folder)/\(segment)") else {
             return 0
         }
-        // The newest are not proven to have been there.
-        let sound = batches(in: bytes).dropLast(3).filter { batch in
-            !batch.dropLast(4).contains { bytes[$0..<($0 + 4)].elementsEqual(promisesGroup) }
-        }
-        guard let batch = sound.randomElement(using: &random) else { return 0 }
-        let offset = batch.lowerBound + Int.random(in: 64..<400, using: &random)
+        guard let offset = StoredDamage.offset(inSegment: bytes, &random) else { return 0 }
         return disk.flipBit(3, ofByteAt: offset, in: "\(folder)/\(segment)") ? 1 : 0
     }
-
-    /// The places of batches: blocks that begin with their mark and have rising numbers, up to the
-    /// remains of an older segment.
-    private static func batches(in bytes: [UInt8]) -> [Range<Int>] {
-        var found: [Range<Int>] = []
-        var next: UInt64?
-        for start in stride(from: 0, to: bytes.count - blockByteCount, by: blockByteCount)
-        where bytes[start...].starts(with: Array("SBAT".utf8)) {
-            let field = bytes[(start + 8)..<(start + 16)]
-            let number = field.reversed().reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
-            guard number == next ?? number else { break }
-            next = number + 1
-            found.append(start..<start + blockByteCount)
-        }
-        return found
-    }
-
-    private static let blockByteCount = 4096
-    /// The number of the group that holds the promises, as a record has it.
-    private static let promisesGroup: [UInt8] = [255, 255, 255, 255]
 }
 
 /// The nodes' reports about their shards at the end.

@@ -35,9 +35,11 @@ package final class EventBook {
             body: body)
     }
 
-    /// Whether no event is missing between the first that came and `newest`.
+    /// Whether no event is missing between the server's first and `newest`.
     package func isWhole(through newest: UInt64) -> Bool {
-        guard let first = deliveries.keys.min(), first <= newest else { return false }
+        guard let first = deliveries.keys.min(), first <= newest,
+            deliveries[first]?.previous == 0
+        else { return false }
         // Asked after every step, where counting mostly says enough. Later events count too.
         return deliveries.count >= Int(newest - first + 1)
             && (first...newest).allSatisfy { deliveries[$0] != nil }

@@ -41,7 +41,13 @@ struct GatewayChecks {
         }
         found += moneyFaults()
         if slowest > Self.requestMax { found.append("P7 a request took \(slowest)") }
-        for client in clients { found += faults(of: client) }
+        var byOrder: [String: [Payment]] = [:]
+        for payment in payments {
+            for entry in payment.terms.metadata {
+                byOrder[entry.value, default: []].append(payment)
+            }
+        }
+        for client in clients { found += faults(of: client, byOrder) }
         return found
     }
 
@@ -128,13 +134,11 @@ struct GatewayChecks {
 
     // MARK: Clients' answers
 
-    private func faults(of client: SimulatedClient) -> [String] {
+    private func faults(of client: SimulatedClient, _ byOrder: [String: [Payment]]) -> [String] {
         var found = [String]()
         if !client.isDone { found.append("P7 a client did not come to its end") }
         for record in client.records {
-            let made = payments.filter { payment in
-                payment.terms.metadata.contains { $0.value == record.key }
-            }
+            let made = byOrder[record.key] ?? []
             if made.count > 1 { found.append("P2 \(record.key) made \(made.count) payments") }
             guard let id = record.id else { continue }
             guard let payment = made.first, "\(payment.id)" == id else {
@@ -152,7 +156,7 @@ struct GatewayChecks {
         for status in record.statuses where !mayFollow(status, final, record) {
             found.append("P1 \(record.key): was \(status), is \(final)")
         }
-        if !record.isShared, let captured = record.capturedAmount,
+        if !record.isShared, !record.isAbandoned, let captured = record.capturedAmount,
             payment.amountReceived != captured
         {
             found.append("P1 \(record.key): told of a capture of \(captured)")

@@ -61,7 +61,8 @@ final class GatewayInspection {
         let early = Set(
             recorder.subjects[..<earlyPaymentCount].map { ClientRecorder.order($0.name) })
         let payments = final.payments.filter { payment in
-            !payment.terms.metadata.contains { early.contains($0.value) }
+            payment.id.stem.slot == gateway.merchant.stem.slot
+                && !payment.terms.metadata.contains { early.contains($0.value) }
         }
         return book.violations(newest: newest, payments: payments)
     }

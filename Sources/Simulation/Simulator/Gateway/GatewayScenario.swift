@@ -111,9 +111,9 @@ public enum GatewayScenario {
             try world.run(for: .seconds(4))
             let isOver = world.elapsed >= end
             // Reading the books of every shard costs as much as some seconds of the world: until
-            // the end only that of the merchant is read, which alone has anything in it.
+            // the end only those of the merchants are read, which alone have anything in them.
             guard areClientsDone() || isOver else { continue }
-            let snapshot = try GatewaySnapshot.read(gateway, of: [gateway.askedGroup])
+            let snapshot = try GatewaySnapshot.read(gateway, of: gateway.merchantGroups)
             let isAtRest =
                 !snapshot.payments.contains { $0.hasUnfinishedWork || $0.expires != nil }
                 && snapshot.inFlightKeyCount == 0

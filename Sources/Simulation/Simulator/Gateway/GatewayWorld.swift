@@ -1,4 +1,5 @@
 import Acquirer
+import Chaos
 import Cluster
 import Environment
 import Gateway
@@ -50,6 +51,14 @@ final class GatewayWorld {
     /// The merchant's shard.
     var askedGroup: GroupID { GroupID(UInt32(merchant.stem.slot.shard(of: shardCount))) }
 
+    /// Further merchants with their keys.
+    private(set) var otherMerchants: [(id: MerchantID, secretKey: String)] = []
+    /// The shards that have merchants.
+    var merchantGroups: [GroupID] {
+        [askedGroup]
+            + otherMerchants.map { GroupID(UInt32($0.id.stem.slot.shard(of: shardCount))) }
+    }
+
     static let acquirerAddress = SocketAddress(host: "acquirer", port: 8583)
 
     /// - Parameters:
@@ -57,12 +66,13 @@ final class GatewayWorld {
     ///   - founderCount: the number of nodes at the beginning; nil to draw it.
     ///   - isSpreadOut: true for nodes on continents of their own, and not only by chance.
     ///   - jurisdictions: each has an equal part of the nodes, and of the shards.
-    ///   - regions: that of each node; nil for one each, and distances by chance.
+    ///   - places: that of each node; nil for a region each, and distances by chance.
     ///   - hostForgets: nil to draw it.
     init(
         _ world: World, nodeCount: Int, shardCount: Int = 2, grows: Bool = true,
         founderCount wanted: Int? = nil, isSpreadOut: Bool = false,
-        jurisdictions: [String] = ["eu"], regions: [String]? = nil, hostForgets: Bool? = nil
+        jurisdictions: [String] = ["eu"], places: [ChaosCluster.Place]? = nil,
+        hostForgets: Bool? = nil
     ) throws {
         self.world = world
         self.shardCount = shardCount
@@ -83,7 +93,8 @@ final class GatewayWorld {
         let planned = (1...nodeCount).map { number in
             ClusterPlan.Node(
                 id: number <= founderCount ? MemberID(UInt64(number)) : nil, name: "node\(number)",
-                region: regions?[number - 1] ?? "region\(number)",
+                region: places?[number - 1].region ?? "region\(number)",
+                zone: places?[number - 1].zone ?? "",
                 jurisdiction: jurisdictions[(number - 1) * jurisdictions.count / nodeCount],
                 address: SocketAddress(host: "node\(number)", port: 7000))
         }
@@ -97,7 +108,7 @@ final class GatewayWorld {
                 shardCount: shardCount)
         }
         let isSpreadByChance = nodeCount > 1 && world.random.chance(1, in: 3)
-        if regions == nil, isSpreadByChance || isSpreadOut { spreadOut(10_000...80_000) }
+        if places == nil, isSpreadByChance || isSpreadOut { spreadOut(10_000...80_000) }
     }
 
     private static func shardSets(of jurisdictions: [String], shardCount: Int) -> [ShardSet] {
@@ -118,6 +129,16 @@ final class GatewayWorld {
                     first.process, second.process,
                     LatencyModel(microseconds: way...(way + way / 10)))
             }
+        }
+    }
+
+    /// Spreads further merchants over the slots, before the start.
+    func addMerchants(_ count: Int) {
+        otherMerchants = (1..<count + 1).map { number in
+            let slot = (Int(merchant.stem.slot.rawValue) + number * Slot.count / (count + 1))
+            let stem = IdentifierStem(
+                slot: Slot(slot % Slot.count)!, random: WorldRandom(seed: UInt64(number)))
+            return (MerchantID(stem: stem), secretKey + "\(number)")
         }
     }
 
@@ -149,7 +170,8 @@ final class GatewayWorld {
 
     private var settings: SimulatedNode.Settings {
         SimulatedNode.Settings(
-            link: link(), merchant: merchant, secretKey: secretKey, holdSeconds: holdSeconds,
+            link: link(), merchant: merchant, secretKey: secretKey, otherMerchants: otherMerchants,
+            holdSeconds: holdSeconds,
             balanceLimit: balanceLimit, links: links, keepsLogFor: keepsLogFor, hooks: hooks)
     }
 

@@ -45,6 +45,13 @@ final class MembershipFaults {
         }
     }
 
+    /// Brings a node without a disk back before its time.
+    func endAbsence() {
+        guard case .away(let node, _) = state else { return }
+        node.restart()
+        state = .joining(node)
+    }
+
     /// Removes the node from the cluster, as an operator would, by way of another one.
     func remove(_ node: SimulatedNode) {
         guard let other = gateway.nodes.first(where: { $0 !== node && $0.running != nil }),

@@ -3,6 +3,7 @@ import Gateway
 import Node
 import Payments
 import Primitives
+import Topology
 
 /// What a cluster can be in the middle of when something breaks.
 public enum ClusterPhase: String, CaseIterable, Sendable {
@@ -16,6 +17,8 @@ public enum ClusterPhase: String, CaseIterable, Sendable {
     case snapshot
     /// A node joins, leaves, or is replaced.
     case membership
+    /// The shard's replicas move to other nodes, by a change of its configuration.
+    case shardMove = "shard-move"
     /// A node is down, or has not started yet.
     case restart
     /// An authorization has no answer yet.
@@ -72,6 +75,8 @@ final class PhaseWatch: @unchecked Sendable {
         }
         if leader?.place != place { leader = (place, gateway.world.elapsed) }
         var phases: Set<ClusterPhase> = []
+        let placement = status.topology.shards.dropFirst(Int(shard.group.rawValue)).first
+        if placement?.isSettled == false { phases.insert(.shardMove) }
         for lag in shard.lags.values where lag > 0 {
             phases.insert(shard.lastIndex - lag + 1 < shard.firstIndex ? .snapshot : .replication)
         }

@@ -27,8 +27,17 @@ package final class RequestSender {
     /// Nothing is sent before this moment.
     private var restsUntil = Duration.zero
     private var cache: [String: (at: Duration, response: APIResponse)] = [:]
-    /// Learns when a request begins, and when it has its definite answer.
-    package var onRequest: ((_ isDone: Bool) -> Void)?
+    var onProgress: ((Progress) -> Void)?
+    /// The number of copies that accompany each change, as in a retry storm.
+    var copyCount: () -> Int = { 0 }
+
+    enum Progress {
+        case begun
+        /// A try has ended without a definite answer.
+        case error
+        /// `isFailed`: a payment has failed although its card is good.
+        case answered(isFailed: Bool)
+    }
 
     /// A request that has no answer yet.
     private struct Sending {
@@ -68,7 +77,7 @@ package final class RequestSender {
     ) {
         current = Sending(
             request: request, triesMax: triesMax, node: node, completed: completed)
-        onRequest?(false)
+        onProgress?(.begun)
         send()
     }
 
@@ -98,11 +107,22 @@ package final class RequestSender {
             answered(number, response, after: waited, by: place)
         }
         requestCount += 1
+        sendCopies(of: sending)
+    }
+
+    private func sendCopies(of sending: Sending) {
+        guard let key = sending.request.key else { return }
+        for _ in 0..<copyCount() {
+            front.ask(front.pickNode(&random), message(sending)) { [recorder] response, _ in
+                guard let response, [200, 402].contains(response.status) else { return }
+                recorder.checkReplay(key, response)
+            }
+        }
     }
 
     private func message(_ sending: Sending) -> ClientMessage {
         var headers = [
-            (name: "authorization", value: "Bearer \(front.secretKey)"),
+            (name: "authorization", value: "Bearer \(recorder.secretKey)"),
             (name: "content-type", value: "application/x-www-form-urlencoded"),
         ]
         guard let key = sending.request.key else {
@@ -120,6 +140,7 @@ package final class RequestSender {
     }
 
     private func retry() {
+        onProgress?(.error)
         attempt += 1
         schedule(.milliseconds(Int64.random(in: 300...2500, using: &random))) { [unowned self] in
             send()
@@ -142,9 +163,7 @@ package final class RequestSender {
             front.note(
                 "node\(node + 1) answered \(sending.request.key ?? sending.request.path) with "
                     + "\(response.status) after \(waited.wholeMilliseconds) ms")
-            schedule(.milliseconds(Int64.random(in: 300...2500, using: &random))) {
-                [unowned self] in send()
-            }
+            retry()
         default:
             let seen = flaw == .staleLooks ? cached(sending.request, response) : response
             let output = recorder.end(sending.places ?? [], sending.request, seen)
@@ -161,7 +180,9 @@ package final class RequestSender {
         guard let sending = current else { return }
         attempt += 1
         current = nil
-        if response != nil { onRequest?(true) }
+        if let response {
+            onProgress?(.answered(isFailed: response.status == 402 && !sending.request.hasBadCard))
+        }
         sending.completed(response)
     }
 

@@ -1,3 +1,4 @@
+import Chaos
 import Linearizability
 import MerchantAPI
 import Primitives
@@ -30,6 +31,8 @@ struct PaymentRecord {
     var refunds: [String: Int64] = [:]
     var capturedAmount: Int64?
     var confirmCount = 0
+    /// Whether its last request was given up, and may have been done or not.
+    var isAbandoned = false
 
     /// The key of its create, which its metadata has too.
     var key: String { ClientRecorder.order(name) }
@@ -45,6 +48,10 @@ package final class SimulatedClient {
     private let contends: Bool
     /// Random numbers for events that only happen where clients contend.
     private var contention: SeededRandom
+
+    var mix = ChaosMix()
+    /// After so many tries of a request the client abandons its payment.
+    var triesMax = Int.max
 
     private(set) var records: [PaymentRecord] = []
     private var remaining: Int
@@ -82,7 +89,7 @@ package final class SimulatedClient {
         refundCount = 0
         holdStepCount = 0
         let amount = draw(100...90_000)
-        let isManual = sender.random.chance(1, in: 3)
+        let isManual = happens(mix.holds, elseOneIn: 3)
         let isFlexible = isManual && sender.random.chance(2, in: 3)
         let card = drawCard()
         let isShared = contends && contention.chance(1, in: 2)
@@ -117,7 +124,14 @@ package final class SimulatedClient {
             "pm_card_visa", "pm_card_mastercard", "pm_card_visa", "pm_card_amex",
             "pm_card_visa_chargeDeclined", "pm_card_visa_chargeDeclinedInsufficientFunds",
         ]
-        return cards[Int.random(in: 0..<cards.count, using: &sender.random)]
+        let range =
+            mix.declines == nil ? 0..<6 : happens(mix.declines, elseOneIn: 3) ? 4..<6 : 0..<4
+        return cards[Int.random(in: range, using: &sender.random)]
+    }
+
+    private func happens(_ percent: Int?, elseOneIn usual: UInt64) -> Bool {
+        guard let percent else { return sender.random.chance(1, in: usual) }
+        return sender.random.chance(UInt64(percent), in: 100)
     }
 
     private func draw(_ range: ClosedRange<Int64>) -> Int64 {
@@ -130,7 +144,7 @@ package final class SimulatedClient {
         switch last {
         case "requires_capture":
             actOnHold(record)
-        case "succeeded" where refundCount < 2 && sender.random.chance(1, in: 2):
+        case "succeeded" where refundCount < 2 && happens(mix.refunds, elseOneIn: 2):
             refundCount += 1
             let captured = record.capturedAmount ?? record.amount
             let left = captured - record.refunds.values.reduce(0, +)
@@ -211,8 +225,11 @@ package final class SimulatedClient {
 
     private func send(_ request: ClientRequest, isOnlyToVerify: Bool = false) {
         currentRequest = request
-        sender.send(request) { [unowned self] response in
-            guard let response else { return }
+        sender.send(request, triesMax: triesMax) { [unowned self] response in
+            guard let response else {
+                records[records.count - 1].isAbandoned = true
+                return beginPayment()
+            }
             world.note("\(request.key ?? request.path) \(response.status)")
             take(response, to: request, isOnlyToVerify: isOnlyToVerify)
         }
@@ -235,7 +252,7 @@ package final class SimulatedClient {
         if isOnlyToVerify { return schedule(0...2000) { $0.advance() } }
         note(json, response.status, request)
         // Now and then the same request once more: the answer must be the same to the byte.
-        if sender.random.chance(1, in: 8), request.key != nil {
+        if happens(mix.replays, elseOneIn: 8), request.key != nil {
             sender.schedule(.milliseconds(10)) { [unowned self] in send(request) }
         } else if request.key == nil {
             sender.schedule(.seconds(1)) { [unowned self] in advance() }

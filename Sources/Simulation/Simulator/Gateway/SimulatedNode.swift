@@ -20,6 +20,7 @@ final class SimulatedNode: @unchecked Sendable {
         let link: LinkOptions
         let merchant: MerchantID
         let secretKey: String
+        let otherMerchants: [(id: MerchantID, secretKey: String)]
         /// How long a hold lasts, in seconds.
         let holdSeconds: UInt32
         /// How far refunds may take the merchant below zero.
@@ -39,6 +40,8 @@ final class SimulatedNode: @unchecked Sendable {
     private let isSecond: Bool
     /// The versions that its program supports, from the next start on.
     var versions = SupportedVersions.current
+    /// Whether a scenario breaks its disk, so that a start may rightly fail.
+    var hasBadDisk = false
     private let shardCount: Int
     /// The state as the running node has it open, or the last one that ran.
     private var state: SimulatedState?
@@ -133,8 +136,13 @@ final class SimulatedNode: @unchecked Sendable {
             case .mustJoin: join(incarnation, configuration)
             }
         } catch {
-            world.fail("\(process) did not start: \(error)")
+            failStart("did not start: \(error)")
         }
+    }
+
+    private func failStart(_ reason: String) {
+        guard hasBadDisk else { return world.fail("\(process) \(reason)") }
+        if process.disk.faults.isFull { process.crash(.kill) } else { process.halted(reason) }
     }
 
     /// Requests a seat from the cluster, and starts with it.
@@ -152,7 +160,7 @@ final class SimulatedNode: @unchecked Sendable {
             do {
                 try NodeSeat.take(seat, configuration, incarnation.files)
             } catch {
-                world.fail("\(process) could not take its seat: \(error)")
+                return failStart("could not take its seat: \(error)")
             }
             boot(incarnation, configuration, seat)
         }
@@ -196,7 +204,7 @@ final class SimulatedNode: @unchecked Sendable {
         } catch NodeStartError.stateDiffers(let found) {
             incarnation.halt.halt("\(NodeStartError.stateDiffers(found))")
         } catch {
-            world.fail("\(process) did not start: \(error)")
+            failStart("did not start: \(error)")
         }
     }
 
@@ -232,17 +240,17 @@ final class SimulatedNode: @unchecked Sendable {
     }
 
     private func configuration(_ settings: Settings) -> NodeConfiguration {
+        let merchants = [(settings.merchant, settings.secretKey)] + settings.otherMerchants
         var configuration = NodeConfiguration(
             plan: plan, dataDirectory: "/data",
             shardCount: shardCount, links: [settings.link],
-            merchants: [
+            merchants: merchants.map { merchant, key in
                 MerchantDirectory.Entry(
-                    keyDigest: sha256Digest(of: Array(settings.secretKey.utf8)),
-                    merchant: settings.merchant, isLive: false,
+                    keyDigest: sha256Digest(of: Array(key.utf8)), merchant: merchant,
+                    isLive: false,
                     jurisdiction: plan.jurisdiction(
-                        ofShard: settings.merchant.stem.slot.shard(of: shardCount),
-                        of: shardCount))
-            ], segmentByteCount: 512 << 10)
+                        ofShard: merchant.stem.slot.shard(of: shardCount), of: shardCount))
+            }, segmentByteCount: 512 << 10)
         configuration.gateway.testHoldSeconds = settings.holdSeconds
         configuration.gateway.balanceLimits[settings.merchant, isLive: false] =
             settings.balanceLimit
@@ -325,7 +333,7 @@ extension ClusterPlan {
             nodes: nodes.map { node in
                 let profile = node.profile
                 return Node(
-                    id: node.id, name: profile.name, region: profile.region,
+                    id: node.id, name: profile.name, region: profile.region, zone: profile.zone,
                     jurisdiction: profile.jurisdiction,
                     address: addresses[profile.name] ?? node.address)
             }, replicaCount: replicaCount, raisesVersion: raisesVersion)

@@ -1,9 +1,7 @@
 import Environment
-import Foundation
 import MerchantAPI
 import Primitives
 import Simulator
-import Synchronization
 
 /// Real nodes as customers' programs reach them, over HTTP. Everything but the requests themselves
 /// happens on the thread that calls `run`, in real time.
@@ -18,8 +16,6 @@ final class RealFront: GatewayFront {
     var addresses: [SocketAddress]
     /// The nodes that say that they are ready.
     var readyNodes: [Int] = []
-    /// Nodes whose process does not run.
-    var downNodes: Set<Int> = []
     private(set) var failures: [String] = []
     private let begun = ContinuousClock.now
     /// By falling time, so that the next one is the last.
@@ -57,22 +53,24 @@ final class RealFront: GatewayFront {
             ?? Int.random(in: addresses.indices, using: &random)
     }
 
-    func isRunning(_ node: Int) -> Bool { !downNodes.contains(node) }
+    /// Only a refused connection tells a client otherwise.
+    func isRunning(_ node: Int) -> Bool { true }
 
     func ask(
         _ node: Int, _ message: ClientMessage,
         _ answered: @escaping (APIResponse?, Duration) -> Void
     ) {
-        let exchange = RealExchange(answered)
         let sent = elapsed
-        let (address, inbox) = (addresses[node], inbox)
-        Thread.detachNewThread {
+        let address = addresses[node]
+        inbox.work {
             let target = message.query.isEmpty ? message.path : "\(message.path)?\(message.query)"
-            let answer = try? LocalHTTP.call(
+            return try? LocalHTTP.call(
                 message.method, target, message.body, to: address, headers: message.headers)
-            inbox.post { exchange.end(answer, sent) }
+        } then: { [self] answer in
+            answered(
+                answer.map { APIResponse(status: $0.status, headers: [], body: $0.body) },
+                elapsed - sent)
         }
-        exchange.front = self
     }
 
     func schedule(after delay: Duration, _ action: @escaping () -> Void) {
@@ -87,47 +85,4 @@ final class RealFront: GatewayFront {
 
     func note(_ text: @autoclosure () -> String) {}
     func fail(_ text: String) { failures.append(text) }
-}
-
-/// A request that is under way. Its thread only carries it to the inbox.
-//
-// Proof of `Sendable`: it is touched on the front's thread alone.
-private final class RealExchange: @unchecked Sendable {
-    private let answered: (APIResponse?, Duration) -> Void
-    weak var front: RealFront?
-
-    init(_ answered: @escaping (APIResponse?, Duration) -> Void) {
-        self.answered = answered
-    }
-
-    func end(_ answer: LocalHTTP.Answer?, _ sent: Duration) {
-        guard let front else { return }
-        answered(
-            answer.map { APIResponse(status: $0.status, headers: [], body: $0.body) },
-            front.elapsed - sent)
-    }
-}
-
-/// Work that other threads leave for one.
-final class ThreadInbox: Sendable {
-    private let actions = Mutex([@Sendable () -> Void]())
-    private let isFilled = DispatchSemaphore(value: 0)
-
-    func post(_ action: @escaping @Sendable () -> Void) {
-        actions.withLock { $0.append(action) }
-        isFilled.signal()
-    }
-
-    func take() -> [@Sendable () -> Void] {
-        actions.withLock { actions in
-            defer { actions = [] }
-            return actions
-        }
-    }
-
-    /// Returns when there is something, or after that time.
-    func wait(_ duration: Duration) {
-        let microseconds = max(0, duration / .microseconds(1))
-        _ = isFilled.wait(timeout: .now() + .microseconds(Int(microseconds)))
-    }
 }

@@ -1,5 +1,6 @@
 import Foundation
 import Glibc
+import Settings
 import Simulator
 import Synchronization
 
@@ -12,42 +13,19 @@ final class HookReceiver: Sendable {
     private struct State {
         var trouble: Trouble?
         var troubledCount = 0
-        var isClosed = false
     }
 
-    let port: UInt16
+    let server: LocalServer
     private let state = Mutex(State())
     private let inbox: ThreadInbox
-    private let book: BookBox
+    private let book: InboxBound<EventBook>
 
-    /// Hands events over on the inbox's thread, where the book is read too.
-    //
-    // Proof of `Sendable`: the book is touched on that thread alone.
-    private struct BookBox: @unchecked Sendable {
-        let book: EventBook
-    }
-
-    /// Nil when there is no free port.
-    init?(_ book: EventBook, inbox: ThreadInbox) {
-        guard let port = LocalSocket.freePorts(1)?.first,
-            let listener = LocalSocket.openListener(port)
-        else { return nil }
-        self.port = port
+    init(_ book: EventBook, at host: String, inbox: ThreadInbox) throws(CommandFailure) {
         self.inbox = inbox
-        self.book = BookBox(book: book)
-        Thread.detachNewThread { [self] in
-            while !state.withLock({ $0.isClosed }) {
-                guard let (descriptor, _) = LocalSocket.nextConnection(listener) else { continue }
-                Thread.detachNewThread { [self] in
-                    serve(descriptor)
-                    Glibc.close(descriptor)
-                }
-            }
-            Glibc.close(listener)
-        }
+        self.book = InboxBound(book)
+        server = try LocalServer(host: host)
+        server.start { [self] descriptor, _ in serve(descriptor) }
     }
-
-    func close() { state.withLock { $0.isClosed = true } }
 
     func set(_ trouble: Trouble?) { state.withLock { $0.trouble = trouble } }
     var troubledCount: Int { state.withLock { $0.troubledCount } }
@@ -69,12 +47,12 @@ final class HookReceiver: Sendable {
             switch trouble {
             // The node gives up after 20 s.
             case .hanging?:
-                sleep(30)
+                while state.withLock({ $0.trouble == .hanging }) { usleep(100_000) }
                 return
             case .failing?: answer(descriptor, "500 Internal Server Error")
             case nil:
                 inbox.post { [book] in
-                    book.book.receive(message.number, message.previous, message.body)
+                    book.value.receive(message.number, message.previous, message.body)
                 }
                 answer(descriptor, "200 OK")
             }

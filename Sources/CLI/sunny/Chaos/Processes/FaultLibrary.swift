@@ -4,12 +4,17 @@ import Glibc
 import Settings
 
 /// The library that nodes of a scenario load before all others, so that their disk and their wall
-/// clock can be broken without privileges. It is compiled when a scenario needs it.
+/// clock can be broken without privileges. It is compiled for each run.
 struct FaultLibrary: Sendable {
     /// The words of `struct faults`, each of eight bytes.
     enum Word: Int {
         case wallOffsetMilliseconds = 0
-        case isFull, isStalled, failingSyncCount, metCount
+        case isFull, isStalled, failingSyncCount, syncDelayMilliseconds
+        case metCount, wrongTimeCount
+
+        static let faults: [Word] = [
+            .wallOffsetMilliseconds, .isFull, .isStalled, .failingSyncCount, .syncDelayMilliseconds,
+        ]
     }
 
     private let folder: String
@@ -34,9 +39,9 @@ struct FaultLibrary: Sendable {
     private func file(of node: String) -> String { "\(folder)/\(node).faults" }
 
     /// The variables for a node's process. Its faults begin empty.
-    func environment(of node: String) throws(CommandFailure) -> [String: String] {
+    func environment(of node: String, at host: String) throws(CommandFailure) -> [String: String] {
         try Files.write(String(repeating: "\0", count: 64), to: file(of: node))
-        return ["LD_PRELOAD": path, "SUNNY_FAULTS": file(of: node)]
+        return ["LD_PRELOAD": path, "SUNNY_FAULTS": file(of: node), "SUNNY_SOURCE": host]
     }
 
     func set(_ word: Word, to value: Int64, of node: String) {
@@ -49,7 +54,7 @@ struct FaultLibrary: Sendable {
 
     func read(_ word: Word, of node: String) -> Int64 {
         let bytes = Files.read(file(of: node)) ?? []
-        guard bytes.count >= 40 else { return 0 }
+        guard bytes.count >= 64 else { return 0 }
         return bytes[(word.rawValue * 8)..<(word.rawValue * 8 + 8)].reversed()
             .reduce(Int64(0)) { $0 << 8 | Int64($1) }
     }

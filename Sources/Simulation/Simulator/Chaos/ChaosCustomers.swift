@@ -1,0 +1,128 @@
+import Chaos
+import Linearizability
+import MerchantAPI
+import Primitives
+
+/// The load of a scenario. Customers come at its rate, whether others are served or not.
+final class ChaosCustomers {
+    private let load: ChaosLoad
+    private let front: any GatewayFront
+    /// One for each merchant, the shop's first.
+    let recorders: [ClientRecorder]
+    private(set) var clients: [SimulatedClient] = []
+    private(set) var traffic = TrafficLog()
+    private var auditors: [SimulatedAuditor] = []
+    private var random: SeededRandom
+    private var origin = Duration.zero
+    private var now: Duration { front.elapsed - origin }
+    private var isStopped = false
+    private var hasPaidAgain = false
+    /// How many times as many customers come; the additional ones go to the shop.
+    var spikeFactor = 1
+    /// How many times each change is sent.
+    var stormFactor = 1
+    /// Customers and copies of requests that those two have added.
+    private(set) var addedCounts: [ChaosFault: Int] = [:]
+
+    init(_ scenario: ChaosScenario, _ front: any GatewayFront, otherKeys: [String]) {
+        load = scenario.load
+        self.front = front
+        recorders = ([front.secretKey] + otherKeys).map { ClientRecorder(front, secretKey: $0) }
+        random = SeededRandom(seed: derivedSeed(scenario.seed, "customers"))
+    }
+
+    var isDone: Bool {
+        hasPaidAgain && clients.allSatisfy(\.isDone) && auditors.allSatisfy(\.isDone)
+    }
+
+    var violations: [String] {
+        recorders.compactMap { $0.history.violation() }.map { "P4 \($0)" }
+    }
+
+    func start() {
+        origin = front.elapsed
+        scheduleNext(after: .zero)
+    }
+
+    /// Counts from the last customer's due time, so that a late timer does not lower the rate.
+    private func scheduleNext(after last: Duration) {
+        let usual = 10_000_000 / Int64(load.paymentsInTenSeconds * spikeFactor)
+        let due = last + .microseconds(Int64.random(in: usual / 2...usual * 3 / 2, using: &random))
+        front.schedule(after: due - now) { [self] in
+            guard due < load.duration, !isStopped else { return }
+            let isAdded = clients.count % spikeFactor > 0
+            if isAdded { addedCounts[.spike, default: 0] += 1 }
+            pay(at: recorders[isAdded ? 0 : clients.count / spikeFactor % recorders.count])
+            scheduleNext(after: due)
+        }
+    }
+
+    private func pay(at merchant: ClientRecorder) {
+        let sender = makeSender("c", merchant)
+        var request = 0
+        sender.onProgress = { [unowned self] progress in
+            switch progress {
+            case .begun: request = traffic.begin(at: now)
+            case .error: traffic.noteError(of: request)
+            case .answered(let isFailed): traffic.end(request, at: now, isFailed: isFailed)
+            }
+        }
+        sender.copyCount = { [unowned self] in
+            addedCounts[.retryStorm, default: 0] += stormFactor - 1
+            return stormFactor - 1
+        }
+        let client = SimulatedClient(sender, paymentCount: 1, contends: false, contentionSeed: 0)
+        client.mix = load.mix
+        client.triesMax = load.retryCount.map { $0 + 1 } ?? .max
+        clients.append(client)
+        traffic.paymentCount += 1
+        client.start()
+    }
+
+    /// Ends the load. One more customer tries until a payment succeeds: the mended cluster has to
+    /// take money again, and each replica has to open the shop's books once more.
+    func stop() {
+        isStopped = true
+        let client = SimulatedClient(
+            makeSender("last", recorders[0]), paymentCount: 1, contends: false, contentionSeed: 0)
+        client.mix.holds = 0
+        client.mix.declines = 0
+        client.mix.refunds = 0
+        clients.append(client)
+        client.start()
+        awaitSuccess(of: client)
+    }
+
+    private func awaitSuccess(of client: SimulatedClient) {
+        front.schedule(after: .milliseconds(500)) { [self] in
+            guard client.isDone else { return awaitSuccess(of: client) }
+            hasPaidAgain = client.records.last?.statuses.last == "succeeded"
+            if !hasPaidAgain { stop() }
+        }
+    }
+
+    private func makeSender(_ kind: String, _ merchant: ClientRecorder) -> RequestSender {
+        let number = clients.count + auditors.count
+        return RequestSender(
+            name: "\(kind)\(number)", number: number, gateway: front, recorder: merchant,
+            seed: random.next(), flaw: nil)
+    }
+
+    /// Reads every payment once more, spread over all nodes. Returns the time that this may take.
+    func audit(nodeCount: Int) -> Duration {
+        var longest = 0
+        for merchant in recorders {
+            let payments = merchant.subjects
+            let count = nodeCount * min(4, 1 + payments.count / 100)
+            longest = max(longest, payments.count / count)
+            for place in 0..<count {
+                let part = stride(from: place, to: payments.count, by: count).map { payments[$0] }
+                let auditor = SimulatedAuditor(
+                    makeSender("auditor", merchant), node: place % nodeCount, payments: part)
+                auditors.append(auditor)
+                auditor.start()
+            }
+        }
+        return .seconds(60 + 3 * longest)
+    }
+}

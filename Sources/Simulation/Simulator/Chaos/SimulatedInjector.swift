@@ -1,0 +1,292 @@
+import Acquirer
+import Chaos
+import Environment
+import Node
+import Primitives
+import Topology
+
+/// Breaks and mends the machines of a simulated gateway.
+//
+// Proof of `Sendable`: a world and all its loops run on one thread.
+final class SimulatedInjector: FaultInjector, @unchecked Sendable {
+    private let gateway: GatewayWorld
+    private var world: World { gateway.world }
+    private let membership: MembershipFaults
+    private var random: SeededRandom
+    /// For each node, the number of faults that keep it down.
+    private var downCounts: [Int]
+    /// For each node, the number of failed syncs, each of which may end it.
+    private var failedSyncCounts: [Int]
+    /// Nodes that are restarted one after the other; the first is under way.
+    private var restarting: [Int] = []
+    private var acquirerStatus: [String] = []
+    private var nextPort: UInt16 = 7100
+
+    /// A service manager kills a node that has not ended by then.
+    private static let stopPatience = Duration.seconds(3)
+
+    init(_ gateway: GatewayWorld) {
+        self.gateway = gateway
+        membership = MembershipFaults(gateway)
+        random = SeededRandom(seed: derivedSeed(gateway.world.seed, "breaker"))
+        downCounts = gateway.nodes.map { _ in 0 }
+        failedSyncCounts = downCounts
+    }
+
+    var isAtRest: Bool {
+        membership.isAtRest && restarting.isEmpty && gateway.nodes.allSatisfy(\.hasJoined)
+    }
+
+    /// The reasons of processes that ended by themselves, without a fault that explains it.
+    var unexpectedEnds: [String] {
+        zip(gateway.nodes, failedSyncCounts).flatMap { node, allowedCount in
+            let reasons = node.process.haltReasons.filter { !SimulatedNode.isOfDeparture($0) }
+            return reasons.count > allowedCount ? reasons.map { "\(node.process): \($0)" } : []
+        }
+    }
+
+    // MARK: Connections and clocks
+
+    private func process(_ machine: ChaosMachine) -> SimulatedProcess {
+        switch machine {
+        case .node(let number): gateway.nodes[number].process
+        case .acquirer: gateway.acquirer
+        }
+    }
+
+    func set(_ faults: TroubledWay.Faults, of way: ChaosWay) {
+        world.fabric.set(faults, from: process(way.from), to: process(way.to))
+    }
+
+    func metCount(of fault: ChaosFault, on way: ChaosWay) -> Int {
+        world.fabric.link(from: process(way.from), to: process(way.to)).way.metCount(of: fault)
+    }
+
+    func setWallClock(of node: Int, offBy offset: Duration) {
+        gateway.nodes[node].process.mendWallClock()
+        gateway.nodes[node].process.jumpWallClock(by: offset)
+    }
+
+    // MARK: Breaking
+
+    func begin(_ disturbance: Disturbance) -> Probe {
+        switch disturbance.fault.subject {
+        case .connections:
+            let count = disturbance.ways.reduce(0) {
+                $0 + world.fabric.resetStreams(process($1.from), process($1.to))
+            }
+            return { count > 0 ? "\(count) ends of connections were reset" : nil }
+        case .nodes:
+            if disturbance.fault == .newAddresses { return move(disturbance.nodes) }
+            return disturbance.probe(disturbance.nodes.map { breakNode($0, disturbance) })
+        case .acquirer: return breakAcquirer(disturbance)
+        case .clients:
+            let hooks = gateway.hooks
+            hooks.trouble = disturbance.fault == .webhooksFailing ? .failing : .hanging
+            return ChaosRun.probe("an event was not taken") { hooks.troubledCount }
+        }
+    }
+
+    /// Returns whether the fault has taken effect so far.
+    private func breakNode(_ number: Int, _ disturbance: Disturbance) -> () -> Bool {
+        let node = gateway.nodes[number]
+        let process = node.process
+        func rises(_ count: @escaping () -> Int) -> () -> Bool {
+            let before = count()
+            return { count() > before }
+        }
+        let hasEnded = rises { process.crashCount }
+        switch disturbance.fault {
+        case .kill, .powerLoss:
+            downCounts[number] += 1
+            node.crash(disturbance.fault == .kill ? .kill : .powerLoss)
+            return hasEnded
+        case .stop:
+            downCounts[number] += 1
+            stop(node)
+            return hasEnded
+        case .bitFlip, .stateBitFlip:
+            downCounts[number] += 1
+            node.crash(.kill)
+            let isDamaged = damage(node, disturbance.fault)
+            return { isDamaged }
+        case .pause:
+            node.pause(for: disturbance.duration)
+            return { process.isPaused }
+        case .restart, .upgrade:
+            restarting.append(number)
+            if restarting.count == 1 { restartNext() }
+            return rises { node.startCount }
+        case .diskFull:
+            node.hasBadDisk = true
+            process.disk.faults.isFull = true
+            return rises { process.disk.refusedCount }
+        case .diskStall:
+            process.stallWorkers(for: disturbance.duration)
+            return rises { process.delayedWorkCount }
+        case .diskSlow:
+            process.workDelay = disturbance.time
+            return rises { process.delayedWorkCount }
+        case .syncFailure:
+            node.hasBadDisk = true
+            failedSyncCounts[number] += 1
+            process.disk.faults.failingSynchronizationCount = 1
+            let hasHalted = rises { process.haltReasons.count }
+            start(number, once: hasHalted)
+            return hasHalted
+        case .lostDisk:
+            membership.loseDisk(of: node, for: disturbance.duration)
+            return { !node.hasJoined }
+        default: return { process.clock.wallOffsetMilliseconds != 0 }
+        }
+    }
+
+    private func damage(_ node: SimulatedNode, _ fault: ChaosFault) -> Bool {
+        if fault == .bitFlip { return DamageScenario.decay(node.process.disk, &random) > 0 }
+        guard let state = try? SimulatedState(onMachineOf: node.process) else { return false }
+        defer { state.close() }
+        return (try? StoredDamage.flipBit(in: state.store, of: gateway.askedGroup)) ?? false
+    }
+
+    private func stop(_ node: SimulatedNode) {
+        guard let running = node.running, let loop = node.process.incarnation?.loop else {
+            // It waits for its seat, and has nothing to hand over.
+            return node.crash(.kill)
+        }
+        loop.start(running) { [self] running in
+            await running.stop()
+            kill(node, running, after: .milliseconds(10))
+        }
+        kill(node, running, after: Self.stopPatience)
+    }
+
+    private func kill(_ node: SimulatedNode, _ running: Node, after delay: Duration) {
+        world.schedule(after: delay) { if node.running === running { node.crash(.kill) } }
+    }
+
+    /// Starts a node unless a fault keeps it down. A start needs a disk that works, so a service
+    /// manager's tries fail until then.
+    private func start(_ number: Int) {
+        let node = gateway.nodes[number]
+        guard downCounts[number] == 0, node.process.incarnation == nil,
+            !node.process.disk.faults.isFull
+        else { return }
+        node.process.disk.faults.failingSynchronizationCount = 0
+        node.restart()
+    }
+
+    private func start(_ number: Int, once hasHalted: @escaping () -> Bool) {
+        world.schedule(after: .seconds(1)) { [self] in
+            if hasHalted() { start(number) } else { start(number, once: hasHalted) }
+        }
+    }
+
+    private func restartNext() {
+        guard let number = restarting.first else { return }
+        gateway.nodes[number].versions = .current
+        stop(gateway.nodes[number])
+        world.schedule(after: Self.stopPatience + .milliseconds(100)) { [self] in
+            start(number)
+            // The next one has to find this one at work.
+            world.schedule(after: .seconds(5)) { [self] in
+                restarting = Array(restarting.dropFirst())
+                restartNext()
+            }
+        }
+    }
+
+    private func move(_ numbers: [Int]) -> Probe {
+        let nodes = numbers.map { gateway.nodes[$0] }
+        nextPort += 1
+        let addresses = nodes.map { SocketAddress(host: $0.process.name, port: nextPort) }
+        for node in nodes { node.crash(.kill) }
+        for node in gateway.nodes {
+            node.configure(Dictionary(uniqueKeysWithValues: addresses.map { ($0.host, $0) }))
+        }
+        for number in numbers { start(number) }
+        return { [world] in
+            addresses.allSatisfy { world.fabric.listener(at: $0) != nil }
+                ? "\(addresses.count) nodes listen at other addresses" : nil
+        }
+    }
+
+    private func breakAcquirer(_ disturbance: Disturbance) -> Probe {
+        guard let line = disturbance.acquirerCommand, let command = try? ControlCommand(line) else {
+            gateway.crashAcquirer(.kill)
+            return { [self] in gateway.acquirer.incarnation == nil ? "the acquirer was down" : nil }
+        }
+        gateway.tellAcquirer(command)
+        acquirerStatus = []
+        return ChaosRun.probe("the acquirer's messages met it") { [self] in
+            askAcquirer()
+            return Disturbance.metCount(inAcquirerStatus: acquirerStatus) ?? 0
+        }
+    }
+
+    private func askAcquirer() {
+        guard let host = gateway.host, let loop = gateway.acquirer.incarnation?.loop else { return }
+        loop.start(host) { [self] host in acquirerStatus = host.perform(.status).lines }
+    }
+
+    // MARK: Mending
+
+    func end(_ disturbance: Disturbance) {
+        switch disturbance.fault.subject {
+        case .connections: return
+        case .nodes: for number in disturbance.nodes { mend(number, disturbance.fault) }
+        case .acquirer:
+            gateway.restartAcquirer()
+            gateway.tellAcquirer(.reset)
+        case .clients: gateway.hooks.trouble = nil
+        }
+    }
+
+    private func mend(_ number: Int, _ fault: ChaosFault) {
+        let node = gateway.nodes[number]
+        switch fault {
+        case .kill, .powerLoss, .stop, .bitFlip, .stateBitFlip:
+            downCounts[number] -= 1
+            node.crash(.kill)
+        case .restart, .upgrade: restarting = []
+        case .pause: node.process.resume()
+        case .diskFull: node.process.disk.faults.isFull = false
+        case .diskStall: node.process.endWorkerStall()
+        case .diskSlow: node.process.workDelay = .zero
+        case .syncFailure: node.process.disk.faults.failingSynchronizationCount = 0
+        case .lostDisk: membership.endAbsence()
+        default: break
+        }
+        start(number)
+    }
+
+    func findLeftovers(on ways: [ChaosWay], _ found: @escaping ([String]) -> Void) {
+        var silent = ways
+        var patience = Duration.milliseconds(50)
+        for way in ways {
+            let link = world.fabric.link(from: process(way.from), to: process(way.to))
+            patience = max(patience, .nanoseconds(link.latency.usual.upperBound + 1))
+            _ = world.fabric.carry(.link, over: link, to: process(way.to)) {
+                silent.removeAll { $0 == way }
+            }
+        }
+        askAcquirer()
+        world.schedule(after: patience) { [self] in
+            var leftovers = silent.map { "\($0.from.name) does not reach \($0.to.name)" }
+            for process in gateway.nodes.map(\.process) + [gateway.acquirer]
+            where !process.isSound {
+                leftovers.append("\(process) is not mended")
+            }
+            if Disturbance.metCount(inAcquirerStatus: acquirerStatus) != nil {
+                leftovers.append("the acquirer has a fault")
+            }
+            found(leftovers)
+        }
+    }
+}
+
+extension SimulatedProcess {
+    fileprivate var isSound: Bool {
+        incarnation != nil && !isPaused && disk.faults == DiskFaults() && workDelay == .zero
+            && remainingWorkerStallNanoseconds == 0 && clock.wallOffsetMilliseconds == 0
+    }
+}

@@ -1,0 +1,90 @@
+import Chaos
+import Cluster
+import Gateway
+import Node
+import Primitives
+import Resilience
+
+/// Asks the nodes some times a second what they lead and whether they are ready, as a monitor and a
+/// load balancer do.
+//
+// Proof of `Sendable`: a world and all its loops run on one thread.
+final class SimulatedMonitor: @unchecked Sendable {
+    private let gateway: GatewayWorld
+    private let run: ChaosRun
+    /// When each node last said that it is ready; nil once it has said otherwise.
+    private var readyAt: [Duration?]
+
+    /// A load balancer's check times out after a second.
+    private static let silenceMax = Duration.milliseconds(1200)
+
+    init(_ gateway: GatewayWorld, _ run: ChaosRun) {
+        self.gateway = gateway
+        self.run = run
+        readyAt = gateway.nodes.map { _ in gateway.elapsed }
+    }
+
+    func start() {
+        watchLeaders()
+        watchReadiness()
+        watchBreakers()
+    }
+
+    private func repeating(after delay: Duration, _ look: @escaping () -> Void) {
+        if !run.isOver { gateway.world.schedule(after: delay, look) }
+    }
+
+    private func reach(_ place: Int) -> (Node, SimulatedLoop)? {
+        let node = gateway.nodes[place]
+        guard let running = node.running, let loop = node.process.incarnation?.loop,
+            !node.process.isPaused
+        else { return nil }
+        return (running, loop)
+    }
+
+    private func watchLeaders() {
+        for place in gateway.nodes.indices {
+            guard let (node, loop) = reach(place) else {
+                run.take(nil, of: place)
+                continue
+            }
+            loop.start(node) { [self] node in
+                let status = await node.clusterStatus()
+                let shard = status.shards.first { $0.group == gateway.askedGroup && $0.isServing }
+                let sight = NodeSight(
+                    servingTerm: shard?.term, leadsTopology: status.meta.isServing,
+                    linkRegions: status.linkShards.filter(\.status.isServing).map(\.region))
+                run.take(sight, of: place)
+            }
+        }
+        // The length of an election is one of the figures.
+        repeating(after: .milliseconds(run.view.leader == nil ? 25 : 200), watchLeaders)
+    }
+
+    private func watchReadiness() {
+        for place in gateway.nodes.indices {
+            if !gateway.isRunning(place) { readyAt[place] = nil }
+            guard let (node, loop) = reach(place) else { continue }
+            loop.start(node) { [self] node in
+                let isReady = await node.isReady()
+                readyAt[place] = isReady ? gateway.elapsed : nil
+            }
+        }
+        let ready = readyAt.indices.filter { place in
+            readyAt[place].map { gateway.elapsed - $0 <= Self.silenceMax } ?? false
+        }
+        // With no node left any may be asked.
+        gateway.balancedNodes = ready.isEmpty || run.isOver ? nil : ready
+        repeating(after: .milliseconds(200), watchReadiness)
+    }
+
+    private func watchBreakers() {
+        if let (node, loop) = run.view.leader.flatMap(reach) {
+            loop.start(node) { [self] node in
+                let links = await node.linkStatuses().flatMap { $0.links ?? [] }
+                run.takeBreakers(isAnyOpen: links.contains { $0.breaker != .closed })
+            }
+        }
+        repeating(after: .milliseconds(500), watchBreakers)
+    }
+}

@@ -1,0 +1,123 @@
+import Chaos
+import Primitives
+import Settings
+import Testing
+
+private func scenario(_ text: String) throws -> ChaosScenario {
+    try ScenarioFile.read(Array(text.utf8), name: "test", file: "test.yaml")
+}
+
+private func disturbance(_ step: String, nodeCount: Int = 3) throws -> Disturbance {
+    let nodes = Array(repeating: "eu", count: nodeCount)
+    let scenario = try scenario(
+        "about: a\nexpect: b\ncluster: {nodes: \(nodes)}\nsteps: [{\(step), at: 1s, for: 1s}]")
+    var conductor = ChaosConductor(scenario)
+    let begun = conductor.advance(
+        to: .seconds(1), ClusterView(places: scenario.cluster.places), TrafficLog()
+    ).compactMap { if case .begin(_, let disturbance) = $0 { disturbance } else { nil } }
+    return try #require(begun.first)
+}
+
+@Suite("A target")
+struct ChaosTargetTests {
+    /// The nodes that each node still reaches, itself included.
+    private func reached(_ shape: String, _ count: Int) throws -> [[Int]] {
+        let cut = try disturbance("fault: partition, target: \(shape)", nodeCount: count).ways
+        return (0..<count).map { from in
+            (0..<count).filter { !cut.contains(ChaosWay(from: .node(from), to: .node($0))) }
+        }
+    }
+
+    @Test("ring leaves each node a majority of its own", arguments: [5, 7])
+    func ring(count: Int) throws {
+        let sides = try reached("ring", count)
+        #expect(sides.allSatisfy { $0.count > count / 2 && $0.count < count })
+        #expect(Set(sides).count == count)
+    }
+
+    @Test("bridge leaves one node both halves", arguments: [3, 5, 7])
+    func bridge(count: Int) throws {
+        let sizes = try reached("bridge", count).map(\.count).sorted()
+        #expect(sizes == Array(repeating: count / 2 + 1, count: count - 1) + [count])
+    }
+
+    @Test("of a share is rounded up")
+    func share() throws {
+        #expect(try disturbance("fault: kill, target: 30% of nodes", nodeCount: 5).nodes.count == 2)
+    }
+
+    @Test("leader is the node of the newest term, and none while that one is silent")
+    func leader() {
+        var view = ClusterView(places: [.init(region: "eu"), .init(region: "us")])
+        view.take(NodeSight(servingTerm: 3, leadsTopology: false, linkRegions: []), of: 1)
+        view.take(NodeSight(servingTerm: 2, leadsTopology: false, linkRegions: []), of: 0)
+        #expect(view.leader == 1)
+        view.take(nil, of: 1)
+        #expect(view.leader == nil)
+    }
+}
+
+@Suite("A direction with faults")
+struct TroubledWayTests {
+    /// Of a thousand pieces of a kilobyte, sent at once; the last one closes.
+    private func fates(_ fault: String, on carrier: TroubledWay.Carrier) throws -> [TroubledWay
+        .Fate]
+    {
+        var way = TroubledWay()
+        way.faults = [try disturbance("fault: \(fault), target: node 1")]
+        var random = SeededRandom(seed: 1)
+        return (1...1000).map {
+            way.pass(byteCount: 1000, isClosing: $0 == 1000, on: carrier, at: .zero, &random)
+        }
+    }
+
+    @Test("loses packets, and only delays a stream")
+    func loss() throws {
+        let lostCount = try fates("loss, by: 20%", on: .packets).count { $0.copyCount == 0 }
+        #expect((150...250).contains(lostCount))
+        let stream = try fates("loss, by: 20%", on: .stream)
+        #expect(stream.allSatisfy { $0.copyCount == 1 })
+        #expect((150...250).contains(stream.count { $0.delay >= .milliseconds(200) }))
+    }
+
+    @Test("queues a stream behind a narrow link, and drops packets beyond a buffer")
+    func bandwidth() throws {
+        #expect(try fates("bandwidth, by: 100KB/s", on: .stream).last?.delay == .seconds(10))
+        #expect(try fates("bandwidth, by: 100KB/s", on: .packets).count { $0.copyCount > 0 } == 51)
+    }
+
+    @Test("delays nothing but the end for a slow close")
+    func slowClose() throws {
+        let delays = try fates("slow-close, by: 2s", on: .stream).map(\.delay)
+        #expect(delays == Array(repeating: .zero, count: 999) + [.seconds(2)])
+    }
+}
+
+@Test("A continuous hypothesis finds a bad stretch that the whole load hides")
+func continuousHypothesis() throws {
+    let scenario = try scenario(
+        """
+        about: a
+        expect: b
+        steps: [{fault: reset, target: leader, at: 1s}]
+        hypothesis:
+          - {probe: served, at_least: 90%}
+          - {probe: served, at_least: 90%, when: continuous}
+          - {probe: prompt, at_least: 90%, when: continuous}
+        """)
+    var seen = ChaosObservation()
+    for second in 0..<30 {
+        let request = seen.traffic.begin(at: .seconds(second))
+        seen.traffic.end(request, at: .seconds(second), isFailed: second == 29)
+    }
+    let verdict = ChaosVerdict(scenario, on: .simulated, seen, replay: "")
+    #expect(verdict.figures.map(\.isKept) == [true, false, true])
+}
+
+@Test("Random scenarios are valid files, with every size and every fault of the simulator")
+func randomScenarios() throws {
+    let drawn = try (1...300).map { try scenario(RandomScenario.text(seed: $0)) }
+    let possible = ChaosFault.allCases.filter { $0.obstacle(on: .simulated) == nil }
+    #expect(Set(drawn.flatMap(\.steps).map(\.fault)) == Set(possible))
+    #expect(Set(drawn.map(\.cluster.places.count)) == [1, 3, 5, 7])
+}
