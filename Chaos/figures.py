@@ -76,9 +76,10 @@ def print_recovery(sunny: str, name: str, cluster: str, fault: str, seeds: int) 
 
 
 def unserved(verdicts: list[Verdict], part: slice) -> float:
-    """The share of requests in these seconds that were slow or failed."""
+    """The share of these seconds that was an outage. Each counts alike: during one, customers do
+    not get to their later requests."""
     seconds = [second for verdict in verdicts for second in verdict["seconds"][part]]
-    return 1 - sum(one["served"] for one in seconds) / sum(one["requests"] for one in seconds)
+    return 1 - sum(one["served"] / one["requests"] for one in seconds) / len(seconds)
 
 
 def cost(sunny: str, fault: str) -> tuple[float, float]:

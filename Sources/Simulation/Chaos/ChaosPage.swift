@@ -139,7 +139,7 @@ private struct ChaosPlot {
         let latencyTop = requestsTop + Self.plotHeight + 34
         let height = latencyTop + Self.plotHeight + 30
         return """
-            <svg viewBox="0 0 \(Self.left + Self.width + 10) \(height)" role="img" \
+            <svg viewBox="0 0 \(Self.left + Self.width + 20) \(height)" role="img" \
             aria-label="Requests and latency over time, under the faults">
             \(bands(through: height - 26))
             \(faults)
@@ -208,7 +208,7 @@ private struct ChaosPlot {
                 "<rect class=\"\(style)\" x=\"\(from)\" y=\"\(top)\" "
                 + "width=\"\(max(0, x(end) - from - 2))\" height=\"16\" rx=\"3\"/>"
             guard x(end) - from > 45 else { continue }
-            markup += "<text x=\"\(from + 6)\" y=\"\(top + 13)\">\(word)</text>"
+            markup += "<text class=\"state\" x=\"\(from + 6)\" y=\"\(top + 13)\">\(word)</text>"
         }
         return markup
     }
@@ -324,7 +324,7 @@ private enum ChaosStyle {
         svg{width:100%;height:auto;font-size:11px}svg text{fill:var(--ink)}
         .name,.scale,.tick{fill:var(--dim)!important}
         .scale{text-anchor:end}.tick{text-anchor:middle}
-        .band{fill:var(--band)}.fault{fill:var(--bad)}.leader{fill:var(--soft)}
+        .fault+.state{fill:var(--back)}.band{fill:var(--band)}.fault{fill:var(--bad)}.leader{fill:var(--soft)}
         .prompt{fill:var(--good)}.slow{fill:var(--bad)}
         path{fill:none}.grid{stroke:var(--card)}path.median,path.p99{stroke-width:2}
         path.median{stroke:var(--blue)}path.p99{stroke:var(--bad)}

@@ -1,9 +1,12 @@
 #include "CProcess.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <sys/file.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 // Written by `make`; a build without it does not know its commit.
 #if __has_include("build.h")
@@ -41,3 +44,5 @@ int sunny_lock_file(int descriptor, int exclusive, int waits) {
     }
     return 0;
 }
+
+int sunny_open_pipe(int *ends) { return syscall(SYS_pipe2, ends, O_CLOEXEC) == 0 ? 0 : errno; }

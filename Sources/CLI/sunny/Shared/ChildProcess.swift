@@ -1,3 +1,4 @@
+import CProcess
 import Glibc
 
 /// A program that is run to its end.
@@ -5,10 +6,8 @@ enum ChildProcess {
     /// Its exit code, as a shell has it, and standard output; nil when it cannot be started. It is
     /// started by the calling thread, and so in that thread's network namespace.
     static func run(_ program: String, _ arguments: [String]) -> (code: Int32, output: String)? {
-        // Unlike a pipe's, these ends are never inherited by the children of other threads.
         var ends: [Int32] = [0, 0]
-        let type = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
-        guard socketpair(AF_UNIX, type, 0, &ends) == 0 else { return nil }
+        guard sunny_open_pipe(&ends) == 0 else { return nil }
         defer { close(ends[0]) }
         let pid = start(program, arguments, output: ends[1])
         close(ends[1])

@@ -19,6 +19,10 @@ unsigned long sunny_raise_file_limit(unsigned long wanted, unsigned long *before
 /// Returns 0, or the `errno` value: `EWOULDBLOCK` when another process holds it.
 int sunny_lock_file(int descriptor, int exclusive, int waits);
 
+/// Opens a pipe whose ends the children of other threads do not inherit. Returns 0, or the `errno`
+/// value.
+int sunny_open_pipe(int *ends);
+
 /// The commit that this program was built from, its date, and the compiler's version; `unknown`
 /// where the build did not say so. Functions, so that a new commit compiles only one file anew.
 const char *sunny_build_commit(void);
