@@ -73,8 +73,10 @@ struct DemoLauncher: Sendable {
     }
 
     /// Writes the configuration of a node and starts it.
+    ///
+    /// - Parameter onSpawn: gets the process at once; one that has to join listens much later.
     func startNode(
-        _ index: Int, of demo: inout DemoSettings
+        _ index: Int, of demo: inout DemoSettings, onSpawn: (pid_t) -> Void = { _ in }
     ) throws(CommandFailure) -> StartedNode {
         let id = demo.nodes[index].id
         let configuration = folder.configuration(of: id)
@@ -85,6 +87,7 @@ struct DemoLauncher: Sendable {
         let process = try DemoProcess.start(
             id, ["node", "--config", configuration] + supervision(ports),
             mark: configuration, log: folder.log(of: id), environment: environments[id] ?? [:])
+        onSpawn(process.pid)
         let addresses = try waitForAddresses(of: process, ports)
         guard let http = addresses["http"], let https = addresses["https"],
             let admin = addresses["admin"]

@@ -131,16 +131,18 @@ final class ProcessCluster: Sendable {
         let old = process(machine)
         guard !old.isRunning, old.waitForEnd(seconds: 5) else { return }
         var settings = settings.withLock { $0 }
-        func launch() -> pid_t? {
+        func note(_ pid: pid_t) {
+            running.withLock { $0.setPID(pid, of: old.id) }
+            try? folder.changeDemo { $0.setPID(pid, of: old.id) }
+        }
+        func launch() {
             switch machine {
-            case .node(let number): try? launcher.startNode(number, of: &settings).file.pid
-            case .acquirer: try? launcher.startAcquirer(&settings.acquirers[0]).pid
+            case .node(let number):
+                _ = try? launcher.startNode(number, of: &settings, onSpawn: note)
+            case .acquirer: try? note(launcher.startAcquirer(&settings.acquirers[0]).pid)
             }
         }
-        let pid = if let rigging { rigging.network.on(machine, launch) } else { launch() }
-        guard let pid else { return }
-        running.withLock { $0.setPID(pid, of: old.id) }
-        try? folder.changeDemo { $0.setPID(pid, of: old.id) }
+        if let rigging { rigging.network.on(machine, launch) } else { launch() }
     }
 
     /// Gives a node, which does not run, another address.

@@ -159,17 +159,21 @@ final class ProcessInjector: FaultInjector {
     @discardableResult
     private func takeDown(_ machine: ChaosMachine, inOrder: Bool) -> () -> Bool {
         downCounts[machine, default: 0] += 1
+        // A kill does not wait for a start that is under way.
+        let victim = cluster.process(machine)
+        let isKilled = !inOrder && victim.isRunning
+        if isKilled { victim.signal(SIGKILL) }
         var hasEnded = false
         enqueue(machine) { cluster in
             let process = cluster.process(machine)
-            guard process.isRunning else { return false }
+            let wasRunning = process.isRunning
             process.signal(inOrder ? SIGCONT : SIGKILL)
             process.end()
-            return true
+            return wasRunning
         } then: {
             hasEnded = $0
         }
-        return { hasEnded }
+        return { hasEnded || isKilled && !victim.isRunning }
     }
 
     private func bringUp(_ machine: ChaosMachine) {
