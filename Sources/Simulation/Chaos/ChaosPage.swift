@@ -324,7 +324,8 @@ private enum ChaosStyle {
         svg{width:100%;height:auto;font-size:11px}svg text{fill:var(--ink)}
         .name,.scale,.tick{fill:var(--dim)!important}
         .scale{text-anchor:end}.tick{text-anchor:middle}
-        .fault+.state{fill:var(--back)}.band{fill:var(--band)}.fault{fill:var(--bad)}.leader{fill:var(--soft)}
+        .fault+.state{fill:var(--back)}
+        .band{fill:var(--band)}.fault{fill:var(--bad)}.leader{fill:var(--soft)}
         .prompt{fill:var(--good)}.slow{fill:var(--bad)}
         path{fill:none}.grid{stroke:var(--card)}path.median,path.p99{stroke-width:2}
         path.median{stroke:var(--blue)}path.p99{stroke:var(--bad)}

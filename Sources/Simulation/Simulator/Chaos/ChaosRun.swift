@@ -155,7 +155,7 @@ package final class ChaosRun {
     }
 
     private func collectProofs() {
-        for (number, _) in active {
+        for number in probes.keys.sorted() {
             guard let evidence = probes[number]?() else { continue }
             seen.steps[number]?.evidence = evidence
             probes[number] = nil
@@ -168,6 +168,8 @@ package final class ChaosRun {
         let fault = disturbance.fault
         front.note("fault: \(fault.rawValue) of \(disturbance.subject) ends")
         if !fault.isOfWays, !fault.isOfLoad { injector.end(disturbance) }
+        // Damage to real files may outlast a short step; the node starts only after it.
+        if !fault.destroysData { probes[number] = nil }
         if !fault.isMomentary { seen.steps[number]?.ended = now }
     }
 
