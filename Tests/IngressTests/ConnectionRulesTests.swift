@@ -52,6 +52,22 @@ struct ConnectionRulesTests {
         }
     }
 
+    @Test("wipes a body that broke off before the responder read it", arguments: [false, true])
+    func brokenBody(isReportedAsError: Bool) throws {
+        let connection = try Connection()
+        let channel = connection.channel
+        try connection.receive("POST / HTTP/1.1\r\nContent-Length: 99\r\n\r\n4242")
+        if isReportedAsError {
+            channel.pipeline.fireErrorCaught(ChannelError.eof)
+        } else {
+            let pipeline = channel.pipeline.syncOperations
+            pipeline.removeHandler(try pipeline.handler(type: ConnectionRules.self), promise: nil)
+        }
+        _ = try channel.readInbound(as: HTTPServerRequestPart.self)
+        let body = try channel.readInbound(as: HTTPServerRequestPart.self)
+        #expect(body == .body(ByteBuffer(repeating: 0, count: 4)))
+    }
+
     @Test(
         "ends behind the answer, or not, as the request says",
         arguments: [

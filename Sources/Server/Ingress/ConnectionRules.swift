@@ -35,12 +35,21 @@ package final class ConnectionRules: ChannelDuplexHandler, RemovableChannelHandl
     private var exchanges: [Exchange] = []
     /// The last answer was sent: further input is no request.
     private var isOver = false
+    /// The newest parts of a body that is not complete. If its client goes away, the responder may
+    /// never get them, and they may hold a card number.
+    private var openBody: [ByteBuffer] = []
+
+    /// More than back-pressure lets wait for the responder.
+    private static let openPartCountMax = 32
 
     package init() {}
 
     package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        guard !isOver else { return }
         let part = unwrapInboundIn(data)
+        guard !isOver else {
+            if case .body(let bytes) = part { bytes.wipe() }
+            return
+        }
         switch part {
         case .head(let head):
             let awaits =
@@ -51,13 +60,29 @@ package final class ConnectionRules: ChannelDuplexHandler, RemovableChannelHandl
             exchanges.append(
                 Exchange(
                     version: head.version, persists: head.isKeepAlive, awaitsContinue: awaits))
-        case .body:
+        case .body(let bytes):
+            if openBody.count == Self.openPartCountMax { openBody.removeFirst() }
+            openBody.append(bytes)
             // The client did not wait for a 100.
             if !exchanges.isEmpty { exchanges[exchanges.count - 1].awaitsContinue = false }
         case .end:
-            break
+            openBody.removeAll(keepingCapacity: true)
         }
         context.fireChannelRead(data)
+    }
+
+    /// The decoder reports a body that breaks off as an error. The responder gets that too, and
+    /// discards whatever it has read of these parts.
+    package func errorCaught(context: ChannelHandlerContext, error: any Error) {
+        wipeOpenBody()
+        context.fireErrorCaught(error)
+    }
+
+    package func handlerRemoved(context: ChannelHandlerContext) { wipeOpenBody() }
+
+    private func wipeOpenBody() {
+        for part in openBody { part.wipe() }
+        openBody = []
     }
 
     package func triggerUserOutboundEvent(

@@ -237,7 +237,7 @@ extension ByteBuffer {
     // Proof: the storage is on the heap and made for writing. There are two other references: the
     // HTTP decoder, which has moved its reader index past these bytes and reads on from there, and
     // the pool of the socket's read buffers, which reuses a buffer only for its next write.
-    fileprivate func wipe() {
+    func wipe() {
         withUnsafeReadableBytes { bytes in
             guard let start = bytes.baseAddress else { return }
             UnsafeMutableRawPointer(mutating: start)
