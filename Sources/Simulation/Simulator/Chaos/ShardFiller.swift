@@ -9,10 +9,10 @@ package final class ShardFiller {
     private var begunCount = 0
     private var storedCount = 0
 
-    /// 50 values of 500 characters: 40 customers are a megabyte.
+    /// 50 values of 500 characters, and as many in the event's copy: 20 customers are a megabyte.
     private static let body = (0..<50)
         .map { "metadata[k\($0)]=" + String(repeating: "x", count: 500) }.joined(separator: "&")
-    private static let customersInMegabyte = 40
+    private static let customersInMegabyte = 20
     private static let inFlightMax = 16
 
     package init(_ front: any GatewayFront, megabytes: Int) {
