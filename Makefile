@@ -24,8 +24,8 @@ SOURCES := Package.swift Sources Tests
 # The libraries that the package links, as pkg-config and apt call them, and what else is run.
 LIBRARIES := libuv openssl sqlite3
 PACKAGES := pkg-config libuv1-dev libssl-dev openssl libsqlite3-dev python3 python3-venv nodejs \
-  spin gcc libc6-dev debootstrap iproute2 nftables
-TOOLS := node openssl spin cc strip ip ss nft
+  spin gcc libc6-dev debootstrap iproute2 nftables libsofthsm2-dev gdb
+TOOLS := node openssl spin cc strip ip ss nft gcore
 REQUIREMENTS := Tests/Clients/requirements.txt
 # The Stripe SDK of Debian 12, which test_old_client.py runs instead of the one in REQUIREMENTS.
 OLD_STRIPE := stripe==5.0.0
@@ -39,6 +39,7 @@ setup: $(SUNNY_VENV)/installed.txt $(SUNNY_VENV)/old-stripe ## Install what is m
 .PHONY: system
 system:
 	@if ! pkg-config --exists $(LIBRARIES) 2>/dev/null \
+	    || [ ! -e /usr/include/softhsm/cryptoki.h ] \
 	    || ! python3 -c 'import ensurepip, venv' 2>/dev/null \
 	    || ! PATH="$$PATH:/usr/sbin:/sbin" type -P $(TOOLS) >/dev/null; then \
 	  as_root=; if [ "$$(id -u)" != 0 ]; then as_root=sudo; fi; \

@@ -99,6 +99,7 @@ let core = layer(
         room("PeerWire", ["Primitives"]),
         room("Topology", ["Primitives"]),
         room("Renewal", ["Primitives"]),
+        room("Keyring", ["Primitives"]),
     ])
 
 let system = layer(
@@ -118,8 +119,11 @@ let system = layer(
         room("StateStore", ["Primitives", "Environment", grdb, sqlite]),
         .systemLibrary(name: "CCipher", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
         room(
-            "Vault", ["CCipher", "Primitives", "Environment", "Payments", crypto],
+            "Vault", ["CCipher", "Primitives", "Environment", "Keyring", crypto],
             settings: strictMemory),
+        .systemLibrary(name: "CPKCS11", providers: [.apt(["libsofthsm2-dev"])]),
+        room("HSM", ["CPKCS11", "Primitives", "Vault"], settings: strictMemory),
+        room("PostQuantum", ["Primitives", "Environment", "NodeTLS", "Vault", crypto]),
         room("Telemetry", ["Primitives", logging]),
         .target(name: "CProcess"),
     ])
@@ -151,7 +155,7 @@ let server = layer(
             [
                 "Primitives", "Environment", "Payments", "Raft", "Topology", "Journal",
                 "StateStore", "Vault", "Telemetry", "Cluster", "Gateway", "MerchantAPI",
-                "Resilience",
+                "Resilience", "Keyring",
             ]),
         room(
             "Signing", ["Primitives", "Environment", "PeerWire", "Renewal", "NodeTLS"]),
@@ -167,13 +171,14 @@ let server = layer(
             "Settings",
             [
                 "Primitives", "Environment", "Payments", "Vault", "Cluster", "Gateway",
-                "MerchantAPI", "Node", "NodeTLS", "Topology", yams,
+                "MerchantAPI", "Node", "NodeTLS", "Topology", "Keyring", yams,
             ]),
         room(
             "AdminPages",
             [
                 "Primitives", "Environment", "Payments", "Topology", "Renewal", "Resilience",
                 "NodeTLS", "Vault", "Cluster", "Gateway", "MerchantAPI", "Node", "Settings",
+                "Keyring",
             ]),
     ])
 
@@ -194,7 +199,7 @@ let simulation = layer(
             [
                 "CSwiftHooks", "Primitives", "Environment", "Payments", "Linearizability",
                 "ISO8583", "Topology", "Journal", "StateStore", "SQLiteDisk", "Vault", "Cluster",
-                "Gateway", "MerchantAPI", "Acquirer", "Node", "Chaos", "Resilience",
+                "Gateway", "MerchantAPI", "Acquirer", "Node", "Chaos", "Resilience", "Keyring",
             ] + collections),
     ])
 
@@ -210,7 +215,8 @@ let commandLine = layer(
                 "MerchantAPI", "Acquirer", "Node", "Simulator", "CoreSimulator",
                 "Linearizability", "Ingress", "Settings", "AdminPages", "Reconciliation",
                 "CProcess", "ISO8583", "PeerWire", "NodeTLS", "Renewal", "Signing",
-                "Resilience", "Webhooks", "Chaos", "CFaults", logging, lifecycle, argumentParser,
+                "Resilience", "Webhooks", "Chaos", "CFaults", "Keyring", "HSM", "PostQuantum",
+                logging, lifecycle, argumentParser,
             ] + collections,
             swiftSettings: strict,
             // The program runs where no Swift is installed. Tests share all objects with it, and
@@ -291,7 +297,9 @@ let package = Package(
         tests(
             of: "SQLiteDisk", ["Primitives", "Environment", "StateStore", "Simulator", grdb]),
         tests(of: "Cluster", ["Primitives", "Environment", "StateStore"]),
-        tests(of: "Vault", ["Primitives", "Environment", "Payments"]),
+        tests(of: "Keyring", ["Primitives"]),
+        tests(of: "Vault", ["Primitives", "Environment", "Keyring", "PostQuantum", crypto]),
+        tests(of: "PostQuantum", ["Primitives", "Environment", "NodeTLS"]),
         tests(of: "Telemetry", ["Primitives"]),
         tests(
             of: "Gateway",

@@ -52,6 +52,15 @@ vault:
     # only, when it is not there. Whoever has it opens them, and without it nobody does: keep a copy
     # of it, and not where the copies of the data are.
     key_file: ../data/node-1.key
+  # In its place, an HSM; `sunny vault init` makes the keys (docs/vault.md).
+  # pkcs11:
+  #   folder: ../data/node-1.vault
+  #   module: /usr/lib/softhsm/libsofthsm2.so
+  #   token: sunny
+  #   pin_file: ../data/node-1.pin    # or pin_variable: SUNNY_PIN
+  # The age at which the data key is replaced, and how long backups need the old one.
+  rotation_days: 30
+  backup_days: 35
 
 # Acquirers, in the order in which they are preferred. What follows an authorization always goes to
 # the acquirer that gave it.

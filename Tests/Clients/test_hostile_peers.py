@@ -13,6 +13,7 @@ from support.cluster import pay
 from support.demo import address, read_page, run
 from support.made_cluster import MadeCluster
 from support.waiting import eventually
+from support.wire import crc32c
 
 # The node that is attacked, and the one whose place the attackers would like to have.
 VICTIM, IMPERSONATED = "us-1", "eu-1"
@@ -32,15 +33,6 @@ def cluster(module_path: Path) -> Iterator[MadeCluster]:
         cluster.assert_reconciled()
     finally:
         cluster.stop()
-
-
-def crc32c(data: bytes) -> int:
-    rest = 0xFFFFFFFF
-    for byte in data:
-        rest ^= byte
-        for _ in range(8):
-            rest = rest >> 1 ^ (0x82F63B78 if rest & 1 else 0)
-    return rest ^ 0xFFFFFFFF
 
 
 def frame(
@@ -162,6 +154,8 @@ def refused_count(cluster: MadeCluster, reason: str) -> int:
         (say_as_peer(frame(HELLO, b"hello", wrong=1)), "frame"),
         (say_as_peer(frame(HELLO, b"hello")), "frame"),
         (say_as_peer(frame(99, b"of a later version")), "frame"),
+        # A sound hello, by TLS without the inner layer.
+        (say_as_peer(frame(HELLO, b"\x02" + b"\x01" * 30)), "not_post_quantum"),
         # Valid frames before any hello.
         (say_as_peer(frame(GROUPS, b"")), "frame"),
         # Less than was announced, and then nothing.
@@ -169,8 +163,8 @@ def refused_count(cluster: MadeCluster, reason: str) -> int:
     ],
     ids=[
         *("http", "garbage", "clear", "half a handshake", "silence", "other cluster", "replay"),
-        *("zeros", "version", "huge", "too long", "checksum", "no hello", "kind", "no name"),
-        "truncated",
+        *("zeros", "version", "huge", "too long", "checksum", "no hello", "kind"),
+        *("classical", "no name", "truncated"),
     ],
 )
 def test_what_is_no_peers_is_refused_and_counted(

@@ -13,6 +13,7 @@ from support.amounts import next_amount
 from support.cluster import pay
 from support.demo import run
 from support.made_cluster import MadeCluster
+from support.vault import must
 from support.waiting import eventually
 
 PAYMENTS = "/v1/payment_intents"
@@ -23,9 +24,10 @@ class TwoJurisdictions(MadeCluster):
     """A node in each of two jurisdictions, and a merchant at home in one of them."""
 
     def __init__(self, folder: Path):
-        super().__init__(folder, *PLACES, replicas=1)
+        super().__init__(folder, *PLACES, replicas=1, options=["--production"])
         for name in self.ports:
             self._split(name)
+            must("vault", "init", "--config", self.shop / name / "node.yaml")
 
     def _split(self, name: str) -> None:
         """Half of the shards to each jurisdiction, as ClusterConfigs/three-regions.yaml has it."""
@@ -115,6 +117,26 @@ def test_without_a_card_any_node_serves(cluster: TwoJurisdictions) -> None:
     assert abroad.v1.payment_intents.cancel(other.id).status == "canceled"
     listed = abroad.v1.payment_intents.list({"limit": 100}).data
     assert {held.id, other.id} <= {item.id for item in listed}
+
+
+def test_a_retry_abroad_is_the_same_request(cluster: TwoJurisdictions) -> None:
+    """Each jurisdiction has its own key for the digests of idempotency keys."""
+    refund = {"payment_intent": pay(cluster.client(cluster.home)).id, "amount": 100}
+    first, second = (
+        cluster.client(name).v1.refunds.create(refund, {"idempotency_key": "here and there"})
+        for name in (cluster.home, cluster.abroad)
+    )
+    assert first.id == second.id
+
+
+def test_the_key_does_not_leave_its_jurisdiction(cluster: TwoJurisdictions) -> None:
+    """A node's file may claim any jurisdiction; its certificate names its region."""
+    own = cluster.shop / "us-1"
+    text = (own / "node.yaml").read_text().replace("jurisdiction: world", "jurisdiction: eu")
+    (own / "other.yaml").write_text(text.replace("folder: vault", "folder: other-vault"))
+    done = run("vault", "enroll", "--config", own / "other.yaml")
+    assert done.returncode == 69
+    assert "the key of eu does not leave" in done.stderr
 
 
 def test_shards_and_links_are_in_their_jurisdictions(cluster: TwoJurisdictions) -> None:

@@ -9,7 +9,9 @@ from pathlib import Path
 
 import pytest
 import stripe
+from support import cards
 from support.demo import binary
+from support.made_cluster import free_ports
 
 ROOT = Path(__file__).resolve().parents[2]
 MIRROR = os.environ.get("DEBIAN_MIRROR", "http://deb.debian.org/debian")
@@ -84,6 +86,30 @@ def test_the_service_has_a_user_of_its_own(machine: Machine) -> None:
     machine.run("chown", "sunny", "/etc/sunny/node.yaml")
     as_sunny = ["setpriv", "--reuid=sunny", "--regid=sunny", "--clear-groups"]
     machine.run(*as_sunny, "sunny", "config", "check", "/etc/sunny/node.yaml")
+
+
+def test_production_starts_as_the_service_user(machine: Machine) -> None:
+    peers, http, admin, acquirer = free_ports(4)
+    sunny = ["setpriv", "--reuid=sunny", "--regid=sunny", "--clear-groups", "sunny"]
+    made = machine.run(
+        *(*sunny, "cluster", "init", "/var/lib/sunny/shop", "--production", "--output", "json"),
+        *(f"--node=eu-1@eu=127.0.0.1:{peers}", f"--http-port={http}", f"--admin-port={admin}"),
+        f"--acquirer=absent=127.0.0.1:{acquirer}",
+    )
+    file = ["--config", "/var/lib/sunny/shop/eu-1/node.yaml"]
+    machine.run(*sunny, "vault", "init", *file)
+    client = stripe.StripeClient(
+        json.loads(made)["secret_key"],
+        base_addresses={"api": f"http://127.0.0.1:{http}"},
+        max_network_retries=6,
+    )
+    with subprocess.Popen(["chroot", machine.root, *sunny, "node", *file]) as node:
+        try:
+            method = client.v1.payment_methods.create({"type": "card", "card": cards.card()})
+            assert method.card.last4 == "4242"
+            assert "pkcs11, available" in machine.run(*sunny, "vault", "status", *file)
+        finally:
+            node.terminate()
 
 
 def test_manual_and_completions_are_there(machine: Machine) -> None:

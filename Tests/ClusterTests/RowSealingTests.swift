@@ -28,8 +28,10 @@ private struct OpenKey: SealingKey {
 
 private struct OpenSealer: Sealer {
     var fingerprint: UInt64 { 1 }
+    let sealingVersion: UInt32 = 1
+    let versions: [UInt32] = [1]
 
-    func key(for use: SealingUse) -> any SealingKey {
+    func key(for use: SealingUse, version: UInt32) -> (any SealingKey)? {
         switch use {
         case .entries(_, let term, _): OpenKey(use: UInt8(truncatingIfNeeded: term))
         case .rows(let group, let life):

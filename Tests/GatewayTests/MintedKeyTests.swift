@@ -53,9 +53,12 @@ import Vault
     }
 
     private static func boot(_ incarnation: Incarnation, _ store: StateStore) throws -> Node {
-        let vault = try SoftwareKeyVault(
+        let software = try SoftwareKeyVault(
             environment: .development,
-            masterKey: Secret([UInt8](repeating: 7, count: 32)), random: incarnation.random)
+            masterKey: Secret([UInt8](repeating: 7, count: 32)))
+        let vault = try NodeVault(
+            software, KeyringFile(folder: "/data", incarnation.files), firstBy: software,
+            random: incarnation.random, now: incarnation.loop.wallTime)
         var configuration = NodeConfiguration(
             plan: .alone(name: "node", region: "eu", jurisdiction: "eu"),
             dataDirectory: "/data", shardCount: 1,
@@ -71,7 +74,8 @@ import Vault
                 connections: nil, fileSystem: incarnation.files,
                 journalWorker: incarnation.makeWorker(),
                 writeWorker: incarnation.makeWorker(), readWorker: incarnation.makeWorker(),
-                random: incarnation.random, vault: vault, sealer: try ShardSealer(vault: vault),
+                random: incarnation.random, vault: vault, vaultWorker: incarnation.makeWorker(),
+                sealer: vault.keys,
                 store: store, halt: incarnation.halt))
     }
 

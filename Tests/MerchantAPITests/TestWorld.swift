@@ -123,6 +123,10 @@ final class TestTokenizer: CardTokenizer {
             sealedCard: [count, 1, 2, 3], fingerprint: String(decoding: fingerprint, as: UTF8.self))
     }
 
+    func keyedDigests(
+        of messages: [[UInt8]], for merchant: MerchantID, deadline: MonotonicInstant
+    ) async -> [[UInt8]]? { messages.map(keyedDigest) }
+
     func keyedDigest(of message: [UInt8]) -> [UInt8] { Self.digest(message, seed: 1) }
     func sha256(of message: [UInt8]) -> [UInt8] { Self.digest(message, seed: 2) }
 

@@ -48,7 +48,7 @@ enum GoldenVectors {
 }
 
 /// A new payment, and its commands.
-private struct GoldenWalk {
+struct GoldenWalk {
     let title: String
     let start: Walk
     let steps: [(String, PaymentCommand)]
@@ -105,7 +105,7 @@ extension GoldenVectors {
     private static let soft = Decline(responseCode: "1A")
 
     /// Every row of the table at the head of `Payment.swift`, and every refusal of a merchant.
-    private static let walks: [GoldenWalk] = [
+    static let walks: [GoldenWalk] = [
         GoldenWalk(
             "paid at once, and paid back in parts", Walk(.automatic, method: nil),
             [

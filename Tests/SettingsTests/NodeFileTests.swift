@@ -59,7 +59,7 @@ func readsSoundFile() throws {
     #expect(file.httpAddress == SocketAddress(host: "127.0.0.1", port: 0))
     #expect(file.adminAddress == SocketAddress(host: "::1", port: 8081))
     #expect(!file.allowsInsecure)
-    #expect(file.vaultKeyFile == "/keys/node.key")
+    #expect(file.vault == .software(keyFile: "/keys/node.key"))
     let node = file.configuration
     // YAML would take a bare `no` for false.
     #expect(node.name == "no")

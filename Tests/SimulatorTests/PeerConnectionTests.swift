@@ -32,6 +32,8 @@ struct PeerConnectionTests {
             self.departed = departed
         }
 
+        var refusesClassical: Bool { true }
+
         var hello: PeerHello {
             PeerHello(
                 cluster: cluster, member: own, token: 1, foundingChecksum: 2, topologyEpoch: 3)

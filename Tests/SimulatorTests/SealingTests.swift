@@ -7,8 +7,10 @@ import Testing
 /// Adds a number to each byte, and that number and the entry's behind them.
 private struct AddingSealer: Sealer {
     let fingerprint: UInt64
+    let sealingVersion: UInt32 = 1
+    let versions: [UInt32] = [1]
 
-    func key(for use: SealingUse) -> any SealingKey { Key(secret: fingerprint) }
+    func key(for use: SealingUse, version: UInt32) -> (any SealingKey)? { Key(secret: fingerprint) }
 
     private struct Key: SealingKey {
         let secret: UInt64

@@ -1,3 +1,5 @@
+import Environment
+import Keyring
 import Primitives
 import Synchronization
 import Testing
@@ -25,19 +27,22 @@ func text(_ secret: Secret<[UInt8]>) -> String {
     secret.reveal { String(decoding: $0, as: UTF8.self) }
 }
 
-func vault(
-    key: UInt8 = 1, random: any RandomSource = TestRandom(seed: 1)
-) throws(VaultError) -> SoftwareKeyVault {
+func softwareVault(key: UInt8 = 1) throws(VaultError) -> SoftwareKeyVault {
     try SoftwareKeyVault(
-        environment: .development, masterKey: Secret([UInt8](repeating: key, count: 32)),
-        random: random)
+        environment: .development, masterKey: Secret([UInt8](repeating: key, count: 32)))
+}
+
+func vault(key: UInt8 = 1, random: any RandomSource = TestRandom(seed: 1)) throws(VaultError)
+    -> KeyCache
+{
+    try KeyCache(of: softwareVault(key: key), random: random)
 }
 
 let context = SealingContext(
     merchantID: "acct_1", paymentMethodID: "pm_1", jurisdiction: "eu", version: 1)
 
-@Suite("Software key vault")
-struct SoftwareKeyVaultTests {
+@Suite("Sealed cards")
+struct CardSealingTests {
     @Test(
         "What was sealed opens in its context",
         arguments: [0, 1, 16, 300, SealedBytes.plaintextByteCountMax])
@@ -191,12 +196,41 @@ struct SoftwareKeyVaultTests {
         #expect(hexadecimal == "62fa20c96eda39fb430a8fdf015d4b389ac2e49d1e7c52ab88f9555daefc7c5a")
     }
 
-    @Test("Random keys have 32 bytes and differ")
-    func randomKeys() throws {
-        let vault = try vault()
-        let keys = (0..<10).map { _ in vault.randomKey().reveal { $0 } }
-        #expect(Set(keys).count == 10)
-        #expect(keys.allSatisfy { $0.count == 32 })
+    @Test("Every version opens its own cards, and none of another")
+    func versions() throws {
+        let (software, random, keys) = (try softwareVault(), TestRandom(seed: 5), try vault())
+        let (number, domain) = (secret("4242424242424242"), FingerprintDomain.cardNumber(scope: ""))
+        let (old, digest) = (
+            try keys.seal(number, for: context), keys.fingerprint(number, domain: domain)
+        )
+        let now = Timestamp(milliseconds: 0)
+        let staged = try #require(
+            keys.keyring.staging(try software.makeKey(random: random), at: now))
+        keys.replace(by: try UnwrappedKeys(staged, by: software, random: random))
+        #expect(old.bytes.starts(with: keys.cardHeader), "a staged key does not seal")
+        keys.replace(
+            by: try UnwrappedKeys(staged.advanced(by: [], at: now), by: software, random: random))
+        #expect(text(try keys.open(old, for: context)) == text(number))
+        #expect(keys.fingerprint(number, domain: domain) == digest)
+        #expect(throws: VaultError.authenticationFailed) {
+            try keys.open(SealedBytes(bytes: keys.cardHeader + old.bytes[9...]), for: context)
+        }
+        #expect(throws: VaultError.unknownKey) {
+            try vault().open(keys.seal(number, for: context), for: context)
+        }
+        #expect(throws: VaultError.foreignKeyring) {
+            try UnwrappedKeys(staged, by: softwareVault(key: 2), random: random)
+        }
+    }
+
+    @Test("Without the keys of cards nothing is sealed or opened, and shards go on")
+    func closed() throws {
+        let keys = try vault()
+        let sealed = try keys.seal(secret("4242424242424242"), for: context)
+        keys.dropCardKeys()
+        #expect(throws: VaultError.closed) { try keys.open(sealed, for: context) }
+        #expect(throws: VaultError.closed) { try keys.seal(secret("1"), for: context) }
+        #expect(keys.key(for: .rows(GroupID(0), life: 1), version: 1) != nil)
     }
 
     @Test("A master key of another length is refused")
@@ -205,8 +239,7 @@ struct SoftwareKeyVaultTests {
             #expect(throws: VaultError.invalidKey(byteCount: count)) {
                 try SoftwareKeyVault(
                     environment: .development,
-                    masterKey: Secret([UInt8](repeating: 1, count: count)),
-                    random: StuckRandom())
+                    masterKey: Secret([UInt8](repeating: 1, count: count)))
             }
         }
     }

@@ -48,9 +48,10 @@ private final class Folder {
 struct KeyFileTests {
     private func openVault(
         _ folder: Folder, _ environment: DeploymentEnvironment = .development
-    ) throws(VaultError) -> SoftwareKeyVault {
-        try SoftwareKeyVault(
-            environment: environment, keyFile: folder.key, random: TestRandom(seed: 3))
+    ) throws(VaultError) -> KeyCache {
+        try KeyCache(
+            of: SoftwareKeyVault(environment: environment, keyFile: folder.key),
+            random: TestRandom(seed: 3))
     }
 
     @Test("The file is made once, for its owner only, and the next vault opens what this sealed")
@@ -125,7 +126,7 @@ struct KeyFileTests {
         let path = "\(folder.path)/none/master.key"
         #expect {
             try SoftwareKeyVault(
-                environment: .development, keyFile: path, random: StuckRandom())
+                environment: .development, keyFile: path)
         } throws: { error in
             guard case VaultError.keyFile(let named, _, let reason) = error else { return false }
             return named.hasPrefix(path) && reason == "No such file or directory"
@@ -141,8 +142,7 @@ struct KeyFileTests {
         #expect(access(folder.key, F_OK) != 0)
         #expect(throws: VaultError.softwareVaultRefusedOutsideDevelopment) {
             try SoftwareKeyVault(
-                environment: .production, masterKey: Secret([UInt8](repeating: 1, count: 32)),
-                random: StuckRandom())
+                environment: .production, masterKey: Secret([UInt8](repeating: 1, count: 32)))
         }
     }
 }

@@ -34,7 +34,8 @@ struct Sunny: ParsableCommand {
             DemoCommand.self, NodeCommand.self, AcquirerCommand.self, ClusterCommand.self,
             PayCommand.self, PaymentsCommand.self, EventsCommand.self, TriggerCommand.self,
             MerchantsCommand.self, KeysCommand.self, AuditCommand.self, LinksCommand.self,
-            ConfigCommand.self, ReconcileCommand.self, JournalCommand.self, SimulateCommand.self,
+            VaultCommand.self, ConfigCommand.self, ReconcileCommand.self, JournalCommand.self,
+            SimulateCommand.self,
             ChaosCommand.self, BenchCommand.self, VersionCommand.self,
         ])
 

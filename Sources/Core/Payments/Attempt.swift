@@ -298,7 +298,7 @@ public struct Attempt: Hashable, Sendable {
     }
 
     /// The start of the attempt.
-    public let start: AttemptStarted
+    public internal(set) var start: AttemptStarted
     public let amount: Int64
     /// The issuer's hold, if it approved in time.
     public private(set) var hold: Hold?

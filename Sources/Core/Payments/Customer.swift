@@ -33,6 +33,13 @@ public struct Customer: Hashable, Sendable {
         self.details = details
     }
 
+    /// The same version without personal data.
+    public var erased: Customer {
+        var copy = self
+        copy.details = nil
+        return copy
+    }
+
     /// The next version, with other details.
     public func with(_ details: Details?) -> Customer {
         var changed = self
@@ -69,7 +76,7 @@ public struct CustomerUpdate: Hashable, Sendable {
 }
 
 extension Customer.Details: BinaryCodable {
-    /// Personal data is one field of its own, so that it can be sealed under a key of its customer.
+    /// Personal data is one field of its own.
     public func encode(to writer: inout ByteWriter) {
         var personal = ByteWriter()
         personal.write(contact)

@@ -101,9 +101,22 @@ public struct PaymentMethod: Hashable, Sendable {
     }
 
     /// The same for places where the card itself must not be.
-    public var withoutSealedCard: PaymentMethod {
+    public var withoutSealedCard: PaymentMethod { with(sealedCard: []) }
+
+    /// The same version, with the card under another key.
+    public func with(sealedCard: [UInt8]) -> PaymentMethod {
         var copy = self
-        copy.sealedCard = []
+        copy.sealedCard = sealedCard
+        return copy
+    }
+
+    /// The same version without the card, its data key, and personal data.
+    public var erased: PaymentMethod {
+        var copy = withoutSealedCard
+        copy.card = card.erased
+        copy.billing = BillingDetails()
+        copy.metadata = []
+        if owner == .none { copy.owner = .detached }
         return copy
     }
 

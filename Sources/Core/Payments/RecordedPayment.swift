@@ -64,6 +64,15 @@ public struct RecordedPayment: Hashable, Sendable {
         return events
     }
 
+    /// The same states without personal data.
+    public var erased: RecordedPayment {
+        var copy = self
+        copy.payment = payment.erased
+        copy.history?.base = history?.base?.erased
+        copy.history?.events = events.flatMap { $0.erased.encoded }
+        return copy
+    }
+
     /// The payment as it was at a version; nil when that is not known any more.
     public func state(at version: UInt64) -> Payment? {
         if version == payment.version { return payment }

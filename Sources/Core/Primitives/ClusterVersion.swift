@@ -1,12 +1,7 @@
 // The version of a cluster limits what its nodes may write: a node would stop at an entry, row or
 // message that it cannot read. Each node reports the versions that it supports, and the cluster's
 // version rises once all nodes support the next one. It never falls.
-//
-//   version  from commit  new in it
-//   -------  -----------  ---------------------------------------------------
-//   1        65bbff1      the first release
-//   2        4a51ed8      units of attempts, terms as they were sent, corrected stamps
-//   3        b17db1f      accounts, operators, customers, events and webhooks
+// `docs/decisions/0027-versions.md` lists the versions.
 
 /// The version that a cluster works in.
 public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
@@ -20,6 +15,7 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let first = ClusterVersion(rawValue: 1)
     public static let second = ClusterVersion(rawValue: 2)
     public static let third = ClusterVersion(rawValue: 3)
+    public static let fourth = ClusterVersion(rawValue: 4)
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }
@@ -46,7 +42,7 @@ public struct SupportedVersions: Hashable, Sendable {
     }
 
     /// Those of this program.
-    public static let current = SupportedVersions(oldest: .first, newest: .third)
+    public static let current = SupportedVersions(oldest: .first, newest: .fourth)
     /// Those of release 65bbff1.
     public static let ofFirstRelease = SupportedVersions(oldest: .first, newest: .first)
 

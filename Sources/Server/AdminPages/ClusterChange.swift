@@ -92,6 +92,7 @@ package enum ClusterChange {
             (409, "the clock of \(name) differs from that of the other nodes: set it first\n")
         case .refused(.unfit(.stopping)): (409, "\(name) is ending\n")
         case .refused(.unfit(.diskIsFull)): (409, "the disk of \(name) is full\n")
+        case .refused(.unfit(.vaultIsUnavailable)): (409, "the vault of \(name) is unavailable\n")
         }
     }
 }

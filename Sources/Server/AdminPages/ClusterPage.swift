@@ -189,6 +189,7 @@ package struct ClusterPage: Codable, Sendable {
         case .clockIsOff: "clock_is_off"
         case .stopping: "stopping"
         case .diskIsFull: "disk_is_full"
+        case .vaultIsUnavailable: "vault_is_unavailable"
         }
     }
 

@@ -1,4 +1,5 @@
 import Cluster
+import Keyring
 import MerchantAPI
 import Node
 import NodeTLS
@@ -29,9 +30,25 @@ package enum NodeMetricsText {
         let name = "sunny_loop_lag_seconds"
         text += family(name, "How long the loop let something ready wait, lately.", "gauge")
         text += "\(name) \(seconds(served.loopLagNanoseconds()))\n"
+        text += vaultText(await served.node.vaultStatus())
         let status = await served.node.clusterStatus()
         text += clusterText(served, status) + sentText(status, await served.connections?.sent)
         return text + refusedText(status, await served.connections?.failureCounts)
+    }
+
+    private static func vaultText(_ status: VaultStatus) -> String {
+        let key = status.keyring.sealing
+        let gauges: [(name: String, help: String, value: Int64)] = [
+            (
+                "sunny_vault_up", "Whether cards can be sealed and opened.",
+                status.failure == nil ? 1 : 0
+            ),
+            ("sunny_vault_key_version", "The version of the sealing key.", Int64(key.number)),
+            ("sunny_vault_key_created_seconds", "Its creation, since 1970.", key.created.seconds),
+            ("sunny_vault_rotating", "Whether a rotation runs.", status.keyring.isRotating ? 1 : 0),
+        ]
+        return gauges.map { family($0.name, $0.help, "gauge") + "\($0.name) \($0.value)\n" }
+            .joined()
     }
 
     private static func clusterText(_ served: ServedNode, _ status: ClusterStatus) -> String {

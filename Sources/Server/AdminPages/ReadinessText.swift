@@ -5,6 +5,7 @@ package import Primitives
 /// Why a node is not ready, in words.
 package enum ReadinessText {
     package static let noLink = "no acquirer link can be used"
+    package static let noVault = "vault unavailable"
 
     package static func lines(_ reasons: [UnreadyReason]) -> [String] { reasons.map(line) }
 
@@ -15,6 +16,8 @@ package enum ReadinessText {
         case .opening(let shards): "taking over the leadership: \(list(shards))"
         case .noRoom(let shards): "disk full at the leader: \(list(shards))"
         case .behind(let groups): "still catching up: \(list(groups))"
+        case .vaultUnavailable(let error): "\(noVault): \(error)"
+        case .keysUnconfirmed: "waiting for the keyring of a peer"
         case .noLink(let gaps):
             "\(noLink): \(gaps.map(text).joined(separator: ", "))"
         }

@@ -66,6 +66,14 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
         places.noteChange(at: place)
     }
 
+    /// Changes a known aggregate that other replicas may have removed as expired, and so leaves it
+    /// out of the window's checksum.
+    public mutating func amend(_ key: AggregateKey, _ aggregate: Aggregate) {
+        guard let place = places[key] else { preconditionFailure("\(key) was not loaded") }
+        put(aggregate, at: place)
+        places.noteChange(at: place, isCompared: false)
+    }
+
     private mutating func put(_ aggregate: Aggregate?, at place: Int) {
         if place == aggregates.count {
             aggregates.append(aggregate)

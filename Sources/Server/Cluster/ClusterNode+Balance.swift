@@ -27,7 +27,7 @@ extension ClusterNode {
         }
     }
 
-    private func balance() {
+    func balance() {
         guard let gossip, !isStopped else { return }
         let led = groups.values.filter(\.isLedHere).sorted { $0.group < $1.group }
         // Other groups cost little, and are led in their home region.

@@ -89,7 +89,8 @@ extension ClusterNode {
     private var ownUnfitness: LeaderUnfitness? {
         let ending: LeaderUnfitness? = isEnding ? .stopping : nil
         let full: LeaderUnfitness? = journal.refusal != nil || !hasStoreRoom ? .diskIsFull : nil
-        return ending ?? full ?? (isClockOff ? .clockIsOff : nil)
+        let closed: LeaderUnfitness? = keyState.isVaultAvailable ? nil : .vaultIsUnavailable
+        return ending ?? full ?? closed ?? (isClockOff ? .clockIsOff : nil)
     }
 
     private var isClockOff: Bool {

@@ -39,6 +39,9 @@ public actor ClusterNode: LoopActor {
     public nonisolated let seat: Seat
     /// Seals the data of shards; nil where it is stored in plain text.
     nonisolated let sealer: (any Sealer)?
+    var keyState = KeyState()
+    /// Enrolls the HSMs of new nodes.
+    var vaultGuests: GuestHandler?
     nonisolated let foundingChecksum: UInt32
     public nonisolated let loop: any NodeLoop
     public nonisolated var unownedExecutor: UnownedSerialExecutor {

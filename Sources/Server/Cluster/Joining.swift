@@ -1,5 +1,4 @@
 public import Environment
-import PeerWire
 public import Primitives
 public import Topology
 
@@ -32,8 +31,7 @@ public actor Joining {
 
     private let plan: ClusterPlan
     private let shardCount: Int
-    private let network: any Network
-    private let channels: any SecureChannels
+    private let guest: Guest
     private let token: UInt64
     private let onFailure: @Sendable (Failure) -> Void
     /// Nodes that cannot read the supported versions in a request.
@@ -41,9 +39,6 @@ public actor Joining {
 
     /// The time within which a killed node counts as gone, even if its machine is.
     private static let nameInUseMax = Duration.seconds(20)
-    /// For the connection, and again for the answer, which may wait for an election.
-    private static let connectTimeout = Duration.seconds(3)
-    static let answerTimeout = Duration.seconds(5)
     private static let pause = Duration.milliseconds(500)
 
     /// - Parameter onFailure: notified of each obstacle; after `unanswered` the attempts continue.
@@ -55,8 +50,7 @@ public actor Joining {
         self.plan = plan
         self.shardCount = shardCount
         self.loop = loop
-        self.network = network
-        self.channels = channels
+        guest = Guest(loop: loop, network: network, channels: channels)
         // 0 is the token of founding nodes.
         token = random.next() | 1
         self.onFailure = onFailure
@@ -102,52 +96,19 @@ public actor Joining {
         let command = TopologyCommand.join(
             plan.own.profile, token: token, shardCount: shardCount,
             versions: isOlder ? nil : .current)
-        let ask = PeerAsk(
-            id: 1, group: ClusterNode.metaGroup,
-            budget: AskBudget.forAnswer(within: Self.answerTimeout), payload: command.encoded)
-        do throws(PeerFrameError) {
-            return try PeerMessage.ask(ask).frame()
-        } catch {
-            preconditionFailure("a node's profile is too large for a frame: \(error)")
-        }
+        return command.encoded
     }
 
     private func ask(_ node: ClusterPlan.Node) async -> Try {
-        let stream: any ByteStream
-        switch await connect(to: node.address) {
-        case .success(let made): stream = made
-        case .failure(let error): return .again("\(error)")
-        }
-        let request = SecureRequest(
-            question(to: node), loop: loop, stream: stream,
-            channel: channels.client(to: node.profile.name), reader: AdmissionReader())
-        switch await request.answer(within: Self.answerTimeout) {
-        case .failure(let failure): return .again(Self.text(failure))
-        case .success(nil): return .again("it is no node of this version")
-        case .success(.answer(let bytes)?): return read(bytes, from: node)
-        case .success(.moved?):
+        switch await guest.ask(node, of: ClusterNode.metaGroup, question(to: node)) {
+        case .failure(let failure): return .again(failure.reason)
+        case .success(.answer(let bytes)): return read(bytes, from: node)
+        case .success(.moved):
             // It may be of the first release: the next request uses the form that this one reads.
             olderNodes.formSymmetricDifference([node.profile.name])
             return .again("it admits no nodes at the moment")
-        case .success(.overloaded?):
+        case .success(.overloaded):
             return .again("it admits no nodes at the moment")
-        }
-    }
-
-    private static func text(_ failure: SecureRequestFailure) -> String {
-        switch failure {
-        case .timedOut: "it did not answer in time"
-        case .closed: "it closed the connection"
-        case .network(let error): "\(error)"
-        case .channel(let error): "\(error)"
-        }
-    }
-
-    private func connect(to address: SocketAddress) async -> Result<any ByteStream, NetworkError> {
-        await loop.suspend { resumption in
-            network.connect(to: address, timeout: Self.connectTimeout) { result in
-                resumption.resume(returning: result)
-            }
         }
     }
 
@@ -166,23 +127,6 @@ public actor Joining {
         case .refused(let refusal)?: return .refused(refusal)
         case .unavailable?: return .again("no leader of the cluster can be reached")
         case nil: return .again("its answer cannot be read")
-        }
-    }
-}
-
-/// Reads a node's answer to a request for a seat; nil when the peer is no node of this version.
-private struct AdmissionReader: AnswerReader {
-    private var decoder = PeerFrameDecoder()
-
-    mutating func read(_ bytes: [UInt8]) -> AskAnswer?? {
-        decoder.feed(bytes)
-        do {
-            while let frame = try decoder.next() {
-                if case .answer(_, let answer) = try PeerMessage(frame) { return .some(answer) }
-            }
-            return nil
-        } catch {
-            return .some(nil)
         }
     }
 }

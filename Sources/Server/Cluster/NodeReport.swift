@@ -16,6 +16,8 @@ public enum LeaderUnfitness: UInt8, Hashable, Sendable, CaseIterable {
     /// It is stopping.
     case stopping = 2
     case diskIsFull = 3
+    /// It can open no card.
+    case vaultIsUnavailable = 4
 }
 
 /// One node's report about itself.

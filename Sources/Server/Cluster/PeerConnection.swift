@@ -42,6 +42,8 @@ actor PeerConnection: LoopActor, ByteStreamHandler {
         set { onLoop { $0.memberID = newValue } }
     }
 
+    nonisolated var isClassical: Bool { onLoop { $0.channel.isClassical } }
+
     nonisolated func start() {
         onLoop { connection in
             connection.stream.start(self)

@@ -13,6 +13,8 @@ extension PeerConnections {
         case refusedByPeer(PeerRefusal)
         /// Its certificate is valid, but this node dials that one.
         case wrongDirection(NodeIdentity)
+        /// It lacks the post-quantum layer.
+        case classical(NodeIdentity)
         case frame
         case silent
         /// The peer's certificate has expired; the connection is opened again.
@@ -32,6 +34,7 @@ extension PeerConnections {
             case .refused: "refused"
             case .refusedByPeer: "refused_by_peer"
             case .wrongDirection: "wrong_direction"
+            case .classical: "not_post_quantum"
             case .frame: "frame"
             case .silent: "silent"
             case .certificateOver: "certificate_over"
@@ -50,6 +53,7 @@ extension PeerConnections {
             case .refused(let identity, let refusal): "\(identity) was refused: \(refusal)"
             case .refusedByPeer(let refusal): "the peer refused this node: \(refusal)"
             case .wrongDirection(let identity): "\(identity) does not dial this node"
+            case .classical(let identity): "\(identity) has no post-quantum key exchange"
             case .frame: "what came was no frame of this protocol"
             case .silent: "nothing came for too long"
             case .certificateOver: "the certificate that it was opened with is over"

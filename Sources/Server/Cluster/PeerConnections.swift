@@ -24,6 +24,8 @@ import Resilience
 package protocol PeerReceiver: AnyObject, Sendable {
     /// This node's first message.
     var hello: PeerHello { get }
+    /// Whether peers need the post-quantum layer, as all nodes have it.
+    var refusesClassical: Bool { get }
     /// Nil when the member may be a peer.
     func refusal(of hello: PeerHello) -> PeerRefusal?
     /// A peer's first message; before `connectionOpened`.
@@ -341,7 +343,9 @@ public actor PeerConnections: LoopActor {
         by message: PeerMessage, _ peer: VerifiedPeer, _ connection: PeerConnection
     ) {
         guard !isStopped, let receiver else { return connection.end(.stranger(peer.identity)) }
-        if isSecuring(connection) {
+        if case .hello = message, connection.isClassical, receiver.refusesClassical {
+            connection.end(.classical(peer.identity))
+        } else if isSecuring(connection) {
             accept(message, of: peer.identity, on: connection, receiver)
         } else if let member = members.member(of: peer.identity) {
             answered(by: message, of: member, on: connection, receiver)

@@ -52,13 +52,13 @@ struct PlaceTable: Sendable {
         marks[place].usedAt = useCount
     }
 
-    mutating func noteChange(at place: Int) {
+    mutating func noteChange(at place: Int, isCompared: Bool = true) {
         noteUse(of: place)
         if !marks[place].isDirty {
             marks[place].isDirty = true
             dirty.append(place)
         }
-        if !marks[place].isInWindow {
+        if isCompared, !marks[place].isInWindow {
             marks[place].isInWindow = true
             window.append(place)
         }

@@ -88,13 +88,21 @@ public struct Replica<Machine: ShardMachine>: Sendable {
         _ kind: AggregateKind,
         _ transform: @escaping @Sendable ([Machine.Aggregate]) -> Output
     ) -> AggregatePortions<Machine, Output> {
+        keyedPortions(kind) { _, aggregates in transform(aggregates) }
+    }
+
+    /// The same with the aggregates' keys.
+    public func keyedPortions<Output: Sendable>(
+        _ kind: AggregateKind,
+        _ transform: @escaping @Sendable ([AggregateKey], [Machine.Aggregate]) -> Output
+    ) -> AggregatePortions<Machine, Output> {
         AggregatePortions(self, kind, transform)
     }
 
     /// The next stored portion behind an id; nil at the end.
     fileprivate func portion<Output: Sendable>(
         _ kind: AggregateKind, after last: String?, except told: Set<String>,
-        _ transform: @escaping @Sendable ([Machine.Aggregate]) -> Output
+        _ transform: @escaping @Sendable ([AggregateKey], [Machine.Aggregate]) -> Output
     ) async -> StoredPortion<Output>? {
         let (store, group, decoder) = (host.store, group, table.decoder)
         while true {
@@ -105,7 +113,8 @@ public struct Replica<Machine: ShardMachine>: Sendable {
                         guard let end = rows.last else { return nil }
                         let wanted = rows.filter { !told.contains($0.key.id) }
                         return StoredPortion(
-                            output: transform(try decoder(wanted)), last: end.key.id,
+                            output: transform(wanted.map(\.key), try decoder(wanted)),
+                            last: end.key.id,
                             isEnd: rows.count < AggregateQuery.limitMax)
                     }
                 }
@@ -232,7 +241,7 @@ private struct StoredPortion<Output: Sendable>: Sendable {
 public struct AggregatePortions<Machine: ShardMachine, Output: Sendable>: Sendable {
     private let replica: Replica<Machine>
     private let kind: AggregateKind
-    private let transform: @Sendable ([Machine.Aggregate]) -> Output
+    private let transform: @Sendable ([AggregateKey], [Machine.Aggregate]) -> Output
     /// Aggregates that were not stored yet when the first portion was read: they come first.
     private var told: Set<String>?
     private var last: String?
@@ -240,7 +249,7 @@ public struct AggregatePortions<Machine: ShardMachine, Output: Sendable>: Sendab
 
     fileprivate init(
         _ replica: Replica<Machine>, _ kind: AggregateKind,
-        _ transform: @escaping @Sendable ([Machine.Aggregate]) -> Output
+        _ transform: @escaping @Sendable ([AggregateKey], [Machine.Aggregate]) -> Output
     ) {
         self.replica = replica
         self.kind = kind
@@ -252,9 +261,11 @@ public struct AggregatePortions<Machine: ShardMachine, Output: Sendable>: Sendab
         guard let told else {
             let waiting = replica.unwritten(kind)
             self.told = Set(waiting.keys.map(\.id))
-            let aggregates = waiting.sorted { $0.key.id < $1.key.id }.map(\.value)
+            let sorted = waiting.sorted { $0.key.id < $1.key.id }
             let transform = transform
-            return await replica.host.reader.run(on: replica.host.loop) { transform(aggregates) }
+            return await replica.host.reader.run(on: replica.host.loop) {
+                transform(sorted.map(\.key), sorted.map(\.value))
+            }
         }
         guard !hasEnded,
             let portion = await replica.portion(kind, after: last, except: told, transform)

@@ -16,13 +16,45 @@ struct OpenProposal {
     let resumption: Resumption<ProposalOutcome>
 }
 
-/// The keys of one group's entries. A value. It caches the last key, as terms follow each other in
+/// The key of one use.
+private struct VersionedKey {
+    let version: UInt32
+    let key: any SealingKey
+}
+
+extension Sealer {
+    fileprivate func sealingKey(for use: SealingUse) -> VersionedKey {
+        guard let key = key(for: use, version: sealingVersion) else {
+            preconditionFailure("the sealing key \(sealingVersion) is missing")
+        }
+        return VersionedKey(version: sealingVersion, key: key)
+    }
+
+    /// Tries the cached key, and then each version; caches the key that opens.
+    fileprivate func open(
+        _ sealed: ArraySlice<UInt8>, number: UInt64, beside: [UInt8], for use: SealingUse,
+        cached: inout VersionedKey?
+    ) -> [UInt8]? {
+        if let payload = cached?.key.open(sealed, number: number, beside: beside) { return payload }
+        for version in versions {
+            guard let key = key(for: use, version: version),
+                let payload = key.open(sealed, number: number, beside: beside)
+            else { continue }
+            cached = VersionedKey(version: version, key: key)
+            return payload
+        }
+        return nil
+    }
+}
+
+/// The keys of one group's entries. A value. It caches the last keys, as terms follow each other in
 /// the log.
 struct EntrySealing {
     private let group: GroupID
     private let sealer: any Sealer
     private let seed: UInt64
-    private var last: (use: SealingUse, key: any SealingKey)?
+    private var lastSealing: (term: Term, keyID: UInt32, key: VersionedKey)?
+    private var lastOpening: VersionedKey?
 
     /// - Parameter seed: a random value that differs between starts.
     init(_ group: GroupID, _ sealer: any Sealer, seed: UInt64) {
@@ -31,18 +63,28 @@ struct EntrySealing {
         self.seed = seed
     }
 
-    /// The id of the key for entries of a term that this start of the node leads.
-    func keyID(of term: Term) -> UInt32 {
-        var random = SeededRandom(seed: seed ^ term)
-        return UInt32.random(in: 1...UInt32.max, using: &random)
+    /// The key for entries of a term that this start of the node leads, with its id.
+    mutating func key(of term: Term) -> (id: UInt32, key: any SealingKey) {
+        let version = sealer.sealingVersion
+        if let last = lastSealing, last.term == term, last.key.version == version {
+            return (last.keyID, last.key.key)
+        }
+        var random = SeededRandom(seed: seed ^ term ^ UInt64(version - 1) << 32)
+        let keyID = UInt32.random(in: 1...UInt32.max, using: &random)
+        let key = sealer.sealingKey(for: .entries(group, term: term, keyID: keyID))
+        lastSealing = (term, keyID, key)
+        return (keyID, key.key)
     }
 
-    mutating func key(of term: Term, _ keyID: UInt32) -> any SealingKey {
-        let use = SealingUse.entries(group, term: term, keyID: keyID)
-        if let last, last.use == use { return last.key }
-        let key = sealer.key(for: use)
-        last = (use, key)
-        return key
+    mutating func open(_ entry: LogEntry) -> [UInt8]? {
+        sealer.open(
+            entry.payload[...], number: entry.index, beside: [],
+            for: .entries(group, term: entry.term, keyID: entry.keyID), cached: &lastOpening)
+    }
+
+    /// Whether an older key than the sealing one opens the entry.
+    mutating func isOutdated(_ entry: LogEntry) -> Bool {
+        open(entry) != nil && lastOpening!.version < sealer.sealingVersion
     }
 }
 
@@ -52,9 +94,7 @@ extension ShardHost {
     func sealed(
         _ payloads: [[UInt8]], in term: Term
     ) -> (payloads: [[UInt8]], keyID: UInt32) {
-        guard let keyID = sealing?.keyID(of: term), let key = sealing?.key(of: term, keyID) else {
-            return (payloads, 0)
-        }
+        guard let (keyID, key) = sealing?.key(of: term) else { return (payloads, 0) }
         let first = raft.nextIndex
         let sealed = payloads.enumerated().map { place, payload in
             key.seal(payload, number: first + LogIndex(place), beside: [])
@@ -62,21 +102,39 @@ extension ShardHost {
         return (sealed, keyID)
     }
 
-    /// The payloads of committed entries; nil when this node's key differs from the leader's, and
-    /// the node stops.
+    /// The payloads of committed entries; nil when this node lacks the key of one.
     func opened(_ entries: [LogEntry]) -> [[UInt8]]? {
         var payloads: [[UInt8]] = []
         payloads.reserveCapacity(entries.count)
         for entry in entries {
             guard let payload = opened(entry) else {
-                halt.halt(
-                    "\(group): entry \(entry.index) of term \(entry.term) does not open; "
-                        + Seal.remedy)
+                awaitKey(of: entry)
                 return nil
             }
             payloads.append(payload)
         }
+        keyMissingSince = nil
         return payloads
+    }
+
+    /// A new member may get an entry before its key. The node stops once no peer has another key.
+    private func awaitKey(of entry: LogEntry) {
+        let since = keyMissingSince ?? loop.now
+        guard node.mayLackKeys(since: since) else {
+            return halt.halt(
+                "\(group): entry \(entry.index) of term \(entry.term) does not open; " + Seal.remedy
+            )
+        }
+        keyMissingSince = since
+        isFetching = true
+        loop.schedule(after: .milliseconds(100)) { [self] in
+            onLoop { host in
+                host.isFetching = false
+                host.handOver()
+                host.applyCommitted()
+                host.perform()
+            }
+        }
     }
 
     private func opened(_ entry: LogEntry) -> [UInt8]? {
@@ -87,8 +145,7 @@ extension ShardHost {
         if let own = proposals[entry.index], own.term == entry.term, own.keyID == entry.keyID {
             return own.payload
         }
-        return sealing?.key(of: entry.term, entry.keyID)
-            .open(entry.payload[...], number: entry.index, beside: [])
+        return sealing?.open(entry)
     }
 }
 
@@ -101,7 +158,9 @@ package struct RowSealing: Sendable {
     private let sealer: any Sealer
     private let life: UInt64
     private var nextNumber: UInt64 = 0
-    private var keys: [UInt64: any SealingKey] = [:]
+    private var sealingKey: VersionedKey?
+    /// By life.
+    private var keys: [UInt64: VersionedKey] = [:]
 
     /// Starts whose rows are read in turn: each restart or snapshot adds one.
     private static let keyCountMax = 64
@@ -118,7 +177,12 @@ package struct RowSealing: Sendable {
     package mutating func seal(
         ofRows count: Int
     ) -> @Sendable ([AggregateRow]) -> [AggregateRow] {
-        let (first, life, key) = (nextNumber, life, key(of: life))
+        // Each version has a life of its own, so that a life has one key.
+        let life = life &+ UInt64(sealer.sealingVersion - 1)
+        if sealingKey?.version != sealer.sealingVersion {
+            sealingKey = sealer.sealingKey(for: .rows(group, life: life))
+        }
+        let (first, key) = (nextNumber, sealingKey!.key)
         nextNumber += UInt64(count)
         return { rows in
             precondition(rows.count <= count, "\(rows.count) rows instead of \(count)")
@@ -129,22 +193,19 @@ package struct RowSealing: Sendable {
     }
 
     /// The plain row; nil when another master key sealed it, or it was moved.
-    package mutating func open(_ row: AggregateRow) -> AggregateRow? {
+    package mutating func open(_ row: AggregateRow) -> AggregateRow? { openVersion(row)?.row }
+
+    /// The same with the version of its key.
+    mutating func openVersion(_ row: AggregateRow) -> (row: AggregateRow, version: UInt32)? {
         var reader = ByteReader(row.payload)
         guard let life = try? reader.readFixed(UInt64.self),
             let number = try? reader.readFixed(UInt64.self)
         else { return nil }
-        let payload = key(of: life).open(
-            row.payload.dropFirst(Self.headerByteCount), number: number, beside: row.columns)
-        return payload.map { row.with(payload: $0) }
-    }
-
-    private mutating func key(of life: UInt64) -> any SealingKey {
-        if let key = keys[life] { return key }
         if keys.count >= Self.keyCountMax { keys.removeAll() }
-        let key = sealer.key(for: .rows(group, life: life))
-        keys[life] = key
-        return key
+        let payload = sealer.open(
+            row.payload.dropFirst(Self.headerByteCount), number: number, beside: row.columns,
+            for: .rows(group, life: life), cached: &keys[life])
+        return payload.map { (row.with(payload: $0), keys[life]!.version) }
     }
 }
 
@@ -183,5 +244,5 @@ extension Seal {
     package static let remedy =
         "the vault's master key is not the one that this was sealed under; the nodes of a "
         + "jurisdiction have one key: copy the file that vault.software.key_file names from "
-        + "another of them"
+        + "another of them, or with an HSM run sunny vault enroll"
 }

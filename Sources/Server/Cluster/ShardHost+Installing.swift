@@ -101,7 +101,8 @@ extension ShardHost {
         return generation
     }
 
-    private func synchronize() async -> Bool {
+    /// Makes the store durable; false when the process is stopping.
+    package func synchronize() async -> Bool {
         let store = store
         while true {
             let synced = await write { () throws(SnapshotError) -> [GroupID: LogIndex]? in

@@ -22,6 +22,7 @@ extension ShardHost {
     public func propose(_ payload: [UInt8], expectedTerm: Term) async -> ProposalOutcome {
         precondition(!payload.isEmpty, "\(group): an entry that says nothing")
         guard journal.refusal == nil, hasStoreRoom else { return .refused(.noRoom) }
+        guard sealing == nil || node.maySeal else { return .refused(.notServing) }
         return await loop.suspend { resumption in
             gathered.append(
                 GatheredProposal(

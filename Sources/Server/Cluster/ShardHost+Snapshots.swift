@@ -81,7 +81,7 @@ extension ShardHost {
         }
     }
 
-    private func dropMadeSnapshot() {
+    func dropMadeSnapshot() {
         guard case .made(let descriptor) = snapshots.making else { return }
         snapshots.making = .none
         removeFile(snapshotStorage.madePath(group, id: descriptor.id))

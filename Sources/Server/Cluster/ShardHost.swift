@@ -59,8 +59,9 @@ public actor ShardHost: LoopActor {
     /// False while the store's disk is full: new proposals are rejected.
     var hasStoreRoom = true
     var isApplying = false
-    /// Aggregates for the next entries are being read.
+    /// Aggregates for the next entries are being read, or their key is awaited.
     var isFetching = false
+    var keyMissingSince: MonotonicInstant?
     var proposals: [LogIndex: OpenProposal] = [:]
     /// Proposals of this turn, or since the current write began, oldest first.
     var gathered: [GatheredProposal] = []

@@ -9,6 +9,8 @@ protocol ShardTable: AnyObject, Sendable {
     /// `ShardMachine.rowFormat`.
     var rowFormat: UInt8 { get }
     var dirtyCount: Int { get }
+    /// Nil where rows are not sealed.
+    var sealing: RowSealing? { get set }
     /// The aggregates that the store may lack, at most.
     var unwrittenCount: Int { get }
 
@@ -56,8 +58,7 @@ struct RowDamage: Error, Hashable, Sendable, CustomStringConvertible {
 final class MachineTable<Machine: ShardMachine>: ShardTable, @unchecked Sendable {
     private let group: GroupID
     var aggregates: AggregateTable<Machine.Aggregate>
-    /// Nil where rows are not sealed.
-    private var sealing: RowSealing?
+    var sealing: RowSealing?
 
     init(_ group: GroupID, cleanCountMax: Int, sealing: RowSealing?) {
         self.group = group

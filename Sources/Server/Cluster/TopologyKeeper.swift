@@ -264,7 +264,7 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
             let decision = topology.decide(command)
             if case .success(.change(.joined(let record))) = decision {
                 newcomers = newcomers.filter { loop.now < $0.value }
-                newcomers[record.id] = loop.now + Joining.answerTimeout
+                newcomers[record.id] = loop.now + Guest.answerTimeout
             }
             return switch decision {
             case .success(.done): .reply(.done(topology))
@@ -400,6 +400,9 @@ extension ClusterNode {
     }
 
     private func answerGuest(_ ask: PeerAsk, by identity: NodeIdentity) async -> AskAnswer {
+        if ask.group == Self.vaultGroup, let vaultGuests {
+            return await vaultGuests(ask.payload, identity)
+        }
         guard ask.group == Self.metaGroup, let keeper else { return .moved(to: nil) }
         return await keeper.admit(ask.payload, of: identity, deadline: loop.now + ask.budget)
     }

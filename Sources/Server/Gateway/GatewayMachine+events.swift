@@ -87,7 +87,9 @@ extension GatewayMachine {
             case .method(let method): .method(method)
             default: nil
             }
-        if case .method(let method) = record {
+        if case .method(var method) = record {
+            // The card may have been resealed or erased since the decision.
+            if case .method(let old)? = before { method = method.with(sealedCard: old.sealedCard) }
             table.set(key, .method(method))
         } else {
             table.set(key, .record(record))

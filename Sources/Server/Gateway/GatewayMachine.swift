@@ -45,6 +45,10 @@ public enum GatewayMachine: ShardMachine {
                 if type != nil { keys.known.append(.feed(FeedOwner(record), in: group)) }
             case .delivered(let progress):
                 keys.known += progress.map { .delivery($0.endpoint, in: group) }
+            case .cardsResealed(let cards):
+                keys.known += cards.map { .method($0.method, in: group) }
+            case .erased(let rows):
+                keys.known += rows.map { $0.key(in: group) }
             case .clockCorrected, .eventsKept:
                 break
             }
@@ -129,7 +133,7 @@ public enum GatewayMachine: ShardMachine {
             case .inFlight: return record.requestID == facts.requestID ? nil : key
             case .completed: return key
             }
-        case .clockCorrected, .eventsKept, .delivered:
+        case .clockCorrected, .eventsKept, .delivered, .cardsResealed, .erased:
             return nil
         }
     }
@@ -178,6 +182,10 @@ public enum GatewayMachine: ShardMachine {
             for one in progress {
                 table.set(.delivery(one.endpoint, in: group), .delivery(one))
             }
+        case .cardsResealed(let cards):
+            for card in cards { reseal(card, group, &table) }
+        case .erased(let rows):
+            for row in rows { erase(row.key(in: group), &table) }
         case .clockCorrected, .eventsKept:
             break
         }

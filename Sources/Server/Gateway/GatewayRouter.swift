@@ -161,6 +161,12 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
         }
     }
 
+    /// Erases a person, as far as that gets by the deadline; nil when no leader answers.
+    package func erase(_ subject: ErasureSubject, deadline: MonotonicInstant) async -> ErasureState?
+    {
+        await shards[Self.index(of: subject.slot, shards.count)].erase(subject, deadline: deadline)
+    }
+
     private func shard(of merchant: MerchantID) -> MerchantShard {
         shards[Self.index(of: merchant.stem.slot, shards.count)]
     }

@@ -87,10 +87,15 @@ public struct SealedCard: Hashable, Sendable {
     }
 }
 
-/// Opens sealed cards. Only a link's owner calls it, right before it writes.
+/// Opens sealed cards.
 public protocol CardOpener: Sendable {
-    /// The digits of the card number; nil when the seal cannot be opened.
+    /// The digits of the card number; nil when the seal cannot be opened. Only a link's owner calls
+    /// it, right before it writes.
     func open(_ card: SealedCard) -> Secret<[UInt8]>?
+    /// Whether it is under the sealing key. From any thread.
+    func isCurrent(_ card: SealedCard) -> Bool
+    /// The same card under the sealing key; nil when the seal cannot be opened.
+    func resealed(_ card: SealedCard) -> SealedCard?
 }
 
 /// A message for a link's owner to write, once.

@@ -44,6 +44,10 @@ extension MerchantActor {
             guard await shard.propose(facts) else { return .failure(.unavailable) }
             return .outcome(.record(.setupIntent(intent)), replayOf: nil)
         }
+        guard shard.canOpenCards else {
+            leaveObjects()
+            return .failure(.vaultUnavailable)
+        }
         let isCommitted = await shard.propose(facts)
         leaveObjects()
         guard isCommitted else { return .failure(.unavailable) }
@@ -116,7 +120,7 @@ extension MerchantActor {
     }
 
     /// For results that have to be committed.
-    private func enterObjectsCertainly() async {
+    func enterObjectsCertainly() async {
         while !(await enterObjects()) { await loop.sleep(for: .milliseconds(50)) }
     }
 

@@ -239,6 +239,9 @@ public enum GatewayFailure: Hashable, Sendable {
     case cardBlocked
     /// No answer is stored, and the request asked for nothing else.
     case nothingStored
+    /// The card cannot be opened now; nothing was done. An older release cannot read this
+    /// answer, and retries.
+    case vaultUnavailable
 }
 
 /// The shards as the API sees them. Callers run on the node's loop.

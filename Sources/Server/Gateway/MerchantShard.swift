@@ -220,6 +220,22 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         return .failure(.unavailable)
     }
 
+    /// Has the leader erase a person; nil when none answers.
+    func erase(_ subject: ErasureSubject, deadline: MonotonicInstant) async -> ErasureState? {
+        while loop.now < deadline {
+            if let gateway = await current() {
+                return await gateway.erase(subject, until: deadline)
+            }
+            if let leader = leaderGuess.memberToAsk(of: host, node) {
+                let outcome = await node.ask(leader, of: group, subject.ask, deadline: deadline)
+                learn(from: outcome, of: leader)
+                if case .answer(let bytes) = outcome { return try? ErasureState(encoded: bytes) }
+            }
+            await loop.sleep(for: Self.pause)
+        }
+        return nil
+    }
+
     /// Asks the leader, if one is known.
     private func ask(
         _ question: MerchantAsk, deadline: MonotonicInstant
@@ -260,6 +276,10 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     private func answerAsk(_ payload: [UInt8], deadline: MonotonicInstant) async -> AskAnswer {
         if payload == Self.call {
             return await current() == nil ? .moved(to: host.leaderToTell) : .answer([])
+        }
+        if let subject = ErasureSubject(ask: payload) {
+            guard let gateway = await current() else { return .moved(to: host.leaderToTell) }
+            return .answer(await gateway.erase(subject, until: deadline).encoded)
         }
         if let approval = LateApproval(encoded: payload) {
             guard let gateway = await current() else { return .moved(to: host.leaderToTell) }

@@ -116,6 +116,7 @@ extension GatewayFailure: BinaryCodable {
             case .searchTooWide: 6
             case .cardBlocked: 7
             case .nothingStored: 8
+            case .vaultUnavailable: 9
             }
         writer.write(tag)
     }
@@ -132,6 +133,7 @@ extension GatewayFailure: BinaryCodable {
         case 6: self = .searchTooWide
         case 7: self = .cardBlocked
         case 8: self = .nothingStored
+        case 9: self = .vaultUnavailable
         default: throw .invalid(what: "failure", offset: start)
         }
     }

@@ -190,6 +190,12 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
         statuses.map { LinkChoice($0, isLive: isLive) } ?? .unknown
     }
 
+    /// False while the owner reports that its vault is unavailable. Loop only.
+    nonisolated var canOpenCards: Bool {
+        let owner = onLoop { $0.serving.server == nil ? $0.known?.owner : node.seat.member }
+        return owner.flatMap { node.unfitness(of: $0) } != .vaultIsUnavailable
+    }
+
     /// Whether the link is signed on, as far as this node knows. Loop only.
     nonisolated func isUp(_ link: String) -> Bool {
         statuses?.contains { $0.name == link && $0.session == .up } ?? false

@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+import StateStore
 
 /// The merchant and link of a payment's events: they name all aggregates that `apply` needs,
 /// without reading the payment.
@@ -50,6 +51,35 @@ public enum ShardEvent: Hashable, Sendable {
     case recordChanged(MerchantRecord, told: EventType?)
     /// How far webhook endpoints have their events.
     case delivered([DeliveryProgress])
+    /// Cards under a newer key. From version 4 on, as what follows; neither changes a version.
+    case cardsResealed([SealedCard])
+    /// These rows lose their personal data.
+    case erased([RowName])
+}
+
+/// A row within its shard.
+public struct RowName: Hashable, Sendable, BinaryCodable {
+    private let kind: UInt8
+    private let id: String
+
+    init(_ key: AggregateKey) {
+        kind = key.kind.rawValue
+        id = key.id
+    }
+
+    func key(in group: GroupID) -> AggregateKey {
+        AggregateKey(group: group, kind: AggregateKind(rawValue: kind), id: id)
+    }
+
+    public func encode(to writer: inout ByteWriter) {
+        writer.write(kind)
+        writer.write(id)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        kind = try reader.readByte()
+        id = try reader.readString()
+    }
 }
 
 /// The facts that are stored for an idempotency key, whatever its outcome.
@@ -86,7 +116,7 @@ public struct ShardEntry: Hashable, Sendable {
             switch event {
             case .keyClaimed(let facts, _), .keyCompleted(let facts, _, _): return facts.requestID
             case .payment, .methodCreated, .clockCorrected, .eventsKept, .recordChanged,
-                .delivered:
+                .delivered, .cardsResealed, .erased:
                 continue
             }
         }
@@ -219,6 +249,12 @@ extension ShardEvent: BinaryCodable {
         case .delivered(let progress):
             writer.write(UInt8(7))
             writer.writeArray(progress)
+        case .cardsResealed(let cards):
+            writer.write(UInt8(8))
+            writer.writeArray(cards)
+        case .erased(let rows):
+            writer.write(UInt8(9))
+            writer.writeArray(rows)
         }
     }
 
@@ -237,6 +273,8 @@ extension ShardEvent: BinaryCodable {
         case 5: self = .eventsKept
         case 6: self = .recordChanged(try reader.read(), told: try reader.readOptionalEnum())
         case 7: self = .delivered(try reader.readArray())
+        case 8: self = .cardsResealed(try reader.readArray())
+        case 9: self = .erased(try reader.readArray())
         default: throw .invalid(what: "shard event", offset: start)
         }
     }

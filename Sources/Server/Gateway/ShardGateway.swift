@@ -76,6 +76,8 @@ actor ShardGateway: LoopActor {
     var isExpiring = false
     /// Payments of that pass that are not checked yet.
     var expiringCount = 0
+    /// Erasures that run, and those whose end was not fetched yet.
+    var erasures: [ErasureSubject: ErasureState] = [:]
 
     init(
         replica: Replica<GatewayMachine>, term: Term, links: LinkDirectory, options: GatewayOptions,
@@ -260,7 +262,7 @@ actor ShardGateway: LoopActor {
             case .recordChanged(let record, _?):
                 deliveries.onLoop { $0.eventsCommitted(of: FeedOwner(record)) }
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
-                .recordChanged, .delivered:
+                .recordChanged, .delivered, .cardsResealed, .erased:
                 continue
             }
         }
@@ -296,6 +298,9 @@ actor ShardGateway: LoopActor {
 
     /// The links for the shard's payments; nil before they exist. Loop only.
     nonisolated var links: RegionLinks? { directory.links(of: host.group) }
+
+    /// False while the links' owner can open no card. Loop only.
+    nonisolated var canOpenCards: Bool { links?.canOpenCards ?? true }
 
     /// Waits while it is unknown whether a link can be used, as during a change of owner. True when
     /// a new attempt is worthwhile.

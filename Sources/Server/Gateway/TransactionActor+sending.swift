@@ -182,7 +182,8 @@ extension TransactionActor {
         if links.options(of: effect.trace.link)?.wantsCardInAdvices == true {
             let method = LinkMessages.attempt(of: effect, in: payment).method.id
             guard let found = await shard.method(method) else { return nil }
-            card = SealedCard(found)
+            // Without an erased card, the acquirer decides.
+            if !found.sealedCard.isEmpty { card = SealedCard(found) }
         }
         let reply = await send(message, card, of: effect, over: links)
         switch reply {

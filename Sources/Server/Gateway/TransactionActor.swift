@@ -133,6 +133,10 @@ actor TransactionActor: LoopActor {
         var after = payment
         for event in events { after.mustEvolve(event) }
         let awaited = AwaitedOutcome(of: events, on: after)
+        // An attempt that cannot be sent would end as a decline of a good card.
+        guard awaited?.request == nil || shard.canOpenCards else {
+            return .concluded(.failure(.vaultUnavailable))
+        }
         let reference = OutcomeReference(atOnce: order.command)
         var facts = order.facts
         let base = order.creation == nil ? payment.version : 0

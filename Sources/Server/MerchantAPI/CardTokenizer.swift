@@ -1,5 +1,5 @@
 public import Payments
-import Primitives
+public import Primitives
 
 /// The API's use of the vault: seals cards, and computes digests that are the same on every node of
 /// the cluster.
@@ -14,9 +14,11 @@ public protocol CardTokenizer: Sendable {
         isLive: Bool
     ) async throws(TokenizationError) -> TokenizedCard
 
-    /// A keyed digest of 32 bytes under a key that all nodes share, so that a retry on another node
-    /// finds the record of the first request. Called on the loop: it must not block.
-    func keyedDigest(of message: [UInt8]) -> [UInt8]
+    /// Digests of 32 bytes under the key of the merchant's jurisdiction, so that a retry on any
+    /// node finds the record of the first request; nil when no node there answers.
+    func keyedDigests(
+        of messages: [[UInt8]], for merchant: MerchantID, deadline: MonotonicInstant
+    ) async -> [[UInt8]]?
 
     /// SHA-256 (FIPS 180-4): 32 bytes.
     func sha256(of message: [UInt8]) -> [UInt8]

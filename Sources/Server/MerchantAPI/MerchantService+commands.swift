@@ -40,9 +40,9 @@ extension MerchantService {
         guard loop.now < exchange.deadline else { throw .unavailable }
         let claim: IdempotencyClaim
         if let key = exchange.headers.idempotencyKey {
-            claim = RequestFingerprint.claim(
+            claim = try await RequestFingerprint.claim(
                 key: key, subject, parameters, cardFingerprint: sealed?.card.fingerprint,
-                keyedDigest: { tokenizer.keyedDigest(of: $0) })
+                by: tokenizer, deadline: exchange.deadline)
         } else {
             claim = .minted(from: random)
         }
@@ -140,7 +140,7 @@ extension MerchantService {
                 isLive: caller.isLive)
         } catch {
             switch error {
-            case .unavailable: throw .unavailable
+            case .unavailable: throw .vaultUnavailable
             }
         }
         let facts = CardFacts(
@@ -286,6 +286,12 @@ extension APIError {
         message: "The outcome of this request is not known yet, or it could not be taken. Retry it "
             + "with the same idempotency key.", shouldRetry: true)
 
+    /// No card can be sealed or opened now.
+    static let vaultUnavailable = APIError(
+        status: 503, kind: .apiError, code: "vault_unavailable",
+        message: "Cards cannot be processed at the moment. Retry this request with the same "
+            + "idempotency key.", shouldRetry: true)
+
     /// Nothing was done.
     static let overloaded = APIError(
         status: 429, kind: .invalidRequest, code: "rate_limit",
@@ -320,6 +326,8 @@ extension APIError {
                     + "meant to execute a different request.")
         case .keyEnded:
             self = .endedKey("")
+        case .vaultUnavailable:
+            self = .vaultUnavailable
         case .cardBlocked:
             self.init(
                 status: 429, kind: .invalidRequest, code: "card_decline_rate_limit_exceeded",

@@ -20,8 +20,8 @@ enum RequestFingerprint {
     ///   digest; nil for a request without a number.
     static func claim(
         key: String, _ subject: Subject, _ parameters: Parameters, cardFingerprint: String?,
-        keyedDigest: ([UInt8]) -> [UInt8]
-    ) -> IdempotencyClaim {
+        by tokenizer: any CardTokenizer, deadline: MonotonicInstant
+    ) async throws(APIError) -> IdempotencyClaim {
         // The first text keeps digests of one use from being taken for those of another.
         var keyMessage = ByteWriter()
         keyMessage.write("sunny idempotency key 1")
@@ -41,8 +41,9 @@ enum RequestFingerprint {
             message.writeArray(entry.path) { $0.write($1) }
             message.write(isNumber ? cardFingerprint ?? "" : entry.value)
         }
-        return IdempotencyClaim(
-            keyDigest: Array(keyedDigest(keyMessage.bytes).prefix(16)),
-            fingerprint: keyedDigest(message.bytes))
+        let digests = await tokenizer.keyedDigests(
+            of: [keyMessage.bytes, message.bytes], for: subject.caller.merchant, deadline: deadline)
+        guard let digests else { throw .unavailable }
+        return IdempotencyClaim(keyDigest: Array(digests[0].prefix(16)), fingerprint: digests[1])
     }
 }

@@ -2,6 +2,7 @@ import Cluster
 import Environment
 public import Gateway
 public import Primitives
+public import Vault
 
 /// Reasons why payments at this node are not accepted, or why its peers must not be stopped yet.
 public enum UnreadyReason: Hashable, Sendable {
@@ -15,12 +16,17 @@ public enum UnreadyReason: Hashable, Sendable {
     case behind(groups: [GroupID])
     /// No payment can go to an acquirer.
     case noLink([LinkGap])
+    case vaultUnavailable(VaultError)
+    /// A new member has not compared its keyring with a peer's.
+    case keysUnconfirmed
 }
 
 extension Node {
     /// Empty while the node takes payments, and everything that was committed is in its replicas.
     public func unreadyReasons() async -> [UnreadyReason] {
         var reasons: [UnreadyReason] = []
+        if let failure = await vault.failure { reasons.append(.vaultUnavailable(failure)) }
+        if !cluster.maySeal { reasons.append(.keysUnconfirmed) }
         let gaps = await router.serviceGaps()
         func shards(_ gap: ServiceGap) -> [GroupID] {
             gaps.filter { $0.gap == gap }.map(\.group)

@@ -8,6 +8,7 @@ package import Primitives
 import StateStore
 public import Telemetry
 import Topology
+import Vault
 
 /// One node: shards, links and API over one loop, one journal and one state store.
 public actor Node: LoopActor {
@@ -32,11 +33,18 @@ public actor Node: LoopActor {
     let keeper: TopologyKeeper
     let linkShards: LinkShards
     let transfers: LeadershipTransfer
+    let vault: VaultKeeper
+    let rotation: KeyRotation
+    let digests: RequestDigests
+    /// The nodes of this node's file.
+    let plannedNodes: [NodeProfile]
+    /// The links whose refunds need the card's number.
+    let linksWithCards: [String]
     /// The merchants of this node's file.
     let fileAccounts: [FileAccount]
     let fees: FeeSchedule
     nonisolated let random: any RandomSource
-    private let onNotice: @Sendable (NodeNotice) -> Void
+    let onNotice: @Sendable (NodeNotice) -> Void
     var isStopping = false
 
     /// Recovers journal and state and puts the node together. Blocks: before the loop carries load.
@@ -101,7 +109,11 @@ public actor Node: LoopActor {
         storedIndexes = stored.applied.mapValues(\.index)
         onNotice = environment.onNotice
         let onNotice = onNotice
-        let cards = NodeCards(vault: environment.vault, jurisdiction: configuration.jurisdiction)
+        let (keys, jurisdiction) = (environment.vault.keys, configuration.jurisdiction)
+        vault = try VaultKeeper(cluster, environment)
+        digests = RequestDigests(keys, cluster, jurisdiction: jurisdiction)
+        let cards = NodeCards(
+            keys: keys, cluster: cluster, digests: digests, jurisdiction: jurisdiction)
         router = GatewayRouter(
             replicas: replicas, node: cluster, region: configuration.region,
             links: configuration.links, options: configuration.gateway, cards: cards,
@@ -117,6 +129,11 @@ public actor Node: LoopActor {
         fees = configuration.gateway.fees
         random = environment.random
         linkShards = LinkShards(parts: parts, writer: writer, directory: router.links)
+        rotation = KeyRotation(
+            vault, Resealer(hosts: hosts, linkShards, router, cards, journal), cluster,
+            configuration, random: environment.random)
+        plannedNodes = configuration.plan.nodes.map(\.profile)
+        linksWithCards = configuration.links.filter(\.wantsCardInAdvices).map(\.name)
         service = MerchantService(
             loop: environment.loop, gateway: router, tokenizer: cards,
             directory: MerchantDirectory(configuration.merchants),
@@ -288,6 +305,7 @@ public actor Node: LoopActor {
             case .repaired(let group, let member): onNotice(.stateRepaired(group, from: member))
             }
         }
+        await startVault()
         await keeper.start()
         await transfers.start()
         await router.start()
@@ -299,7 +317,9 @@ public actor Node: LoopActor {
     public func stop() async {
         isStopping = true
         await cluster.prepareToStop()
+        await rotation.stop()
         await handOver()
+        await vault.stop()
         await router.stop()
         await keeper.stop()
         for host in hosts { await host.stop() }

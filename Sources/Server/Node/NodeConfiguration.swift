@@ -1,5 +1,6 @@
 public import Cluster
 public import Gateway
+public import Keyring
 public import MerchantAPI
 import Payments
 public import Primitives
@@ -19,6 +20,7 @@ public struct NodeConfiguration: Sendable {
     public var api: MerchantAPILimits
     /// How often state is written back and synced.
     public var writing = StateWriter.Options()
+    public var keyPolicy = KeyPolicy()
     /// The versions of the cluster that this node supports.
     public var versions = SupportedVersions.current
     /// How long nodes may be away before the log entries that they lack are compacted.

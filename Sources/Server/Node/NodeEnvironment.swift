@@ -4,7 +4,6 @@ public import Gateway
 public import Journal
 public import Primitives
 public import StateStore
-public import Vault
 
 /// An event of a node, for its log.
 public enum NodeNotice: Sendable {
@@ -18,6 +17,7 @@ public enum NodeNotice: Sendable {
     /// members; `what` names it.
     case stateDamaged(GroupID, what: String)
     case gateway(GatewayNotice)
+    case vault(VaultNotice)
     /// The shard's state was repaired by a copy from this member.
     case stateRepaired(GroupID, from: MemberID)
 }
@@ -36,8 +36,10 @@ public struct NodeEnvironment: Sendable {
     /// The thread of the state's reads.
     public let readWorker: any BlockingWorker
     public let random: any RandomSource
-    public let vault: any KeyVault
-    /// Over the same vault.
+    public let vault: NodeVault
+    /// The thread of the vault's calls.
+    public let vaultWorker: any BlockingWorker
+    /// The vault's keys; the simulator watches their use.
     public let sealer: any Sealer
     public let store: StateStore
     public let halt: any NodeHalt
@@ -50,8 +52,8 @@ public struct NodeEnvironment: Sendable {
         loop: any NodeLoop, network: any Network, connections: PeerConnections?,
         fileSystem: any FileSystem,
         journalWorker: any BlockingWorker, writeWorker: any BlockingWorker,
-        readWorker: any BlockingWorker, random: any RandomSource, vault: any KeyVault,
-        sealer: any Sealer, store: StateStore, halt: any NodeHalt,
+        readWorker: any BlockingWorker, random: any RandomSource, vault: NodeVault,
+        vaultWorker: any BlockingWorker, sealer: any Sealer, store: StateStore, halt: any NodeHalt,
         webhooks: (any WebhookSender)? = nil,
         onNotice: @escaping @Sendable (NodeNotice) -> Void = { _ in }
     ) {
@@ -64,6 +66,7 @@ public struct NodeEnvironment: Sendable {
         self.readWorker = readWorker
         self.random = random
         self.vault = vault
+        self.vaultWorker = vaultWorker
         self.sealer = sealer
         self.store = store
         self.halt = halt

@@ -28,6 +28,8 @@ public enum NodeStartError: Error, Sendable, CustomStringConvertible {
     case stateDiffers(String)
     /// The data folder is sealed under another key than the vault has.
     case otherKey
+    /// The keyring lacks the version that sealed the state.
+    case missingKey(UInt32, isDestroyed: Bool)
     /// An earlier version has written the state, in clear.
     case unsealedState
     /// The journal is damaged where it holds this node's promises to its peers.
@@ -41,6 +43,12 @@ public enum NodeStartError: Error, Sendable, CustomStringConvertible {
         case .shardCount(let found, let configured):
             "the data folder has \(found) shards and the configuration \(configured); "
                 + "set shards to \(found), or name another data folder"
+        case .missingKey(let version, false):
+            "the data folder is sealed under key \(version), and the keyring is older; copy the "
+                + "file keyring from another node of the jurisdiction"
+        case .missingKey(let version, true):
+            "the data folder is sealed under key \(version), which was destroyed; restore a newer "
+                + "copy, or remove the folder to join as a new member"
         case .placements:
             "the cluster began with shards in other places than the file says; set jurisdictions "
                 + "and cluster.placements as they were then"

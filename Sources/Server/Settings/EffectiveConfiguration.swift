@@ -157,7 +157,7 @@ extension NodeFile {
                 "shards": .number(configuration.shardCount),
             ],
             "listen": ["http": "\(http)", "admin": "\(admin)"],
-            "vault": ["software": ["key_file": "vault.key"]],
+            "vault": vault.tree(configuration.keyPolicy, isForNewNode: true),
             "merchants": .list(merchants.map(withDigests)),
             // Its authority is in its own folder.
             "operators": ["required": .flag(operators.areRequired)],
@@ -196,7 +196,7 @@ extension NodeFile {
             ],
             "listen": effectiveListeners,
             "insecure_listen": .flag(allowsInsecure),
-            "vault": ["software": ["key_file": .text(vaultKeyFile)]],
+            "vault": vault.tree(node.keyPolicy),
             "links": .list(node.links.map(Self.effective)),
             "merchants": .list(merchants.map(Self.effective)),
             "fees": [

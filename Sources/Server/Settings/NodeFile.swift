@@ -75,8 +75,7 @@ public struct NodeFile: Sendable {
     public let allowsInsecure: Bool
     public let webhooks: Webhooks
     public let operators: Operators
-    /// The file of the software vault's master key.
-    public let vaultKeyFile: String
+    public let vault: VaultSetting
     public let configuration: NodeConfiguration
     /// In the order of the file.
     public let merchants: [Merchant]
@@ -125,7 +124,10 @@ public struct NodeFile: Sendable {
         try cluster.refuse(adminAddress, "admin", of: listen)
         peerListener = try Self.readPeerListener(
             listen, cluster.plan, besides: [httpAddress, adminAddress, https?.address])
-        vaultKeyFile = try Self.readVault(root, environment, folder)
+        let vault = try VaultPart(
+            root, environment, folder: folder, cluster: cluster.name,
+            jurisdiction: cluster.plan.own.profile.jurisdiction)
+        self.vault = vault.setting
         webhooks = try Self.readWebhooks(root, folder)
         operators = try Self.readOperators(root, folder, credentials)
         let shardCount = try Self.readShardCount(node, cluster.plan)
@@ -135,6 +137,7 @@ public struct NodeFile: Sendable {
         var configuration = try Self.readNode(
             root, node, cluster.plan, merchants.entries, folder)
         configuration.gateway.balanceLimits = merchants.limits
+        configuration.keyPolicy = vault.policy
         self.configuration = configuration
     }
 
@@ -199,21 +202,6 @@ public struct NodeFile: Sendable {
                 remedy: "give one of them another port")
         }
         return address
-    }
-
-    private static func readVault(
-        _ root: ConfigurationSection, _ environment: DeploymentEnvironment, _ folder: String
-    ) throws(CommandFailure) -> String {
-        let vault = try root.section("vault", keys: ["software"])
-        let software = try vault.section("software", keys: ["key_file"])
-        switch environment {
-        case .development: break
-        case .production:
-            throw vault.failure(
-                "software", "\(VaultError.softwareVaultRefusedOutsideDevelopment)",
-                remedy: "set environment: development; hardware modules are not supported yet")
-        }
-        return try software.path("key_file", from: folder)
     }
 
     private static func readWebhooks(

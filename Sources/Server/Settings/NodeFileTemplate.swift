@@ -42,6 +42,9 @@ public struct NodeFileTemplate: Sendable {
     public var httpAddress: SocketAddress
     public var adminAddress: SocketAddress
     public var vaultKeyFile: String
+    /// The folder of an HSM's keyring; with it there is no key file.
+    public var vaultFolder: String?
+    public var isProduction = false
     public var credentialFolder: String
     /// Where the certificate is renewed; nil when only the operator does that.
     public var signer: SocketAddress?
@@ -78,7 +81,7 @@ public struct NodeFileTemplate: Sendable {
     }
 
     public var text: String {
-        [heading, cluster, node, listeners, business].joined(separator: "\n\n") + "\n"
+        [heading, cluster, node, listeners, vault, business].joined(separator: "\n\n") + "\n"
     }
 
     private var cluster: String {
@@ -133,7 +136,7 @@ public struct NodeFileTemplate: Sendable {
     private var node: String {
         let own = plan.own.profile
         return """
-            environment: development
+            environment: \(isProduction ? "production" : "development")
 
             node:
               name: \(own.name)
@@ -155,13 +158,33 @@ public struct NodeFileTemplate: Sendable {
         \(httpsLines)
           # /readyz, /metrics, /admin/cluster. It has no authentication.
           admin: \(yaml(adminAddress))\(peerListenerLine)
-
-        vault:
-          software:
-            # Cards, and what shards write, are sealed under the key in this file. It is the same on
-            # all nodes of a jurisdiction: what one of them has sealed is opened at another.
-            key_file: \(vaultKeyFile)
         """
+    }
+
+    private var vault: String {
+        guard let vaultFolder else {
+            return """
+                vault:
+                  software:
+                    # Cards and the data of shards are sealed under the key in this file. It is the
+                    # same on all nodes of a jurisdiction.
+                    key_file: \(vaultKeyFile)
+                """
+        }
+        return """
+            vault:
+              # The jurisdiction's key is in an HSM: SoftHSM2, unless another module is named.
+              pkcs11:
+                # The keyring, and SoftHSM2's token. Keep it out of the backups of the data.
+                folder: \(vaultFolder)
+                # module: /usr/lib/softhsm/libsofthsm2.so
+                # token: sunny
+                # pin_file: \(vaultFolder)/pin
+              # The age at which a data key is replaced.
+              rotation_days: 30
+              # How long you keep backups. A replaced key is destroyed after this time.
+              backup_days: 35
+            """
     }
 
     private var business: String {

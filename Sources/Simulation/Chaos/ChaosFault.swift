@@ -14,6 +14,7 @@ public enum ChaosFault: String, CaseIterable, Sendable {
     case bitFlip = "bit-flip"
     case stateBitFlip = "state-bit-flip"
     case lostDisk = "lost-disk"
+    case hsmUnplugged = "hsm-unplugged"
     case newAddresses = "new-addresses"
     case acquirerSilent = "acquirer-silent"
     case acquirerSlow = "acquirer-slow"
@@ -66,7 +67,7 @@ extension ChaosFault {
             .connections
         case .kill, .stop, .pause, .restart, .powerLoss, .clockJump, .diskFull, .diskStall,
             .syncFailure, .bitFlip, .lostDisk, .newAddresses, .upgrade, .clockDrift, .diskSlow,
-            .stateBitFlip:
+            .stateBitFlip, .hsmUnplugged:
             .nodes
         case .acquirerSilent, .acquirerSlow, .acquirerLate, .acquirerTwice, .acquirerDeclining,
             .acquirerRefusing, .acquirerHangingUp, .acquirerKilled:
@@ -89,7 +90,7 @@ extension ChaosFault {
         case .partition, .reset, .kill, .stop, .pause, .restart, .powerLoss, .diskFull, .diskStall,
             .syncFailure, .bitFlip, .lostDisk, .newAddresses, .acquirerSilent, .acquirerTwice,
             .acquirerDeclining, .acquirerRefusing, .acquirerHangingUp, .acquirerKilled,
-            .webhooksFailing, .webhooksHanging, .upgrade, .stateBitFlip:
+            .webhooksFailing, .webhooksHanging, .upgrade, .stateBitFlip, .hsmUnplugged:
             .nothing
         }
     }
@@ -150,6 +151,7 @@ extension ChaosFault {
         case .syncFailure: "has the next sync of the disk fail: the node ends, and is started again"
         case .bitFlip: "ends the node and damages what its journal has on the disk"
         case .lostDisk: "ends the node and empties its disk: it comes back as a new member"
+        case .hsmUnplugged: "takes the token of the node's HSM away"
         case .newAddresses: "moves the nodes to other addresses, all at the same time"
         case .acquirerSilent: "has the acquirer process authorizations and answer none"
         case .acquirerSlow: "has the acquirer answer later, one message after the other"

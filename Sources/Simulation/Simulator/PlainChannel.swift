@@ -11,17 +11,22 @@ import Primitives
 /// The plain channels of one simulated node.
 public struct PlainChannels: SecureChannels {
     public let identity: NodeIdentity
+    private let onReceived: @Sendable ([UInt8]) -> Void
 
-    public init(identity: NodeIdentity) {
+    /// - Parameter onReceived: sees all bytes that arrive.
+    public init(
+        identity: NodeIdentity, onReceived: @escaping @Sendable ([UInt8]) -> Void = { _ in }
+    ) {
+        self.onReceived = onReceived
         self.identity = identity
     }
 
     public func client(to name: String) -> sending any SecureChannel {
-        PlainChannel(identity, dialled: name)
+        PlainChannel(identity, dialled: name, onReceived)
     }
 
     public func server() -> sending any SecureChannel {
-        PlainChannel(identity, dialled: nil)
+        PlainChannel(identity, dialled: nil, onReceived)
     }
 }
 
@@ -64,8 +69,13 @@ final class PlainChannel: SecureChannel {
     /// Bytes that arrived: at most one incomplete record once they were looked at.
     private var incoming: [UInt8] = []
     private var outgoing: [UInt8] = []
+    private let onReceived: @Sendable ([UInt8]) -> Void
+    /// It stands for the channels of a present release.
+    var isClassical: Bool { false }
 
-    init(_ own: NodeIdentity, dialled: String?) {
+    init(_ own: NodeIdentity, dialled: String?, _ onReceived: @escaping @Sendable ([UInt8]) -> Void)
+    {
+        self.onReceived = onReceived
         self.own = own
         self.dialled = dialled
         expected = dialled == nil ? .dial : .answer
@@ -133,7 +143,10 @@ final class PlainChannel: SecureChannel {
             guard body.first == Self.version else { return refuseVersion() }
             return verify(body.dropFirst())
         case (.identity, .identity): return verify(body)
-        case (.data, .data): return body.isEmpty ? nil : .received(Array(body))
+        case (.data, .data):
+            let bytes = Array(body)
+            onReceived(bytes)
+            return bytes.isEmpty ? nil : .received(bytes)
         case (.close, .data):
             close()
             return .closed

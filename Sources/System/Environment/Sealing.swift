@@ -23,8 +23,14 @@ public protocol Sealer: Sendable {
     /// their keys; never 0.
     var fingerprint: UInt64 { get }
 
-    /// The same from every sealer of the same fingerprint.
-    func key(for use: SealingUse) -> any SealingKey
+    /// The version of the key for new data. It only rises, and only on the loop.
+    var sealingVersion: UInt32 { get }
+    /// The versions that open, the newest first. Sealed data does not name its version: its reader
+    /// tries each, once for a use.
+    var versions: [UInt32] { get }
+
+    /// The same from every sealer of the same fingerprint; nil for an unknown version.
+    func key(for use: SealingUse, version: UInt32) -> (any SealingKey)?
 }
 
 /// Seals and opens the data of one use.

@@ -77,6 +77,8 @@ public enum SecureChannelState: Hashable, Sendable {
 /// not `Sendable`, so that the owner's actor keeps it.
 public protocol SecureChannel: AnyObject {
     var state: SecureChannelState { get }
+    /// Whether a quantum computer could decrypt a recording of the open channel.
+    var isClassical: Bool { get }
 
     /// Processes received bytes, in any portions. After `closed` and `failed` they are ignored.
     ///

@@ -6,7 +6,7 @@ import Primitives
 ///
 ///     handshaking ──verified──▶ open ──close_notify, close()──▶ closed
 ///          └────────────────────┴──anything else──▶ failed
-@safe final class TLSChannel: SecureChannel {
+@safe final class TLSChannel: OuterChannel {
     private let ssl: OpaquePointer
     /// The two memory buffers belong to `ssl`.
     private let incoming: OpaquePointer
@@ -18,13 +18,16 @@ import Primitives
     /// How often this side has renewed its key.
     private(set) var keyUpdateCount = 0
     private(set) var state = SecureChannelState.handshaking
+    let offersInner: Bool
+    var isClassical: Bool { true }
 
     /// The overhead of TLS for a record of at most 16 KiB: five bytes of header, one of type, 16 of
     /// tag.
     private static let recordByteCountMax = 16_384
     private static let recordOverhead = 22
 
-    init(_ context: TLSContext, dialled: String?, now: Timestamp) {
+    init(_ context: TLSContext, dialled: String?, now: Timestamp, offersInner: Bool = false) {
+        self.offersInner = offersInner
         guard let ssl = unsafe SSL_new(context.pointer),
             let incoming = unsafe BIO_new(BIO_s_mem()), let outgoing = unsafe BIO_new(BIO_s_mem())
         else { outOfMemory() }
@@ -43,12 +46,29 @@ import Primitives
             unsafe SSL_set_accept_state(ssl)
         } else {
             unsafe SSL_set_connect_state(ssl)
+            let list = InnerProtocol.list
+            if offersInner, unsafe SSL_set_alpn_protos(ssl, list, UInt32(list.count)) != 0 {
+                outOfMemory()
+            }
             // The dialler's first bytes.
             _ = advanceHandshake()
         }
     }
 
     deinit { unsafe SSL_free(ssl) }
+
+    var binding: [UInt8]? {
+        var name: UnsafePointer<UInt8>? = nil
+        var count: UInt32 = 0
+        unsafe SSL_get0_alpn_selected(ssl, &name, &count)
+        var bytes = [UInt8](repeating: 0, count: 32)
+        let label = InnerProtocol.exporterLabel
+        guard count > 0,
+            unsafe SSL_export_keying_material(ssl, &bytes, 32, label, label.utf8.count, nil, 0, 0)
+                == 1
+        else { return nil }
+        return bytes
+    }
 
     // MARK: Receiving
 

@@ -111,6 +111,11 @@ public final class TLSChannels: SecureChannels {
         TLSChannel(context.withLock { $0 }, dialled: name, now: wallTime())
     }
 
+    /// An end that offers the post-quantum layer: the dialler's, or for nil the listener's.
+    package func outer(to name: String?) -> sending any OuterChannel {
+        TLSChannel(context.withLock { $0 }, dialled: name, now: wallTime(), offersInner: true)
+    }
+
     public func server() -> sending any SecureChannel {
         TLSChannel(context.withLock { $0 }, dialled: nil, now: wallTime())
     }

@@ -64,6 +64,7 @@ import Renewal
         unsafe copenssl_release_buffers(pointer)
         unsafe copenssl_set_certificates_byte_count_max(pointer, Self.chainByteCountMax)
         unsafe SSL_CTX_set_verify_depth(pointer, Self.intermediateCountMax)
+        unsafe SSL_CTX_set_alpn_select_cb(pointer, selectInnerProtocol, nil)
         unsafe SSL_CTX_set_verify(
             pointer, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, verifyPeer)
     }

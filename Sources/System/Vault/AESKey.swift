@@ -8,7 +8,7 @@ import Synchronization
 /// swift-crypto does the same, and is used wherever a key seals a few things. It expands the key
 /// anew for each and allocates several times, which for an entry of 256 bytes takes some five times
 /// as long as the cipher; here a key is expanded once.
-final class AESKey: SealingKey {
+package final class AESKey: SealingKey {
     private static let keyByteCount = 32
 
     // The holder of a lock has exclusive use of its context. They are seldom contended: only the
@@ -17,13 +17,13 @@ final class AESKey: SealingKey {
     private let opening: Mutex<CipherContext>
 
     /// - Parameter key: 32 bytes.
-    init(_ key: [UInt8]) {
+    package init(_ key: [UInt8]) {
         precondition(key.count == Self.keyByteCount, "a key of \(key.count) bytes")
         sealing = Mutex(CipherContext(key, encrypts: true))
         opening = Mutex(CipherContext(key, encrypts: false))
     }
 
-    func seal(_ payload: [UInt8], number: UInt64, beside: [UInt8]) -> [UInt8] {
+    package func seal(_ payload: [UInt8], number: UInt64, beside: [UInt8]) -> [UInt8] {
         let sealed = sealing.withLock { context in
             unsafe [UInt8](unsafeUninitializedCapacity: payload.count + Seal.byteCount) {
                 buffer, count in
@@ -41,7 +41,7 @@ final class AESKey: SealingKey {
         return sealed
     }
 
-    func open(_ sealed: ArraySlice<UInt8>, number: UInt64, beside: [UInt8]) -> [UInt8]? {
+    package func open(_ sealed: ArraySlice<UInt8>, number: UInt64, beside: [UInt8]) -> [UInt8]? {
         guard sealed.count >= Seal.byteCount else { return nil }
         let ciphertext = sealed.dropLast(Seal.byteCount)
         var isOpen = false

@@ -1,81 +1,48 @@
-import Crypto
-public import Primitives
+package import Crypto
+package import Primitives
 
-/// A vault whose keys are in this process's memory: for development and simulation, where a
-/// hardware module would be in production.
+/// Seals cards under one version of the data key. Each card has a key of its own.
 ///
 /// The form of sealed bytes, version 1:
 ///
 ///     offset   bytes
 ///     0        1      1, the version of the form
-///     1        8      id of the master key, derived from it
+///     1        8      id of the data key, derived from it
 ///     9        12     nonce of the wrapping
-///     21       48     data key, AES-256-GCM under the wrapping key (32 and its tag of 16)
+///     21       48     the card's own key, AES-256-GCM under the wrapping key, with its tag
 ///     69       12     nonce of the content
-///     81       n+16   content, AES-256-GCM under the data key, with its tag
+///     81       n+16   content, AES-256-GCM under the own key, with its tag
 ///
 /// The context and the first 9 bytes are authenticated with both, so that a change anywhere, or
 /// another context, opens nothing.
 ///
 /// **Nonces.** GCM is lost when a key meets a nonce twice (NIST SP 800-38D, section 8). The
-/// content's nonce comes from the injected random source, and its data key is new with every
+/// content's nonce comes from the injected random source, and its own key is new with every
 /// sealing, so a repeated nonce alone is harmless. A simulated node that restarts may see its
-/// random source repeat itself, so the data key is not the random bytes but a keyed digest of them,
+/// random source repeat itself, so the own key is not the random bytes but a keyed digest of them,
 /// the context and the plaintext: the same again only for the same plaintext in the same place,
 /// where it shows that these are equal and no more. The wrapping key is long-lived; its nonce is a
-/// keyed digest of the data key and context, so it repeats for another data key only by a collision
-/// of 96 bits, which 2³² sealings under one master key leave below 2⁻³².
+/// keyed digest of the own key and context, so it repeats for another own key only by a collision
+/// of 96 bits, which 2³² sealings under one data key leave below 2⁻³².
 ///
 /// **Limits of wiping.** Our buffers are overwritten, and swift-crypto overwrites its keys. Out of
 /// reach are the copies that Swift makes when it passes or grows an array, values that the
 /// optimizer leaves in registers and on the stack, swap and core dumps (the process turns these
 /// off), and an overwrite that the optimizer takes for useless.
-public final class SoftwareKeyVault: KeyVault {
-    static let keyByteCount = 32
-
-    private let wrappingKey: SymmetricKey
-    private let derivationKey: SymmetricKey
-    private let fingerprintKey: SymmetricKey
-    private let shardKey: SymmetricKey
-    private let keyID: [UInt8]
+struct CardKey: Sendable {
+    private let wrappingKey: LockedKey
+    private let derivationKey: LockedKey
+    let keyID: [UInt8]
     private let random: any RandomSource
 
-    /// A vault with a master key of 32 bytes that is given, as in simulation. `random` is the
-    /// operating system's generator, or the simulation's.
-    ///
-    /// - Throws: `softwareVaultRefusedOutsideDevelopment`, `invalidKey`.
-    public init(
-        environment: DeploymentEnvironment, masterKey: Secret<[UInt8]>, random: any RandomSource
-    ) throws(VaultError) {
-        try Self.refuse(environment)
-        let byteCount = masterKey.reveal { $0.count }
-        guard byteCount == Self.keyByteCount else { throw .invalidKey(byteCount: byteCount) }
-        let master = masterKey.reveal { SymmetricKey(data: $0) }
-        wrappingKey = Self.derive("wrap", from: master)
-        derivationKey = Self.derive("data key", from: master)
-        fingerprintKey = Self.derive("fingerprint", from: master)
-        shardKey = Self.derive("shards", from: master)
-        keyID = unsafe Self.derive("key id", from: master).withUnsafeBytes {
-            unsafe Array($0.prefix(SealedLayout.keyIDByteCount))
-        }
+    init(_ dataKey: LockedKey, random: any RandomSource) {
+        wrappingKey = LockedKey(dataKey.derive("wrap"))
+        derivationKey = LockedKey(dataKey.derive("data key"))
+        keyID = Array(dataKey.derive("key id").array.prefix(SealedLayout.keyIDByteCount))
         self.random = random
     }
 
-    /// A vault with the master key in the file at `path`; made, readable by its owner only, if it
-    /// does not exist. Losing the file loses everything sealed under it.
-    ///
-    /// - Throws: `softwareVaultRefusedOutsideDevelopment` before the file is looked at; `keyFile`,
-    ///   `keyFileExposed`, `keyFileDamaged`.
-    public convenience init(
-        environment: DeploymentEnvironment, keyFile path: String, random: any RandomSource
-    ) throws(VaultError) {
-        try Self.refuse(environment)
-        var masterKey = try KeyFile.readOrMake(path)
-        defer { masterKey.wipe() }
-        try self.init(environment: environment, masterKey: masterKey, random: random)
-    }
-
-    public func seal(
+    func seal(
         _ plaintext: Secret<[UInt8]>, for context: SealingContext
     ) throws(VaultError) -> SealedBytes {
         let byteCount = plaintext.reveal { $0.count }
@@ -83,86 +50,44 @@ public final class SoftwareKeyVault: KeyVault {
             throw .tooLarge(byteCount: byteCount)
         }
         let header = [SealedLayout.version] + keyID
-        let dataKey = dataKey(for: plaintext, context)
-        var dataKeyBytes = unsafe dataKey.withUnsafeBytes { unsafe Array($0) }
-        defer { wipe(&dataKeyBytes) }
-        let wrapped = encrypt(
-            dataKeyBytes, using: wrappingKey,
-            nonce: wrappingNonce(for: dataKey, context),
-            authenticating: Self.authenticated(.dataKey, header, context))
+        let ownKey = ownKey(for: plaintext, context)
+        var ownKeyBytes = ownKey.array
+        defer { wipe(&ownKeyBytes) }
+        let wrapped = GCM.encrypt(
+            ownKeyBytes, using: wrappingKey.key,
+            nonce: wrappingNonce(for: ownKey, context),
+            authenticating: Self.authenticated(.ownKey, header, context))
         let content = plaintext.reveal {
-            encrypt(
-                $0, using: dataKey,
+            GCM.encrypt(
+                $0, using: ownKey,
                 nonce: random.bytes(SealedLayout.nonceByteCount),
                 authenticating: Self.authenticated(.content, header, context))
         }
         return SealedBytes(bytes: header + wrapped + content)
     }
 
-    public func open(
-        _ sealed: SealedBytes, for context: SealingContext
+    func open(
+        _ parts: SealedLayout, for context: SealingContext
     ) throws(VaultError) -> Secret<[UInt8]> {
-        let parts = try SealedLayout(sealed.bytes)
-        guard parts.keyID.elementsEqual(keyID) else { throw .unknownKey }
         let header = Array(parts.header)
-        var dataKeyBytes = try decrypt(
-            parts.wrappedKey, using: wrappingKey,
-            authenticating: Self.authenticated(.dataKey, header, context))
-        defer { dataKeyBytes.wipe() }
-        return try decrypt(
-            parts.content, using: dataKeyBytes.reveal { SymmetricKey(data: $0) },
+        var ownKeyBytes = try GCM.decrypt(
+            parts.wrappedKey, using: wrappingKey.key,
+            authenticating: Self.authenticated(.ownKey, header, context))
+        defer { ownKeyBytes.wipe() }
+        return try GCM.decrypt(
+            parts.content, using: ownKeyBytes.reveal { SymmetricKey(data: $0) },
             authenticating: Self.authenticated(.content, header, context))
     }
 
-    public func fingerprint(
-        _ value: Secret<[UInt8]>, domain: FingerprintDomain
-    ) -> KeyedDigest {
-        var prefix = ByteWriter()
-        prefix.write("sunny fingerprint 1")
-        prefix.write(domain.purpose.rawValue)
-        prefix.write(domain.scope)
-        return value.reveal { value in
-            var hash = HMAC<SHA256>(key: fingerprintKey)
-            hash.update(data: prefix.bytes)
-            hash.update(data: value)
-            return KeyedDigest(bytes: Array(hash.finalize()))!
-        }
-    }
-
-    /// From the injected random source, so that a simulation repeats itself.
-    public func randomKey() -> Secret<[UInt8]> {
-        Secret(random.bytes(Self.keyByteCount))
-    }
-
-    public func derivedKey(for purpose: KeyPurpose) -> Secret<[UInt8]> {
-        switch purpose {
-        case .shards: unsafe Secret(shardKey.withUnsafeBytes { unsafe Array($0) })
-        }
-    }
-
-    private static func refuse(_ environment: DeploymentEnvironment) throws(VaultError) {
-        switch environment {
-        case .development: return
-        case .production: throw .softwareVaultRefusedOutsideDevelopment
-        }
-    }
-
-    /// A key for one use, so that no two uses meet (HKDF, RFC 5869).
-    private static func derive(_ use: String, from master: SymmetricKey) -> SymmetricKey {
-        HKDF<SHA256>.deriveKey(
-            inputKeyMaterial: master, info: Array("sunny software vault 1 \(use)".utf8),
-            outputByteCount: keyByteCount)
-    }
-
-    private func dataKey(
+    private func ownKey(
         for plaintext: Secret<[UInt8]>, _ context: SealingContext
     ) -> SymmetricKey {
         var prefix = ByteWriter()
         prefix.write("data key")
-        prefix.write(random.bytes(Self.keyByteCount))
+        prefix.write(random.bytes(LockedKey.byteCount))
         context.write(to: &prefix)
         return plaintext.reveal { plaintext in
-            var hash = HMAC<SHA256>(key: derivationKey)
+            var hash = HMAC<SHA256>(key: derivationKey.key)
             hash.update(data: prefix.bytes)
             hash.update(data: plaintext)
             return SymmetricKey(data: hash.finalize())
@@ -170,19 +95,19 @@ public final class SoftwareKeyVault: KeyVault {
     }
 
     private func wrappingNonce(
-        for dataKey: SymmetricKey, _ context: SealingContext
+        for ownKey: SymmetricKey, _ context: SealingContext
     ) -> [UInt8] {
         var prefix = ByteWriter()
         prefix.write("wrapping nonce")
         context.write(to: &prefix)
-        var hash = HMAC<SHA256>(key: derivationKey)
+        var hash = HMAC<SHA256>(key: derivationKey.key)
         hash.update(data: prefix.bytes)
-        unsafe dataKey.withUnsafeBytes { unsafe hash.update(data: $0) }
+        unsafe ownKey.withUnsafeBytes { unsafe hash.update(data: $0) }
         return Array(hash.finalize().prefix(SealedLayout.nonceByteCount))
     }
 
     private enum Part: UInt8 {
-        case dataKey = 1
+        case ownKey = 1
         case content = 2
     }
 
@@ -196,9 +121,12 @@ public final class SoftwareKeyVault: KeyVault {
         context.write(to: &writer)
         return writer.bytes
     }
+}
 
+/// AES-256-GCM for keys that seal a few things.
+package enum GCM {
     /// - Returns: nonce, ciphertext, tag.
-    private func encrypt(
+    package static func encrypt(
         _ plaintext: [UInt8], using key: SymmetricKey, nonce: [UInt8], authenticating: [UInt8]
     ) -> [UInt8] {
         do {
@@ -212,7 +140,7 @@ public final class SoftwareKeyVault: KeyVault {
         }
     }
 
-    private func decrypt(
+    package static func decrypt(
         _ combined: ArraySlice<UInt8>, using key: SymmetricKey, authenticating: [UInt8]
     ) throws(VaultError) -> Secret<[UInt8]> {
         do {

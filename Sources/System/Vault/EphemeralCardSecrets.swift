@@ -7,7 +7,7 @@ public import Primitives
 /// There is one owner: the value cannot be copied. A code's ciphertext is wiped when it is taken,
 /// replaced or expired; swift-crypto wipes the key at the end of the value, and without it the
 /// ciphertexts are useless. A crash loses every code, by design: the payment continues without.
-/// `SoftwareKeyVault` lists the limits of wiping.
+/// `CardKey` lists the limits of wiping.
 public struct EphemeralCardSecrets: ~Copyable {
     /// How long a code is kept (the longest a payment waits for the payer's answer).
     public static let lifetime = Duration.seconds(15 * 60)

@@ -6,7 +6,7 @@ import Primitives
 /// the CRC-32C of both, little-endian.
 enum KeyFile {
     private static let magic = Array("sunnyvk1".utf8)
-    private static let byteCount = magic.count + SoftwareKeyVault.keyByteCount + 4
+    private static let byteCount = magic.count + LockedKey.byteCount + 4
     private static let ownerOnly: mode_t = 0o600
 
     /// Reads the key from the file, which is made with a new key when it does not exist.

@@ -1,4 +1,4 @@
-/// Where the parts of sealed bytes are; `SoftwareKeyVault` draws them.
+/// Where the parts of sealed bytes are; `CardKey` draws them.
 struct SealedLayout {
     static let version: UInt8 = 1
     static let keyIDByteCount = 8
@@ -6,13 +6,13 @@ struct SealedLayout {
     private static let tagByteCount = 16
     private static let headerByteCount = 1 + keyIDByteCount
     private static let wrappedKeyByteCount =
-        nonceByteCount + SoftwareKeyVault.keyByteCount + tagByteCount
+        nonceByteCount + LockedKey.byteCount + tagByteCount
     private static let byteCountMin =
         headerByteCount + wrappedKeyByteCount + nonceByteCount + tagByteCount
 
     /// Version and key id.
     let header: ArraySlice<UInt8>
-    /// Nonce, ciphertext and tag of the data key.
+    /// Nonce, ciphertext and tag of the card's own key.
     let wrappedKey: ArraySlice<UInt8>
     /// Nonce, ciphertext and tag of the content.
     let content: ArraySlice<UInt8>

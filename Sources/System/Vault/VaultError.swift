@@ -26,6 +26,15 @@ public enum VaultError: Error, Hashable, Sendable, CustomStringConvertible {
     case tooManyCodes
     /// Not the length of an id or a card verification code.
     case invalidCode
+    /// The keys of cards were dropped, as the HSM does not answer.
+    case closed
+    case noKeyring(path: String)
+    case keyringDamaged(path: String)
+    /// Another key-encryption key has wrapped the keyring.
+    case foreignKeyring
+    /// The software vault was asked to enroll an HSM.
+    case noHSM
+    case hsm(HSMFailure)
 
     public var description: String {
         switch self {
@@ -47,6 +56,12 @@ public enum VaultError: Error, Hashable, Sendable, CustomStringConvertible {
         case .authenticationFailed: "the sealed bytes do not belong here or were changed"
         case .tooManyCodes: "too many card verification codes are held"
         case .invalidCode: "not a card verification code"
+        case .closed: "the vault is unavailable"
+        case .noKeyring(let path): "\(path): the keyring is missing"
+        case .keyringDamaged(let path): "\(path): not a keyring, or damaged"
+        case .foreignKeyring: "the token and the keyring are of different clusters"
+        case .noHSM: "this node has the software vault"
+        case .hsm(let failure): failure.description
         }
     }
 }

@@ -39,6 +39,8 @@ def free_ports(count: int) -> list[int]:
 class MadeCluster(Endpoints):
     """Nodes with a folder each below `folder/shop`, and one acquirer."""
 
+    node_options: Sequence[str] = ()
+
     def __init__(self, folder: Path, *places: str, replicas: int = 5, options: Sequence[str] = ()):
         """`places` are NAME@REGION or NAME@REGION/ZONE; the cluster begins with these. `options`
         are further ones of `sunny cluster init`."""
@@ -95,7 +97,7 @@ class MadeCluster(Endpoints):
     def start_node(self, name: str) -> None:
         with (self.folder / f"{name}.log").open("a") as log:
             self.processes[name] = subprocess.Popen(
-                [binary(), "node", "--config", self.shop / name / "node.yaml"],
+                [binary(), "node", "--config", self.shop / name / "node.yaml", *self.node_options],
                 stdout=log,
                 stderr=log,
             )

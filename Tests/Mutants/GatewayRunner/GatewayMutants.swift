@@ -47,6 +47,8 @@ private enum PlayedWorld: String, CaseIterable {
     case version
     /// Three nodes, whose disks are full again and again.
     case full
+    /// Three nodes that rotate their key and destroy the old one, under faults.
+    case rotation
 
     /// The worlds of a seed, where a bug names none.
     static func ofSeed(_ seed: UInt64, hasBug: Bool) -> [PlayedWorld] {
@@ -94,6 +96,8 @@ private enum PlayedWorld: String, CaseIterable {
                 return try SecondStartScenario.run(seed: seed).first
             case .version:
                 return try VersionScenario.run(seed: seed).first
+            case .rotation:
+                return try RotationScenario.run(seed: seed).first
             case .full:
                 return try FullDiskScenario.run(seed: seed).first
             }

@@ -51,7 +51,7 @@ struct AcquirerCommand: ParsableCommand {
     func run() throws {
         let signals = Signals(SIGTERM, SIGINT)
         try hardenProcess()
-        let logger = LineLog.logger(id, supervision.log)
+        let logger = supervision.logger(id)
         guard let lock = try FileLock(journal + ".lock") else {
             throw CommandFailure(
                 .tryAgain, "another process works with this journal", at: journal,

@@ -36,6 +36,9 @@ struct BenchCommand: ParsableCommand {
     @Flag(help: "The cluster of three processes only, and etcd.")
     var clusterOnly = false
 
+    @Flag(help: "The vault only: cards, and payments with each kind of vault.")
+    var vaultOnly = false
+
     func validate() throws {
         guard (100...1_000_000).contains(payments) else {
             throw ValidationError("--payments takes 100 to 1000000")
@@ -74,11 +77,30 @@ struct BenchCommand: ParsableCommand {
             + "sunny-bench-\(ProcessInfo.processInfo.processIdentifier)"
         if dir == nil { cleanup.add { Files.remove(folder) } }
         if clusterOnly { return try await measureCluster(folder, cleanup) }
+        if vaultOnly { return try await measureVault(folder, cleanup) }
         try measureMemory()
         if memoryOnly { return }
         try await measureJournal(folder)
         try await measureCluster(folder, cleanup)
         try await measurePayments(folder, cleanup)
+        try await measureVault(folder, cleanup)
+    }
+
+    private func measureVault(_ folder: String, _ cleanup: BenchCleanup) async throws {
+        guard DemoVault.isInstalled else { return print("vault: skipped, libsofthsm2 is missing") }
+        print("vault (one thread, SoftHSM2)")
+        for row in try VaultBench(directory: folder + "/vault").run() {
+            print(
+                "  \(pad(row.name, 44)) \(format(row.perSecond, 0))/s, "
+                    + "p99 \(format(row.p99Microseconds, 1)) µs")
+        }
+        let (hardware, software) = try await GatewayBench(
+            directory: folder + "/demo", paymentCount: payments
+        ).compareVaults(cleanup)
+        print("  \(pad("payments with the software vault", 44)) \(format(software, 0))/s")
+        print(
+            "  \(pad("payments with the HSM", 44)) \(format(hardware, 0))/s, "
+                + "\(format(100 * hardware / software, 0)) %")
     }
 
     private func measureMemory() throws {

@@ -33,17 +33,45 @@ struct GatewayBench {
         let nodes: [Node]
     }
 
-    func run(_ cleanup: BenchCleanup) async throws -> (rows: [Row], work: Work) {
+    private func startDemo(
+        in directory: String, _ options: [String] = [], _ cleanup: BenchCleanup
+    ) throws -> (demo: Demo, http: SocketAddress, admin: SocketAddress) {
         cleanup.add { try? runSelf(["demo", "stop", "--dir", directory]) }
         try runSelf(
             [
                 "demo", "--dir", directory, "--detach", "--nodes", "1", "--acquirers", "1",
-            ])
+            ] + options)
         let data = try Data(contentsOf: URL(fileURLWithPath: directory + "/demo.json"))
         let demo = try JSONDecoder().decode(Demo.self, from: data)
         guard let node = demo.nodes.first, let http = Self.address(node.http),
             let admin = Self.address(node.admin)
         else { throw BenchError.noDemo }
+        return (demo, http, admin)
+    }
+
+    /// Payments a second with each vault: the medians of five loads, taken in turn.
+    func compareVaults(_ cleanup: BenchCleanup) async throws -> (hardware: Double, software: Double)
+    {
+        let demos = [
+            try startDemo(in: directory + "-hsm", [], cleanup),
+            try startDemo(in: directory + "-software", ["--software-vault"], cleanup),
+        ]
+        let loop = try UVLoop(name: "load")
+        try loop.start()
+        defer { loop.stop() }
+        var rates: [[Double]] = [[], []]
+        for turn in 0..<10 {
+            let (demo, http, _) = demos[turn % 2]
+            let result = await load(
+                loop, http, demo.api_key, count: paymentCount, connections: 64, rate: nil)
+            guard result.failureCount == 0 else { throw BenchError.failedPayments }
+            rates[turn % 2].append(result.perSecond)
+        }
+        return (rates[0].sorted()[2], rates[1].sorted()[2])
+    }
+
+    func run(_ cleanup: BenchCleanup) async throws -> (rows: [Row], work: Work) {
+        let (demo, http, admin) = try startDemo(in: directory, [], cleanup)
         let loop = try UVLoop(name: "load")
         try loop.start()
         defer { loop.stop() }
@@ -142,9 +170,13 @@ struct GatewayBench {
 }
 
 enum BenchError: Error, CustomStringConvertible {
-    case noDemo
+    case noDemo, failedPayments
 
     var description: String {
-        "the demo that the benchmark runs against did not start; try 'sunny demo' by itself"
+        switch self {
+        case .noDemo:
+            "the demo that the benchmark runs against did not start; try 'sunny demo' by itself"
+        case .failedPayments: "payments of the benchmark failed; --dir keeps the demo's logs"
+        }
     }
 }

@@ -1,6 +1,7 @@
 import Environment
 import NodeTLS
 import PeerWire
+import PostQuantum
 import Primitives
 
 /// The cost of a connection between two nodes on one thread that does the work of both ends, in
@@ -28,8 +29,11 @@ struct LinkBench {
             }
             return try TLSChannels(authority.issue(to: node, now: now)) { now }
         }
+        let layered = nodes.map { PostQuantumChannels($0) { MonotonicInstant(nanoseconds: 0) } }
+        let inner = "  with the post-quantum layer"
         return [
-            handshakes(nodes[0], nodes[1]), try writes(nodes[0], nodes[1]),
+            handshakes("mutual TLS 1.3 handshakes, both ends", nodes), handshakes(inner, layered),
+            writes("writes of 64 KiB, encrypted and decrypted", nodes), writes(inner, layered),
             try frames("single frames of 256 bytes", messagesOfFrame: 1),
             try frames(
                 "messages of 256 bytes, \(Self.batchCount) a frame",
@@ -38,29 +42,30 @@ struct LinkBench {
     }
 
     private func open(
-        _ one: TLSChannels, _ two: TLSChannels
+        _ nodes: [some SecureChannels]
     ) -> (client: any SecureChannel, server: any SecureChannel) {
-        let client = one.client(to: two.identity.name)
-        let server = two.server()
+        let client = nodes[0].client(to: nodes[1].identity.name)
+        let server = nodes[1].server()
         _ = server.receive(client.takeOutgoing())
         _ = client.receive(server.takeOutgoing())
         _ = server.receive(client.takeOutgoing())
+        _ = client.receive(server.takeOutgoing())
         guard case .open = server.state else { preconditionFailure("\(server.state)") }
         return (client, server)
     }
 
-    private func handshakes(_ one: TLSChannels, _ two: TLSChannels) -> Row {
+    private func handshakes(_ name: String, _ nodes: [some SecureChannels]) -> Row {
         let clock = ContinuousClock()
         let begun = clock.now
-        for _ in 0..<Self.handshakeCount { _ = open(one, two) }
+        for _ in 0..<Self.handshakeCount { _ = open(nodes) }
         let seconds = Double((clock.now - begun).wholeNanoseconds) / 1e9
         return Row(
-            name: "mutual TLS 1.3 handshakes, both ends",
+            name: name,
             value: Double(Self.handshakeCount) / seconds, unit: "/s")
     }
 
-    private func writes(_ one: TLSChannels, _ two: TLSChannels) throws -> Row {
-        let (client, server) = open(one, two)
+    private func writes(_ name: String, _ nodes: [some SecureChannels]) -> Row {
+        let (client, server) = open(nodes)
         let bytes = [UInt8](repeating: 7, count: Self.writeByteCount)
         var count = 0
         let clock = ContinuousClock()
@@ -74,7 +79,7 @@ struct LinkBench {
         let seconds = Double((clock.now - begun).wholeNanoseconds) / 1e9
         precondition(count == Self.writeCount * Self.writeByteCount, "\(count) bytes arrived")
         return Row(
-            name: "writes of 64 KiB, encrypted and decrypted",
+            name: name,
             value: Double(count) / seconds / 1e6, unit: " MB/s")
     }
 

@@ -44,7 +44,7 @@ enum ClusterFiles {
     static func makeVaultKey(at path: String) throws(CommandFailure) {
         do throws(VaultError) {
             _ = try SoftwareKeyVault(
-                environment: .development, keyFile: path, random: SystemRandom())
+                environment: .development, keyFile: path)
         } catch {
             throw CommandFailure(
                 .badConfiguration, "\(error)", at: path, remedy: "look at the file and its owner")

@@ -96,6 +96,9 @@ struct ClusterInitCommand: ParsableCommand {
     @Option(help: "The replicas of each shard, if there are enough nodes: 1, 3, 5 or 7.")
     var replicas = ClusterPlan.replicaCountDefault
 
+    @Flag(help: "For real cards: the keys are in an HSM, which `sunny vault init` prepares.")
+    var production = false
+
     @OptionGroup var certificates: ValidityOption
 
     @Option(help: "Where sunny cluster signer will listen, HOST:PORT, to renew certificates.")
@@ -206,9 +209,8 @@ struct ClusterInitCommand: ParsableCommand {
         for (node, text) in zip(nodes, texts) {
             let own = "\(folder)/\(node.name)"
             try Files.makeFolder(own)
-            if node.name == nodes[0].name {
+            if !production {
                 try ClusterFiles.makeVaultKey(at: vaultKey)
-            } else {
                 try Files.copy(vaultKey, to: own + "/vault.key")
             }
             try ClusterFiles.issue(
@@ -250,7 +252,7 @@ struct ClusterInitCommand: ParsableCommand {
                     id: MemberID(UInt64(index + 1)), name: node.name, region: node.region,
                     zone: node.zone, address: node.address)
             }, replicaCount: replicas)
-        return NodeFileTemplate(
+        var template = NodeFileTemplate(
             heading: """
                 # Node \(node.name) of the cluster \(name), made by sunny cluster init.
                 #
@@ -265,6 +267,8 @@ struct ClusterInitCommand: ParsableCommand {
             vaultKeyFile: "vault.key", credentialFolder: "tls", signer: signerAddress,
             links: (acquirers.isEmpty ? [.usual] : acquirers).map(\.link),
             merchant: merchant.section(name: "First shop"))
+        if production { (template.isProduction, template.vaultFolder) = (true, "vault") }
+        return template
     }
 
     private func nextSteps(_ merchant: MerchantKeys) -> String {
@@ -276,7 +280,7 @@ struct ClusterInitCommand: ParsableCommand {
             1. Look through \(path(of: nodes[0])); it explains every key. What is the
                same on every node has to stay so.
             2. Copy each folder, such as \(folder)/\(first), to its node's machine, for its owner
-               only: it holds the node's key and the key of the cards.
+               only: it holds the node's key\(vaultStep)
             3. Start each node there:      sunny node --config \(first)/node.yaml
             4. See that they found others: sunny cluster status --config \(first)/node.yaml
 
@@ -285,6 +289,15 @@ struct ClusterInitCommand: ParsableCommand {
             Keep \(folder)/authority where no node is: its key admits any node to the cluster.
             The nodes' certificates are valid for \(certificates.validity).
             \(renewalStep)
+            """
+    }
+
+    private var vaultStep: String {
+        guard production else { return " and the key of the cards." }
+        return """
+            . Before a node starts, its HSM needs the key:
+                 on the first node:        sunny vault init --config \(nodes[0].name)/node.yaml
+                 on others, once it runs:  sunny vault enroll --config NAME/node.yaml
             """
     }
 

@@ -77,7 +77,11 @@ struct ClusterJoinCommand: ParsableCommand {
         let authority = try ClusterFiles.authority(
             of: model.clusterName, in: folder + "/authority")
         try Files.makeFolder(own)
-        try Files.copy(model.vaultKeyFile, to: own + "/vault.key")
+        var enrolls = true
+        if case .software(let keyFile) = model.vault {
+            try Files.copy(keyFile, to: own + "/vault.key")
+            enrolls = false
+        }
         try ClusterFiles.issue(
             to: node.name, region: node.region, by: authority, for: certificates.duration,
             into: own + "/tls")
@@ -89,7 +93,7 @@ struct ClusterJoinCommand: ParsableCommand {
                 node: node.name, folder: own, config: own + "/node.yaml",
                 http: "\(listeners.http)", admin: "\(listeners.admin)",
                 updated: updated.map(\.path), warning: warning),
-            nextSteps(own, updated), warning: warning)
+            nextSteps(own, updated, enrolls: enrolls), warning: warning)
     }
 
     /// A node of the folder: its file, as it is read and as it is written.
@@ -221,11 +225,12 @@ struct ClusterJoinCommand: ParsableCommand {
             + ": add it there by hand, if there is room; a node that has lost its disk asks those"
     }
 
-    private func nextSteps(_ own: String, _ updated: [Other]) -> String {
+    private func nextSteps(_ own: String, _ updated: [Other], enrolls: Bool) -> String {
+        let enrollment = enrolls ? "sunny vault enroll --config \(node.name)/node.yaml\n  " : ""
         var text = """
             \(own) is ready. Copy it to the node's machine, for its owner only, and start it there:
 
-              sunny node --config \(node.name)/node.yaml
+              \(enrollment)sunny node --config \(node.name)/node.yaml
 
             It joins by itself. See it arrive: sunny cluster members --config \(own)/node.yaml
             """

@@ -52,7 +52,7 @@ struct ClusterSignerCommand: ParsableCommand {
     func run() throws {
         let signals = Signals(SIGTERM, SIGINT)
         try hardenProcess()
-        let logger = LineLog.logger(CertificateSigner.name, supervision.log)
+        let logger = supervision.logger(CertificateSigner.name)
         let process = try SignerProcess(self, logger: logger)
         supervision.followSupervisor(logger)
         Task { await process.start() }

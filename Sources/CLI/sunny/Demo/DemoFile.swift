@@ -109,6 +109,8 @@ struct DemoSettings: Codable, Sendable {
     var signer: Signer?
     /// Whether the folder was made for this run only.
     var isTemporary: Bool
+    /// Nil in a folder of an older release, which has the software vault.
+    var usesHsm: Bool? = DemoVault.isInstalled
 
     static let nodeCounts = [1, 3, 5]
     /// The regions of a demo's nodes, in the order of their use.

@@ -185,6 +185,7 @@ struct DemoLauncher: Sendable {
 /// The files that a demo's node needs before it starts.
 enum DemoConfiguration {
     static let clusterName = "demo"
+    static let jurisdiction = "world"
 
     /// As long as those are that the signer makes: each start makes new ones.
     private static let validity = ValidityArgument.ofSigner.duration
@@ -194,7 +195,11 @@ enum DemoConfiguration {
         _ index: Int, of demo: DemoSettings, to folder: DemoFolder
     ) throws(CommandFailure) {
         let node = demo.nodes[index]
-        try ClusterFiles.makeVaultKey(at: folder.vaultKey)
+        if demo.usesHsm == true {
+            try DemoVault.prepare(demo, in: folder)
+        } else {
+            try ClusterFiles.makeVaultKey(at: folder.vaultKey)
+        }
         let authority = try ClusterFiles.authority(of: clusterName, in: folder.authority)
         let server = CredentialFiles(folder: folder.serverFolder)
         if !Files.exists(server.key) {
@@ -242,13 +247,14 @@ enum DemoConfiguration {
             })
         var template = NodeFileTemplate(
             heading: "# Written by sunny demo, and again at each start.",
-            clusterName: clusterName, plan: plan, jurisdiction: "world",
+            clusterName: clusterName, plan: plan, jurisdiction: jurisdiction,
             dataDirectory: node.id, httpAddress: local(node.httpPort, node.host),
             adminAddress: local(node.adminPort, node.host), vaultKeyFile: "vault.key",
             credentialFolder: "\(node.id).tls", signer: demo.signer.map { local($0.port) },
             links: demo.acquirers.map {
                 NodeFileTemplate.Link(name: $0.id, address: local($0.relayPort ?? $0.port, $0.host))
             }, merchant: demo.keys.section(name: "Demo shop"))
+        if demo.usesHsm == true { template.vaultFolder = "\(node.id).vault" }
         template.allowsPrivateWebhooks = true
         template.peerListener = node.listenPort.map { local($0, node.host) }
         template.https = (local(node.httpsPort ?? 0, node.host), "https/node.crt", "https/node.key")

@@ -31,6 +31,9 @@ struct DemoStartCommand: ParsableCommand {
     @Option(help: "How many acquirers, 1 to 8. [default: 2]")
     var acquirers: Int?
 
+    @Flag(help: "Keep the keys of a new demo in a file, and not in SoftHSM2.")
+    var softwareVault = false
+
     @Flag(help: "Return when everything is ready; `sunny demo stop` ends it.")
     var detach = false
 
@@ -124,6 +127,11 @@ struct DemoStartCommand: ParsableCommand {
                 nodeCount: nodeCount, regionCount: regionCount, acquirerCount: acquirers ?? 2,
                 isTemporary: dir == nil)
             settings.nodes[0].httpPort = httpPort
+            if softwareVault {
+                settings.usesHsm = false
+            } else if !DemoVault.isInstalled {
+                Console.complain("sunny: warning: libsofthsm2 is missing; using the software vault")
+            }
             for node in settings.nodes {
                 try ClusterFiles.allowFirstStart(in: "\(folder.path)/\(node.id)")
             }

@@ -2,6 +2,7 @@ import AdminPages
 import ArgumentParser
 import Cluster
 import Gateway
+import HSM
 import Node
 import NodeTLS
 import Settings
@@ -68,21 +69,31 @@ struct ConfigCheckCommand: ParsableCommand {
 
     /// Checks the files that a start would open, where they are there already.
     private static func checkFiles(_ node: NodeFile) throws(CommandFailure) {
-        let folder = node.configuration.dataDirectory
-        for (use, path) in [(Permissions.Use.read, node.vaultKeyFile), (.write, folder)] {
-            guard let missing = Permissions.missing(use, path) else { continue }
-            throw CommandFailure(
-                .badConfiguration, missing.what, at: path, remedy: missing.remedy)
+        func require(_ use: Permissions.Use, _ path: String) throws(CommandFailure) {
+            guard let missing = Permissions.missing(use, path) else { return }
+            throw CommandFailure(.badConfiguration, missing.what, at: path, remedy: missing.remedy)
         }
-        guard Files.exists(node.vaultKeyFile) else { return }
-        do throws(VaultError) {
-            _ = try SoftwareKeyVault(
-                environment: node.environment, keyFile: node.vaultKeyFile, random: SystemRandom())
-        } catch {
-            throw CommandFailure(
-                .badConfiguration, "vault.software.key_file: \(error)", at: node.vaultKeyFile,
-                remedy: "put back the file that the node was started with")
+        switch node.vault {
+        case .software(let keyFile):
+            try require(.read, keyFile)
+            guard Files.exists(keyFile) else { break }
+            do throws(VaultError) {
+                _ = try SoftwareKeyVault(environment: node.environment, keyFile: keyFile)
+            } catch {
+                throw CommandFailure(
+                    .badConfiguration, "vault.software.key_file: \(error)", at: keyFile,
+                    remedy: "put back the file that the node was started with")
+            }
+        case .pkcs11(let options):
+            // No login: a wrong PIN would use up a try.
+            try require(.write, options.folder)
+            try VaultFiles.explained { () throws(VaultError) in
+                _ = try VaultFiles.keyring(in: options.folder).read()
+                guard case .file(let path) = options.pin, Files.exists(path) else { return }
+                do throws(HSMFailure) { try PINGuard(options).check() } catch { throw .hsm(error) }
+            }
         }
+        try require(.write, node.configuration.dataDirectory)
     }
 
     private static func text(_ found: Findings) -> String {

@@ -31,7 +31,7 @@ struct NodeCommand: ParsableCommand {
         let signals = Signals(SIGTERM, SIGINT, SIGHUP)
         try hardenProcess()
         let file = try ConfigurationFile.read(config)
-        let logger = LineLog.logger(file.configuration.name, supervision.log)
+        let logger = supervision.logger(file.configuration.name)
         let node = try NodeProcess(file, signals: signals, logger: logger)
         let service = try NodeService(node, supervision: supervision, logger: logger)
         supervision.followSupervisor(logger)

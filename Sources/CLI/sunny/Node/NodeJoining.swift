@@ -5,7 +5,6 @@ import Glibc
 import Journal
 import Logging
 import Node
-import NodeTLS
 import Primitives
 import Settings
 import Synchronization
@@ -18,7 +17,7 @@ struct NodeJoining {
     let file: NodeFile
     let loop: UVLoop
     let network: any Network
-    let channels: TLSChannels?
+    let channels: (any SecureChannels)?
     let logger: Logger
 
     /// How often a signal is looked for while the cluster does not answer.

@@ -38,7 +38,7 @@ final class ConnectionFailureLog: Sendable {
 extension NodeProcess {
     /// Makes the connections of a node of a cluster; they do not listen yet.
     static func makeConnections(
-        _ seat: Seat, _ plan: ClusterPlan, _ channels: TLSChannels?, loop: any NodeLoop,
+        _ seat: Seat, _ plan: ClusterPlan, _ channels: (any SecureChannels)?, loop: any NodeLoop,
         network: any Network,
         random: any RandomSource, logger: Logger
     ) -> PeerConnections? {

@@ -6,6 +6,7 @@ import Journal
 import Logging
 import Node
 import NodeTLS
+import PostQuantum
 import Settings
 import StateStore
 import Telemetry
@@ -55,7 +56,7 @@ struct NodeProcess: Sendable {
                 remedy: "end it first, or give this node a folder of its own")
         }
         self.lock = lock
-        let (vault, sealer) = try Self.openVault(file)
+        let vault = try VaultFiles.open(file)
         store = try Self.openStore(folder)
         metrics = MetricRegistry()
         do {
@@ -64,7 +65,7 @@ struct NodeProcess: Sendable {
             self.loop = loop
             // The journal has everything that the state's writer writes: commits do not wait for
             // it, and the installation of a snapshot, or the end, can.
-            workers = try ["journal", "state writer", "state reader"].map {
+            workers = try ["journal", "state writer", "state reader", "vault"].map {
                 try WorkerThread(name: $0, loop: loop, yields: $0 == "state writer")
             }
             certificateWorker =
@@ -76,18 +77,20 @@ struct NodeProcess: Sendable {
                 remedy: "look at the limits of this process (ulimit -a)")
         }
         let network = UVNetwork(loop: loop)
+        let peerChannels = channels.map { [loop] in PostQuantumChannels($0) { loop.now } }
         let seat = try NodeJoining(
-            file: file, loop: loop, network: network, channels: channels, logger: logger
+            file: file, loop: loop, network: network, channels: peerChannels, logger: logger
         ).seat(signals)
         connections = Self.makeConnections(
-            seat, file.plan, channels, loop: loop, network: network, random: SystemRandom(),
+            seat, file.plan, peerChannels, loop: loop, network: network, random: SystemRandom(),
             logger: logger)
         let notices = NoticeLog(logger, loop: loop)
         let webhooks = try Self.makeWebhookSender(file)
         let environment = NodeEnvironment(
             loop: loop, network: network, connections: connections, fileSystem: PosixFileSystem(),
             journalWorker: workers[0], writeWorker: workers[1], readWorker: workers[2],
-            random: SystemRandom(), vault: vault, sealer: sealer, store: store,
+            random: SystemRandom(), vault: vault, vaultWorker: workers[3], sealer: vault.keys,
+            store: store,
             halt: ProcessHalt(), webhooks: webhooks,
             onNotice: { notices.tell($0) })
         do throws(NodeStartError) {
@@ -96,21 +99,6 @@ struct NodeProcess: Sendable {
             throw CommandFailure(
                 .badConfiguration, "\(error)", at: folder,
                 remedy: "the folder is left as it was; keep a copy of it before anything else")
-        }
-    }
-
-    private static func openVault(
-        _ file: NodeFile
-    ) throws(CommandFailure) -> (SoftwareKeyVault, ShardSealer) {
-        do throws(VaultError) {
-            let vault = try SoftwareKeyVault(
-                environment: file.environment, keyFile: file.vaultKeyFile,
-                random: SystemRandom())
-            return (vault, try ShardSealer(vault: vault))
-        } catch {
-            throw CommandFailure(
-                .badConfiguration, "\(error)",
-                remedy: "the cards and the logs of this node open with this key and no other")
         }
     }
 

@@ -183,6 +183,19 @@ final class NodeService: Sendable {
                             await change.perform(on: node)
                         }
                     }),
+                "vault": .init(
+                    page: { [node = process.node] _ in
+                        Array((JSON.text(VaultPage(await node.vaultStatus())) + "\n").utf8)
+                    },
+                    change: { [node = process.node] request in
+                        guard let change = VaultChange(request.name, request.parameters) else {
+                            return noSuchChange
+                        }
+                        return await desk.change(AdminChange(request), .named) {
+                            let (status, text) = await change.perform(on: node)
+                            return (status, text, nil)
+                        }
+                    }),
                 "payment": .init(page: { [node = process.node] parameters in
                     await PaymentStories(parameters, node).map {
                         Array((JSON.text($0) + "\n").utf8)

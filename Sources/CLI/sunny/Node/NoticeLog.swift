@@ -41,6 +41,8 @@ final class NoticeLog: Sendable {
             logger.info("state disk has room again")
         case .gateway(let notice):
             tell(notice)
+        case .vault(let notice):
+            tell(notice)
         case .stateDamaged(let group, let what):
             logger.error(
                 "stored state damaged; fetching a copy from a peer",
@@ -49,6 +51,29 @@ final class NoticeLog: Sendable {
             logger.info(
                 "stored state repaired",
                 metadata: ["shard": "\(GroupName.short(group))", "from": "\(member)"])
+        }
+    }
+
+    private func tell(_ notice: VaultNotice) {
+        func tell(_ line: Logger.Message, _ version: UInt32) {
+            logger.info(line, metadata: ["version": "\(version)"])
+        }
+        switch notice {
+        case .unavailable(let error):
+            logger.error("vault unavailable; rejecting cards", metadata: ["reason": "\(error)"])
+        case .available: logger.info("vault available again")
+        case .keyStaged(let version): tell("key staged", version)
+        case .keyActivated(let version): tell("key activated", version)
+        case .keyRetired(let version): tell("key retired", version)
+        case .keyDestroyed(let version): tell("key destroyed", version)
+        case .keyringNotStored(let reason):
+            guard stalls.withLock({ $0.admit("keyring", at: loop.now) }) != nil else { return }
+            logger.error("keyring not stored", metadata: ["reason": "\(reason)"])
+        case .enrolled(let node, nil):
+            logger.warning("key-encryption key exported", metadata: ["to": "\(node)"])
+        case .enrolled(let node, let reason?):
+            logger.warning(
+                "enrollment refused", metadata: ["node": "\(node)", "reason": "\(reason)"])
         }
     }
 

@@ -11,6 +11,10 @@ enum LogFormat: String, ExpressibleByArgument, CaseIterable {
     case json
 }
 
+enum LogLevel: String, ExpressibleByArgument, CaseIterable {
+    case trace, debug, info, warning, error
+}
+
 /// Writes each event as a line to standard error.
 struct LineLog: LogHandler {
     let format: LogFormat

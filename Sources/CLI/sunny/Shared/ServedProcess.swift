@@ -22,6 +22,15 @@ struct SupervisionOptions: ParsableArguments {
     @Option(help: "How to log: text or json.")
     var log = LogFormat.text
 
+    @Option(help: "The least important lines to log.")
+    var logLevel = LogLevel.info
+
+    func logger(_ name: String) -> Logger {
+        var logger = LineLog.logger(name, log)
+        logger.logLevel = Logger.Level(rawValue: logLevel.rawValue) ?? .info
+        return logger
+    }
+
     /// Writes the bound addresses to the file.
     func tell(_ addresses: [String: SocketAddress]) {
         guard let portsFile else { return }

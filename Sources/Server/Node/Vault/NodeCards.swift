@@ -1,12 +1,15 @@
+import Cluster
 import Gateway
 import MerchantAPI
 import Payments
 import Primitives
 import Vault
 
-/// Seals cards where they come in and opens them where they go out, over the node's vault.
+/// Seals cards where they come in and opens them where they go out, with the node's keys.
 struct NodeCards: CardTokenizer, CardOpener {
-    let vault: any KeyVault
+    let keys: KeyCache
+    let cluster: ClusterNode
+    let digests: RequestDigests
     let jurisdiction: String
 
     /// The form of the sealed content: the digits of the number.
@@ -16,11 +19,12 @@ struct NodeCards: CardTokenizer, CardOpener {
         number: CardNumber, expiry: CardExpiry, as id: PaymentMethodID, of merchant: MerchantID,
         isLive: Bool
     ) async throws(TokenizationError) -> TokenizedCard {
+        guard cluster.maySeal else { throw .unavailable }
         var digits = Secret(number.asciiDigits)
         defer { digits.wipe() }
         do {
-            let sealed = try vault.seal(digits, for: context(id, merchant))
-            let digest = vault.fingerprint(
+            let sealed = try keys.seal(digits, for: context(id, merchant))
+            let digest = keys.fingerprint(
                 digits, domain: .cardNumber(scope: "\(merchant):\(isLive ? "live" : "test")"))
             return TokenizedCard(
                 sealedCard: sealed.bytes, fingerprint: Self.text(digest.bytes.prefix(16)))
@@ -30,11 +34,24 @@ struct NodeCards: CardTokenizer, CardOpener {
     }
 
     func open(_ card: SealedCard) -> Secret<[UInt8]>? {
-        try? vault.open(SealedBytes(bytes: card.bytes), for: context(card.method, card.merchant))
+        try? keys.open(SealedBytes(bytes: card.bytes), for: context(card.method, card.merchant))
     }
 
-    func keyedDigest(of message: [UInt8]) -> [UInt8] {
-        vault.fingerprint(Secret(message), domain: .idempotentRequest(scope: "")).bytes
+    func isCurrent(_ card: SealedCard) -> Bool { card.bytes.starts(with: keys.cardHeader) }
+
+    func resealed(_ card: SealedCard) -> SealedCard? {
+        guard var digits = open(card) else { return nil }
+        defer { digits.wipe() }
+        let sealed = try? keys.seal(digits, for: context(card.method, card.merchant))
+        return sealed.map {
+            SealedCard(method: card.method, merchant: card.merchant, bytes: $0.bytes)
+        }
+    }
+
+    func keyedDigests(
+        of messages: [[UInt8]], for merchant: MerchantID, deadline: MonotonicInstant
+    ) async -> [[UInt8]]? {
+        await digests.digests(of: messages, for: merchant, deadline: deadline)
     }
 
     func sha256(of message: [UInt8]) -> [UInt8] {

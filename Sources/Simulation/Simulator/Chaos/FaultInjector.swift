@@ -34,6 +34,7 @@ extension Disturbance {
             case .diskSlow, .diskStall: "a write waited for the disk"
             case .syncFailure: "a sync failed, and the process ended"
             case .bitFlip, .stateBitFlip: "a stored bit was flipped"
+            case .hsmUnplugged: "the node reported its vault unavailable"
             case .lostDisk: "the disk was empty"
             default: "the process ended"
             }

@@ -134,6 +134,9 @@ final class SimulatedInjector: FaultInjector, @unchecked Sendable {
             let hasHalted = rises { process.haltReasons.count }
             start(number, once: hasHalted)
             return hasHalted
+        case .hsmUnplugged:
+            node.hsm.isUnplugged = true
+            return rises { node.vaultFailureCount }
         case .lostDisk:
             membership.loseDisk(of: node, for: disturbance.duration)
             return { !node.hasJoined }
@@ -253,6 +256,7 @@ final class SimulatedInjector: FaultInjector, @unchecked Sendable {
         case .diskStall: node.process.endWorkerStall()
         case .diskSlow: node.process.workDelay = .zero
         case .syncFailure: node.process.disk.faults.failingSynchronizationCount = 0
+        case .hsmUnplugged: node.hsm.isUnplugged = false
         case .lostDisk: membership.endAbsence()
         default: break
         }
@@ -276,6 +280,7 @@ final class SimulatedInjector: FaultInjector, @unchecked Sendable {
             where !process.isSound {
                 leftovers.append("\(process) is not mended")
             }
+            leftovers += gateway.nodes.filter(\.hsm.isUnplugged).map { "\($0.process) has no HSM" }
             if Disturbance.metCount(inAcquirerStatus: acquirerStatus) != nil {
                 leftovers.append("the acquirer has a fault")
             }

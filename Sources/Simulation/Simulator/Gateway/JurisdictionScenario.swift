@@ -5,6 +5,7 @@ import Node
 import Primitives
 import StateStore
 import Topology
+import Vault
 
 /// One seeded run of six nodes in two jurisdictions, each of which has one of the shards. Clients
 /// ask nodes of the merchant's. At the end a request that may carry a card reaches the others, and
@@ -40,6 +41,8 @@ public enum JurisdictionScenario {
             world, nodeCount: 6, grows: false, jurisdictions: jurisdictions)
         // The merchant's slot is in the first half, and so is its shard.
         gateway.askedNodeCount = 3
+        let header = gateway.nodes[0].keys.cardHeader
+        for node in gateway.nodes[abroad] { node.forbidden = [("a sealed card", header)] }
         gateway.start()
         let recorder = ClientRecorder(gateway)
         let clients = gateway.makeClients(2, paymentCount: 10, recorder)
@@ -54,6 +57,8 @@ public enum JurisdictionScenario {
             guard status != 421 else { continue }
             found.append("P5 a request that may carry a card was answered \(status) elsewhere")
         }
+        // Every payment is read through some node, also through those abroad.
+        _ = try GatewayInspection(gateway, recorder).audit(number: clients.count)
         let topology = try gateway.topology(at: 0)
         let toldEpoch = try lie(about: topology, gateway)
         try world.run(for: .seconds(15))

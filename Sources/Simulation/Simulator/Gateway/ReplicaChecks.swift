@@ -39,15 +39,16 @@ struct ReplicaChecks {
     }
 
     private func violations(of group: GroupID) throws -> [String] {
-        let replicas = try (replicas[group] ?? []).map { try Self.read(group, $0.openStore) }
+        let replicas = try (replicas[group] ?? []).map { try Self.read(group, $0) }
         guard Set(replicas).count > 1 else { return [] }
         let list = replicas.map { "\($0.index): \($0.rowCount) rows, \($0.checksum)" }
         return ["P5 the replicas of \(group) differ: \(list)"]
     }
 
-    private static func read(_ group: GroupID, _ store: StateStore) throws -> Replica {
+    private static func read(_ group: GroupID, _ node: SimulatedNode) throws -> Replica {
+        let store = try node.openStore
         var replica = Replica()
-        var sealing = try SimulatedNode.rowSealing(of: group)
+        var sealing = node.rowSealing(of: group)
         _ = try store.export(group, countMax: 1_000, byteCountMax: 1 << 20) { applied, rows in
             replica.index = applied.index
             for row in rows where !GatewayMachine.expiringKinds.contains(row.key.kind) {

@@ -1,6 +1,7 @@
 import Cluster
 import Environment
 import Gateway
+import Keyring
 import MerchantAPI
 import Node
 import Payments
@@ -42,6 +43,14 @@ final class SimulatedNode: @unchecked Sendable {
     var versions = SupportedVersions.current
     /// Whether a scenario breaks its disk, so that a start may rightly fail.
     var hasBadDisk = false
+    let hsm: SimulatedHSM
+    /// Of the last start.
+    private(set) var keys: KeyCache
+    var keyPolicy = KeyPolicy()
+    /// How often it found its vault unavailable.
+    private(set) var vaultFailureCount = 0
+    /// Bytes that no peer may send it, with their names.
+    var forbidden: [(name: String, bytes: [UInt8])] = []
     private let shardCount: Int
     /// The state as the running node has it open, or the last one that ran.
     private var state: SimulatedState?
@@ -77,6 +86,8 @@ final class SimulatedNode: @unchecked Sendable {
         self.plan = plan
         isSecond = secondName != nil
         self.shardCount = shardCount
+        hsm = try SimulatedHSM(jurisdiction: plan.own.profile.jurisdiction)
+        keys = try KeyCache(of: hsm.software, random: WorldRandom(seed: 0))
         let process = world.addProcess(secondName ?? plan.ownName)
         self.process = process
         sealed = SealWatch { [unowned world] in world.fail("\(process): \($0)") }
@@ -109,17 +120,8 @@ final class SimulatedNode: @unchecked Sendable {
         process.start { [unowned self] incarnation in boot(incarnation, settings) }
     }
 
-    /// All nodes of a world have one.
-    private static func vault(_ random: any RandomSource) throws -> SoftwareKeyVault {
-        try SoftwareKeyVault(
-            environment: .development, masterKey: Secret([UInt8](repeating: 7, count: 32)),
-            random: random)
-    }
-
-    /// Opens the rows of a shard that any node has stored, and seals others.
-    static func rowSealing(of group: GroupID) throws -> RowSealing {
-        RowSealing(group, try ShardSealer(vault: vault(WorldRandom(seed: 0))), life: 0)
-    }
+    /// Opens the rows of a shard with the keys of the last start, and seals others.
+    func rowSealing(of group: GroupID) -> RowSealing { RowSealing(group, keys, life: 0) }
 
     private func boot(_ incarnation: Incarnation, _ settings: Settings) {
         startCount += 1
@@ -170,7 +172,10 @@ final class SimulatedNode: @unchecked Sendable {
         _ incarnation: Incarnation, _ configuration: NodeConfiguration, _ seat: Seat
     ) {
         do {
-            let vault = try Self.vault(incarnation.random)
+            let vault = try NodeVault(
+                hsm, KeyringFile(folder: "/data", incarnation.files), firstBy: hsm.software,
+                random: incarnation.random, now: incarnation.loop.wallTime)
+            keys = vault.keys
             let (name, watch) = (process.name, watch)
             let state = try openState(incarnation)
             let environment = NodeEnvironment(
@@ -180,7 +185,8 @@ final class SimulatedNode: @unchecked Sendable {
                 fileSystem: incarnation.files, journalWorker: incarnation.makeWorker(),
                 writeWorker: incarnation.makeWorker(), readWorker: incarnation.makeWorker(),
                 random: incarnation.random, vault: vault,
-                sealer: WatchedSealer(sealer: try ShardSealer(vault: vault), watch: sealed),
+                vaultWorker: SimulatedVaultWorker(loop: incarnation.loop),
+                sealer: WatchedSealer(sealer: keys, watch: sealed),
                 store: state.store, halt: incarnation.halt,
                 webhooks: hooks.map { SimulatedHookSender(hooks: $0, loop: incarnation.loop) },
                 onNotice: { [unowned self] notice in
@@ -188,6 +194,7 @@ final class SimulatedNode: @unchecked Sendable {
                     case .linksOwned(let region, let term?):
                         watch?.began(region, term, node: name)
                     case .stateRepaired: repairCount += 1
+                    case .vault(.unavailable): vaultFailureCount += 1
                     default: break
                     }
                 })
@@ -201,6 +208,9 @@ final class SimulatedNode: @unchecked Sendable {
             damagedShardCounts.covered += node.damagedShardCounts.covered
             damagedShardCounts.recovering += node.damagedShardCounts.recovering
             incarnation.loop.start(node) { node in await node.start() }
+        } catch VaultError.hsm {
+            vaultFailureCount += 1
+            process.crash(.kill)
         } catch NodeStartError.stateDiffers(let found) {
             incarnation.halt.halt("\(NodeStartError.stateDiffers(found))")
         } catch {
@@ -233,7 +243,11 @@ final class SimulatedNode: @unchecked Sendable {
         let connections = PeerConnections(
             members: ClusterMembers(seat), configured: plan.otherAddresses, loop: incarnation.loop,
             network: incarnation.network,
-            channels: PlainChannels(identity: identity), random: incarnation.random,
+            channels: PlainChannels(identity: identity) { [unowned self] bytes in
+                for (name, needle) in forbidden where bytes.contains(needle) {
+                    world.fail("P5 a peer sent \(name) to \(process)")
+                }
+            }, random: incarnation.random,
             onFailure: { _, _ in })
         try connections.listen(on: plan.own.address)
         return connections
@@ -254,6 +268,7 @@ final class SimulatedNode: @unchecked Sendable {
         configuration.gateway.testHoldSeconds = settings.holdSeconds
         configuration.gateway.balanceLimits[settings.merchant, isLive: false] =
             settings.balanceLimit
+        configuration.keyPolicy = keyPolicy
         configuration.versions = versions
         configuration.keepsLogFor = settings.keepsLogFor
         configuration.writing.checkpointInterval = .seconds(3)

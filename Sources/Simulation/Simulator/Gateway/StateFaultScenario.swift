@@ -77,7 +77,7 @@ public enum StateFaultScenario {
         let state = try SimulatedState(onMachineOf: node.process)
         defer { state.close() }
         guard let (applied, row) = books(in: state.store, gateway.groups),
-            let changed = try flipped(row)
+            let changed = flipped(row, of: node)
         else { return world.fail("the node has no books to change") }
         try state.store.write([
             StateBatch(
@@ -117,8 +117,8 @@ public enum StateFaultScenario {
     }
 
     /// The row with one bit changed under its seal, such that it still reads as books.
-    private static func flipped(_ sealed: AggregateRow) throws -> AggregateRow? {
-        var sealing = try SimulatedNode.rowSealing(of: sealed.key.group)
+    private static func flipped(_ sealed: AggregateRow, of node: SimulatedNode) -> AggregateRow? {
+        var sealing = node.rowSealing(of: sealed.key.group)
         guard let row = sealing.open(sealed) else { return nil }
         for offset in row.payload.indices.reversed() {
             for bit in 0..<7 {

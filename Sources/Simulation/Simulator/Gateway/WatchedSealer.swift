@@ -35,13 +35,15 @@ final class SealWatch: @unchecked Sendable {
 
 /// The sealer of a node, watched.
 struct WatchedSealer: Sealer {
-    let sealer: ShardSealer
+    let sealer: KeyCache
     let watch: SealWatch
 
     var fingerprint: UInt64 { sealer.fingerprint }
+    var sealingVersion: UInt32 { sealer.sealingVersion }
+    var versions: [UInt32] { sealer.versions }
 
-    func key(for use: SealingUse) -> any SealingKey {
-        WatchedKey(key: sealer.key(for: use), use: use, watch: watch)
+    func key(for use: SealingUse, version: UInt32) -> (any SealingKey)? {
+        sealer.key(for: use, version: version).map { WatchedKey(key: $0, use: use, watch: watch) }
     }
 }
 

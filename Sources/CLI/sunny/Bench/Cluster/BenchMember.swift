@@ -33,12 +33,12 @@ struct BenchMemberSettings: Sendable {
     }
 
     /// Over a key that every member knows; nil where entries stay in clear.
-    func sealer() throws -> ShardSealer? {
+    func sealer() throws -> KeyCache? {
         guard isSealed else { return nil }
-        return try ShardSealer(
-            vault: SoftwareKeyVault(
-                environment: .development, masterKey: Secret([UInt8](repeating: 7, count: 32)),
-                random: SystemRandom()))
+        return try KeyCache(
+            of: SoftwareKeyVault(
+                environment: .development, masterKey: Secret([UInt8](repeating: 7, count: 32))),
+            random: SystemRandom())
     }
 
     /// All of them are there from the beginning.

@@ -6,6 +6,7 @@ import Settings
 import Simulator
 import StateStore
 import Synchronization
+import Vault
 
 /// The processes of a scenario, in the folder of a demo. Its methods block; each machine takes one
 /// change at a time.
@@ -144,6 +145,19 @@ final class ProcessCluster: Sendable {
         }
         if let rigging { rigging.network.on(machine, launch) } else { launch() }
     }
+
+    private func token(of node: ChaosMachine) -> (plugged: String, unplugged: String) {
+        let path = DemoVault.options(of: process(node).id, in: folder).tokenFolder
+        return (path, path + ".unplugged")
+    }
+
+    /// Moves the token of a node's SoftHSM2 away, or back.
+    func setToken(of node: ChaosMachine, isPlugged: Bool) {
+        let (plugged, unplugged) = token(of: node)
+        _ = isPlugged ? rename(unplugged, plugged) : rename(plugged, unplugged)
+    }
+
+    func isUnplugged(_ node: ChaosMachine) -> Bool { Files.exists(token(of: node).unplugged) }
 
     /// Gives a node, which does not run, another address.
     func move(_ node: Int) {

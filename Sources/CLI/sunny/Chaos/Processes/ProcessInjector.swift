@@ -1,3 +1,4 @@
+import AdminPages
 import Chaos
 import Glibc
 import Primitives
@@ -151,6 +152,12 @@ final class ProcessInjector: FaultInjector {
             takeDown(node, inOrder: false)
             bringUp(node)
             return isReplaced
+        case .hsmUnplugged:
+            cluster.setToken(of: node, isPlugged: false)
+            return { [admin = cluster.adminAddresses[number]] in
+                let page = try? LocalHTTP.get("/admin/vault", from: admin, seconds: 1)
+                return page.flatMap { JSON.decode(VaultPage.self, $0.body) }?.failure != nil
+            }
         default: return rises(.wrongTimeCount)
         }
     }
@@ -225,6 +232,9 @@ final class ProcessInjector: FaultInjector {
         case .powerLoss:
             takeDown(node, inOrder: false)
             bringUp(node)
+        case .hsmUnplugged:
+            cluster.setToken(of: node, isPlugged: true)
+            start(node)
         case .restart: restarting = []
         default: return
         }
@@ -235,6 +245,7 @@ final class ProcessInjector: FaultInjector {
         for machine in cluster.machines {
             let process = cluster.process(machine)
             if !process.isRunning || DemoProcess.isStopped(process.pid)
+                || cluster.isUnplugged(machine)
                 || FaultLibrary.Word.faults.contains(where: { read($0, of: machine) != 0 })
             {
                 leftovers.append("\(process.id) is not mended")

@@ -1,0 +1,156 @@
+// Objects without personal data. Money, ids, times and versions stay, and of a card its brand,
+// expiry and last four digits. Erasing commutes with `evolve`, so that a payment's events still
+// lead to its state.
+
+extension CardFacts {
+    var erased: CardFacts {
+        CardFacts(
+            brand: brand, lastFour: lastFour, expiry: expiry, funding: funding, fingerprint: "",
+            hasVerificationCode: hasVerificationCode)
+    }
+}
+
+extension PaymentMethodSnapshot {
+    fileprivate var erased: PaymentMethodSnapshot {
+        PaymentMethodSnapshot(id: id, card: card.erased, billing: BillingDetails())
+    }
+}
+
+extension Presence {
+    /// A return URL may name the customer.
+    fileprivate var erased: Presence {
+        Presence(
+            isOffSession: isOffSession, declinesOnAction: declinesOnAction,
+            authentication: authentication, credential: credential,
+            redirect: redirect.map { Redirect(origin: $0.origin, returnURL: nil) })
+    }
+}
+
+extension Challenge {
+    fileprivate var erased: Challenge {
+        Challenge(
+            number: number, method: method.erased, presence: presence.erased, attempt: attempt,
+            created: created)
+    }
+}
+
+extension PaymentTerms {
+    fileprivate var erased: PaymentTerms {
+        var details = details
+        details.shipping = nil
+        return PaymentTerms(
+            amount: amount, capture: capture, description: nil, receiptEmail: nil,
+            statementDescriptor: statementDescriptor,
+            statementDescriptorSuffix: statementDescriptorSuffix, metadata: [],
+            holdOptions: holdOptions, details: details)
+    }
+}
+
+extension PaymentCreated {
+    fileprivate var erased: PaymentCreated {
+        PaymentCreated(
+            id: id, merchant: merchant, isLive: isLive, at: at, terms: terms.erased,
+            clientSecret: clientSecret, method: method?.erased)
+    }
+}
+
+extension AttemptStarted {
+    fileprivate var erased: AttemptStarted {
+        AttemptStarted(
+            number: number, trace: trace, method: method.erased, presence: presence.erased, at: at,
+            scale: scale)
+    }
+}
+
+extension Payment {
+    public var erased: Payment {
+        var copy = self
+        copy.facts = facts.erased
+        copy.method = method?.erased
+        switch status {
+        case .requiresAction(let challenge): copy.status = .requiresAction(challenge.erased)
+        case .requiresPaymentMethod(.authentication(let method)?):
+            copy.status = .requiresPaymentMethod(lastFailure: .authentication(method.erased))
+        case .requiresPaymentMethod, .requiresConfirmation, .processing, .requiresCapture,
+            .succeeded, .canceled:
+            break
+        }
+        for place in attempts.indices { copy.attempts[place].start = attempts[place].start.erased }
+        for place in refunds.indices { copy.refunds[place].metadata = [] }
+        for place in disputes.indices { copy.disputes[place].evidence = [] }
+        return copy
+    }
+}
+
+extension PaymentEvent {
+    var erased: PaymentEvent {
+        switch self {
+        case .created(let facts): return .created(facts.erased)
+        case .attemptStarted(let start): return .attemptStarted(start.erased)
+        case .actionRequired(let challenge): return .actionRequired(challenge.erased)
+        case .updated(let terms, let method): return .updated(terms.erased, method: method?.erased)
+        case .refundCreated(var refund):
+            refund.metadata = []
+            return .refundCreated(refund)
+        case .refundUpdated(let number, _): return .refundUpdated(number: number, [])
+        case .disputeOpened(var dispute, let fee):
+            dispute.evidence = []
+            return .disputeOpened(dispute, fee: fee)
+        case .disputeAnswered(let number, _, let isSubmitted):
+            return .disputeAnswered(number: number, evidence: [], isSubmitted: isSubmitted)
+        case .authenticationFailed, .incrementStarted, .approved, .declined, .notSent, .lost,
+            .lateApproval, .captured, .released, .canceled, .refundCanceled, .refundConcluded,
+            .effectAcknowledged, .effectRefused, .disputeEscalated, .disputeClosed, .settled:
+            return self
+        }
+    }
+}
+
+extension SetupIntent {
+    fileprivate var erased: SetupIntent {
+        var copy = self
+        copy.facts = SetupCreated(
+            id: facts.id, merchant: facts.merchant, isLive: facts.isLive, at: facts.at,
+            isForOffSession: facts.isForOffSession, customer: facts.customer, description: nil,
+            metadata: [], clientSecret: facts.clientSecret, method: facts.method?.erased)
+        copy.method = method?.erased
+        switch status {
+        case .requiresAction(let challenge): copy.status = .requiresAction(challenge.erased)
+        case .processing(let begun):
+            copy.status = .processing(
+                Verification(
+                    number: begun.number, trace: begun.trace, method: begun.method.erased,
+                    presence: begun.presence.erased, at: begun.at))
+        case .succeeded(let method, let id, let time):
+            copy.status = .succeeded(method.erased, networkTransactionID: id, at: time)
+        case .requiresPaymentMethod, .requiresConfirmation, .canceled: break
+        }
+        return copy
+    }
+}
+
+extension MerchantRecord {
+    public var erased: MerchantRecord {
+        switch self {
+        case .customer(let customer): .customer(customer.erased)
+        case .method(let method): .method(method.erased)
+        case .setupIntent(let intent): .setupIntent(intent.erased)
+        case .account, .endpoint, .auditLine: self
+        }
+    }
+}
+
+extension Outcome {
+    public var erased: Outcome {
+        switch self {
+        case .payment(let payment): .payment(payment.erased)
+        case .declined(let payment, let attempt): .declined(payment.erased, attempt: attempt)
+        case .incrementDeclined(let payment, let attempt, let number):
+            .incrementDeclined(payment.erased, attempt: attempt, number: number)
+        case .refund(let payment, let number): .refund(payment.erased, number: number)
+        case .paymentMethod(let method): .paymentMethod(method.erased)
+        case .record(let record): .record(record.erased)
+        case .refused(let refusal, let payment): .refused(refusal, payment?.erased)
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package import Gateway
+import Keyring
+package import Node
+import Settings
+
+/// The answer to `POST /admin/vault/erase`.
+package struct ErasureAnswer: Codable, Sendable {
+    package enum State: String, Codable, Sendable {
+        case searching, waiting, erased
+    }
+
+    package let id: String
+    package var state = State.searching
+    /// Payments and setup intents that need their card.
+    package var open: [String] = []
+    package var cards = 0
+    package var rows = 0
+    /// Links that cannot refund the person's payments without the card's number.
+    package var linksWithoutRefunds: [String] = []
+    /// The planned destruction of the last key that opens older copies of the data.
+    package var backupsUnreadableFrom: String?
+}
+
+/// The request of a POST below `/admin/vault`.
+package enum VaultChange {
+    case rotate
+    case erase(ErasureSubject)
+
+    package init?(_ name: String, _ parameters: [String: String]) {
+        switch (name, parameters["id"].flatMap { ErasureSubject($0) }) {
+        case ("rotate", _): self = .rotate
+        case ("erase", let subject?): self = .erase(subject)
+        default: return nil
+        }
+    }
+
+    /// Performs the request; returns an HTTP status and a text.
+    package func perform(on node: Node) async -> (status: Int, text: String) {
+        do throws(VaultRefusal) {
+            switch self {
+            case .rotate: return Self.done(["version": try await node.rotateKeys()])
+            case .erase(let subject): return try await Self.erase(subject, on: node)
+            }
+        } catch {
+            return switch error {
+            case .tooOld(let name): (409, OperatorDesk.tooOld(name))
+            case .unavailable(let error): (503, "\(ReadinessText.noVault): \(error)\n")
+            case .otherVault(let name): (409, "\(name) has another vault: enroll all nodes first\n")
+            case .keyringIsFull: (409, "the keyring is full until a retired key is destroyed\n")
+            case .otherJurisdiction(let name): (400, "ask a node of the jurisdiction \(name)\n")
+            case .noLeader: (503, "the leader of the shard did not answer\n")
+            }
+        }
+    }
+
+    private static func erase(
+        _ subject: ErasureSubject, on node: Node
+    ) async throws(VaultRefusal) -> (status: Int, text: String) {
+        var answer = ErasureAnswer(id: "\(subject)")
+        switch try await node.erase(subject) {
+        case .unknown: return (404, "there is no \(subject)\n")
+        case .attached(let customer):
+            return (400, "\(subject) belongs to \(customer): erase that\n")
+        case .searching: break
+        case .waiting(let open): (answer.state, answer.open) = (.waiting, open)
+        case .erased(let cardCount, let rowCount, let links):
+            let status = await node.vaultStatus()
+            (answer.state, answer.cards, answer.rows) = (.erased, cardCount, rowCount)
+            answer.linksWithoutRefunds = links
+            // A software vault's keyring is in the data folder, and so in its copies.
+            guard status.isHardware else { break }
+            answer.backupsUnreadableFrom = CivilText.text(
+                status.policy.erasureDate(of: status.keyring, at: status.now))
+        }
+        return done(answer)
+    }
+
+    private static func done(_ answer: some Encodable) -> (status: Int, text: String) {
+        (200, String(decoding: JSON.line(answer), as: UTF8.self) + "\n")
+    }
+}

@@ -1,0 +1,56 @@
+import Cluster
+import Environment
+import Payments
+package import Primitives
+import StateStore
+
+// Cards are the same on all replicas, so the leader reseals them through the log.
+
+extension GatewayMachine {
+    static func reseal(
+        _ card: SealedCard, _ group: GroupID, _ table: inout AggregateTable<GatewayAggregate>
+    ) {
+        let key = AggregateKey.method(card.method, in: group)
+        // A card that was erased meanwhile stays so.
+        guard case .method(let method) = table[key], !method.sealedCard.isEmpty else { return }
+        table.set(key, .method(method.with(sealedCard: card.bytes)))
+    }
+}
+
+extension GatewayRouter {
+    /// The cards of one entry: a few milliseconds of the loop.
+    private static let resealedCountMax = 128
+
+    /// Visits the cards of this node's replica of a shard, and tells how many of each portion are
+    /// under an older key; or, where this node leads, reseals them and tells how many.
+    package func sweepCards(
+        of group: GroupID, _ cards: any CardOpener, reseals: Bool, found: @Sendable (Int) -> Void
+    ) async {
+        guard let shard = shards.first(where: { $0.group == group }), shard.host.isReplica else {
+            return
+        }
+        let leader = reseals ? await shard.current() : nil
+        if reseals, leader == nil { return }
+        var portions = shard.replica.portions(.method) { aggregates in
+            aggregates.compactMap { aggregate -> SealedCard? in
+                guard case .method(let method) = aggregate, !method.sealedCard.isEmpty else {
+                    return nil
+                }
+                return cards.isCurrent(SealedCard(method)) ? nil : SealedCard(method)
+            }
+        }
+        while let outdated = await portions.next() {
+            guard let leader else {
+                found(outdated.count)
+                continue
+            }
+            for start in stride(from: 0, to: outdated.count, by: Self.resealedCountMax) {
+                let batch = outdated[start...].prefix(Self.resealedCountMax).compactMap(
+                    cards.resealed)
+                if batch.isEmpty { continue }
+                guard await leader.propose([.cardsResealed(batch)]) else { return }
+                found(batch.count)
+            }
+        }
+    }
+}

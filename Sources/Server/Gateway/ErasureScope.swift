@@ -1,0 +1,145 @@
+import Cluster
+import Payments
+import Primitives
+import StateStore
+
+/// The rows of one person: objects of the customer, and objects of no customer with one of the
+/// person's cards. Objects of other customers stay.
+struct ErasureScope: Sendable {
+    /// The result of a search.
+    struct Findings: Sendable {
+        /// The cards, payments and setup intents that the customer has or had.
+        var objects: Set<IdentifierStem> = []
+        /// Rows that still have personal data.
+        var rows: [AggregateKey] = []
+        /// Objects that need their card.
+        var open: [String] = []
+        /// The links of payments that could be refunded.
+        var links: Set<String> = []
+
+        mutating func add(_ other: Findings) {
+            objects.formUnion(other.objects)
+            rows += other.rows
+            open += other.open
+            links.formUnion(other.links)
+        }
+    }
+
+    /// The kinds with personal data. Customer and cards go first, so that no payment begins.
+    static let kinds: [AggregateKind] = [
+        .customer, .method, .setupIntent, .payment, .eventCopy, .idempotency, .mintedIdempotency,
+    ]
+
+    let customer: CustomerID?
+    /// Earlier copies of these may not name the customer yet.
+    var objects: Set<IdentifierStem>
+
+    func search(_ keys: [AggregateKey], _ aggregates: [GatewayAggregate]) -> Findings {
+        var findings = Findings()
+        for (key, aggregate) in zip(keys, aggregates) {
+            guard let (owner, ids) = aggregate.person,
+                owner == nil ? ids.contains(where: objects.contains) : owner == customer
+            else { continue }
+            if owner != nil { findings.objects.formUnion(ids) }
+            if aggregate.erased != aggregate { findings.rows.append(key) }
+            switch aggregate {
+            case .payment(let recorded):
+                let payment = recorded.payment
+                if payment.needsCard { findings.open.append("\(payment.id)") }
+                if payment.amountRefundable > 0, let link = payment.attempts.last?.trace.link {
+                    findings.links.insert(link)
+                }
+            case .record(.setupIntent(let intent)):
+                if case .processing = intent.status { findings.open.append("\(intent.facts.id)") }
+            default: break
+            }
+        }
+        return findings
+    }
+}
+
+/// The customer of an object, and the ids of itself and its cards.
+private typealias Person = (customer: CustomerID?, ids: [IdentifierStem])
+
+extension Payment {
+    fileprivate var needsCard: Bool { hasUnfinishedWork || openHold != nil }
+
+    fileprivate var person: Person {
+        var cards = attempts.map(\.method.id) + [method?.id, facts.method?.id].compactMap { $0 }
+        if case .requiresPaymentMethod(.authentication(let failed)?) = status {
+            cards.append(failed.id)
+        }
+        return (terms.details.customer, [id.stem] + cards.map(\.stem))
+    }
+}
+
+extension MerchantRecord {
+    fileprivate var person: Person? {
+        switch self {
+        case .customer(let customer): (customer.id, [])
+        case .method(let method): (method.customer, [method.id.stem])
+        case .setupIntent(let intent):
+            (
+                intent.facts.customer,
+                [intent.facts.id.stem, intent.method?.id.stem, intent.facts.method?.id.stem]
+                    .compactMap { $0 }
+            )
+        case .account, .endpoint, .auditLine: nil
+        }
+    }
+}
+
+extension Outcome {
+    fileprivate var person: Person? {
+        switch self {
+        case .payment(let payment), .declined(let payment, _), .refund(let payment, _),
+            .incrementDeclined(let payment, _, _):
+            payment.person
+        case .paymentMethod(let method): MerchantRecord.method(method).person
+        case .record(let record): record.person
+        case .refused(_, let payment): payment?.person
+        }
+    }
+}
+
+extension GatewayAggregate {
+    fileprivate var person: Person? {
+        switch self {
+        case .payment(let recorded): recorded.payment.person
+        case .method(let method): MerchantRecord.method(method).person
+        case .record(let record): record.person
+        case .eventCopy(let copy): copy.record.person
+        case .idempotency(let record, _):
+            if case .completed(let outcome) = record.state { outcome.person } else { nil }
+        case .books, .shard, .attempt, .due, .feed, .delivery, .place: nil
+        }
+    }
+
+    fileprivate var erased: GatewayAggregate {
+        switch self {
+        case .payment(let recorded): return .payment(recorded.erased)
+        case .method(let method): return .method(method.erased)
+        case .record(let record): return .record(record.erased)
+        case .eventCopy(let copy):
+            return .eventCopy(
+                EventCopy(record: copy.record.erased, before: copy.before?.erased, at: copy.at))
+        case .idempotency(var record, let merchant):
+            if case .completed(let outcome) = record.state {
+                record.state = .completed(outcome.erased)
+            }
+            return .idempotency(record, merchant: merchant)
+        case .books, .shard, .attempt, .due, .feed, .delivery, .place: return self
+        }
+    }
+}
+
+extension GatewayMachine {
+    static func erase(_ key: AggregateKey, _ table: inout AggregateTable<GatewayAggregate>) {
+        guard let erased = table[key]?.erased else { return }
+        if expiringKinds.contains(key.kind) {
+            table.amend(key, erased)
+        } else {
+            table.set(key, erased)
+        }
+    }
+}

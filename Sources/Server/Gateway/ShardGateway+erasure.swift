@@ -1,0 +1,101 @@
+import Cluster
+import Environment
+import Payments
+import Primitives
+import StateStore
+
+// Erases a person. Copies of personal data are in payments, events and stored answers, which no
+// index lists by person, so the shard is searched.
+//
+//   search ─┬─ more objects of the person ──▶ search
+//           ├─ some need their card ────────▶ waiting
+//           ├─ rows with personal data ─────▶ commit their erasure ──▶ search
+//           └─ none ────────────────────────▶ erased
+
+extension ShardGateway {
+    /// Searches of one shard at a time: they share the reading thread with requests.
+    private static let searchCountMax = 4
+    /// Results whose operator has gone away.
+    private static let erasureCountMax = 256
+    /// The rows of one entry, and the open objects that an operator is shown.
+    private static let erasedCountMax = 256
+    private static let shownCountMax = 20
+
+    /// Begins an erasure unless it runs, and waits for it until `deadline`.
+    func erase(_ subject: ErasureSubject, until deadline: MonotonicInstant) async -> ErasureState {
+        while loop.now < deadline, !hasEnded {
+            let running = erasures.filter { $0.value == .searching }
+            if let state = erasures[subject], state != .searching {
+                erasures[subject] = nil
+                return state
+            }
+            if erasures[subject] == nil, running.count < Self.searchCountMax {
+                if erasures.count >= Self.erasureCountMax { erasures = running }
+                erasures[subject] = .searching
+                _ = Task { self.erasures[subject] = await self.runErasure(of: subject) }
+            }
+            await loop.sleep(for: .milliseconds(20))
+        }
+        return .searching
+    }
+
+    /// Nil when the term ends before.
+    private func runErasure(of subject: ErasureSubject) async -> ErasureState? {
+        guard await host.readBarrier() else { return nil }
+        switch subject {
+        case .customer(let id):
+            guard let customer = await customer(id) else { return .unknown }
+            return await erase(ErasureScope(customer: id, objects: []), of: customer.merchant)
+        case .method(let id):
+            guard let method = await method(id) else { return .unknown }
+            if let customer = method.customer { return .attached(customer) }
+            return await erase(ErasureScope(customer: nil, objects: [id.stem]), of: method.merchant)
+        }
+    }
+
+    private func erase(_ first: ErasureScope, of merchant: MerchantID) async -> ErasureState? {
+        var scope = first
+        var erased: Set<AggregateKey> = []
+        while let findings = await search(scope) {
+            guard findings.objects.isSubset(of: scope.objects) else {
+                scope.objects.formUnion(findings.objects)
+                continue
+            }
+            guard findings.open.isEmpty else {
+                return .waiting(Array(findings.open.prefix(Self.shownCountMax)))
+            }
+            guard !findings.rows.isEmpty else {
+                return .erased(
+                    cardCount: erased.count { $0.kind == .method }, rowCount: erased.count,
+                    links: findings.links.sorted())
+            }
+            guard await commitErasure(of: findings.rows, merchant) else { return nil }
+            erased.formUnion(findings.rows)
+        }
+        return nil
+    }
+
+    private func search(_ scope: ErasureScope) async -> ErasureScope.Findings? {
+        var findings = ErasureScope.Findings()
+        for kind in ErasureScope.kinds {
+            var portions = replica.keyedPortions(kind) { scope.search($0, $1) }
+            while !hasEnded, let found = await portions.next() { findings.add(found) }
+        }
+        return hasEnded ? nil : findings
+    }
+
+    /// In the lane of the merchant's objects: a change that was decided before would bring the
+    /// whole object back.
+    private func commitErasure(of rows: [AggregateKey], _ id: MerchantID) async -> Bool {
+        for start in stride(from: 0, to: rows.count, by: Self.erasedCountMax) {
+            let merchant = merchant(id)
+            await merchant.enterObjectsCertainly()
+            let names = rows[start...].prefix(Self.erasedCountMax).map { RowName($0) }
+            let isCommitted = await proposeCertainly([.erased(names)])
+            await merchant.leaveObjects()
+            passivate(merchant)
+            guard isCommitted else { return false }
+        }
+        return true
+    }
+}

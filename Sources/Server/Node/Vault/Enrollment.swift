@@ -1,0 +1,78 @@
+import Cluster
+import Environment
+public import Keyring
+public import Primitives
+import Topology
+public import Vault
+
+// A new node's HSM gets the key-encryption key from that of a running node. Its certificate is its
+// authority, as for joining. Each HSM makes a key pair for this one agreement, and the ask travels
+// inside the post-quantum channel.
+//
+//   ask      the jurisdiction, and the new HSM's public key
+//   answer   the exported key and the keyring, or a refusal
+
+/// A running node's answer to a new one.
+public enum Enrollment: Sendable, BinaryCodable {
+    case granted(ExportedKey, Keyring)
+    case refused(String)
+
+    public static func ask(jurisdiction: String, publicKey: [UInt8]) -> [UInt8] {
+        var writer = ByteWriter()
+        writer.write(jurisdiction)
+        writer.write(publicKey)
+        return writer.bytes
+    }
+
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .granted(let key, let keyring):
+            writer.write(true)
+            writer.write(key.publicKey)
+            writer.write(key.wrappedKey)
+            writer.write(keyring)
+        case .refused(let reason):
+            writer.write(false)
+            writer.write(reason)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        if try reader.readBool() {
+            let key = ExportedKey(
+                publicKey: try reader.readBytes(), wrappedKey: try reader.readBytes())
+            self = .granted(key, try reader.read())
+        } else {
+            self = .refused(try reader.readString())
+        }
+    }
+}
+
+extension Node {
+    func enroll(_ ask: [UInt8], of guest: NodeIdentity) async -> AskAnswer {
+        let answer = await enrollment(ask, of: guest)
+        let refusal: String? = if case .refused(let reason) = answer { reason } else { nil }
+        onNotice(.vault(.enrolled(guest, refusal: refusal)))
+        return .answer(answer.encoded)
+    }
+
+    private func enrollment(_ ask: [UInt8], of guest: NodeIdentity) async -> Enrollment {
+        var reader = ByteReader(ask)
+        guard let wanted = try? reader.readString(), let publicKey = try? reader.readBytes() else {
+            return .refused("the request cannot be read")
+        }
+        // A certificate names a region, and a region is in one jurisdiction.
+        let own = rotation.jurisdiction
+        let known = (cluster.knownNodes.map(\.profile) + plannedNodes)
+            .filter { $0.region == guest.region || $0.name == guest.name }.map(\.jurisdiction)
+        guard (known + [wanted]).allSatisfy({ $0 == own }) else {
+            return .refused("the key of \(own) does not leave that jurisdiction")
+        }
+        return
+            switch await vault.use({ vault throws(VaultError) in try vault.export(to: publicKey) })
+        {
+        case .success(let key): .granted(key, vault.keys.keyring)
+        case .failure(let error): .refused("\(error)")
+        }
+    }
+}

@@ -1,0 +1,173 @@
+import Cluster
+import Environment
+import Keyring
+import Primitives
+import Topology
+import Vault
+
+// The shell of `Keyring`. Every node runs the same rounds, so that a rotation has no coordinator to
+// lose:
+//
+//   exchange reports with the jurisdiction's nodes ─▶ merge ─▶ take the next step ─▶ store ─▶ use
+
+/// Rotates the keys of this node's jurisdiction.
+actor KeyRotation: LoopActor, AskHandler {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+
+    nonisolated let policy: KeyPolicy
+    nonisolated let jurisdiction: String
+    private let vault: VaultKeeper
+    private let resealer: Resealer
+    private let cluster: ClusterNode
+    private let random: any RandomSource
+    /// The peers' answers in the last round.
+    private var reports: [MemberID: KeyReport] = [:]
+    /// The version that an operator has asked for.
+    private var wantedVersion: UInt32 = 0
+    private var nextRoundAt: MonotonicInstant
+    private var isStopped = false
+
+    private static let busyInterval = Duration.milliseconds(500)
+    /// A node that takes a step tells its peers, so rounds at rest only look at the calendar.
+    private static let restInterval = Duration.seconds(10)
+    private static let askTimeout = Duration.seconds(2)
+
+    init(
+        _ vault: VaultKeeper, _ resealer: Resealer, _ cluster: ClusterNode,
+        _ configuration: NodeConfiguration, random: any RandomSource
+    ) {
+        self.vault = vault
+        self.resealer = resealer
+        self.cluster = cluster
+        self.random = random
+        policy = configuration.keyPolicy
+        jurisdiction = configuration.jurisdiction
+        loop = cluster.loop
+        nextRoundAt = cluster.loop.now
+    }
+
+    /// Before the groups start.
+    func start() async {
+        // No key was destroyed without the consent of a founder, or of a member that has sealed.
+        let isFounder = cluster.seat.founding.nodes.contains { $0.id == cluster.seat.member }
+        let isConfirmed = await vault.notedVersion != nil || isFounder
+        cluster.updateKeys { ($0.maySeal, $0.completeAt) = (isConfirmed, loop.now) }
+        await cluster.answer(for: ClusterNode.vaultGroup, by: self)
+        _ = Task {
+            if isConfirmed { _ = await vault.noteVersion() }
+            while !self.isStopped {
+                await loop.sleep(for: cluster.maySeal ? Self.busyInterval : .milliseconds(50))
+                guard loop.now >= nextRoundAt, !isStopped else { continue }
+                nextRoundAt = loop.now + Self.restInterval
+                if await !runRound() { nextRoundAt = loop.now }
+            }
+        }
+    }
+
+    func stop() {
+        isStopped = true
+        resealer.pursue(nil)
+    }
+
+    /// Has the next round stage this version, unless it exists by then.
+    func want(_ version: UInt32) {
+        wantedVersion = version
+        nextRoundAt = loop.now
+    }
+
+    /// The jurisdiction's nodes, each with its last report.
+    var nodes: [(name: String, report: KeyReport?)] {
+        members.map { ($0.name, $0.id == cluster.seat.member ? ownReport : reports[$0.id]) }
+    }
+
+    private var members: [NodeRecord] {
+        cluster.knownNodes.filter { $0.jurisdiction == jurisdiction }
+    }
+    private var peers: [MemberID] { members.map(\.id).filter { $0 != cluster.seat.member } }
+    private var keyring: Keyring { vault.keys.keyring }
+
+    private var ownReport: KeyReport {
+        KeyReport(keyring: keyring, isConfirmed: cluster.maySeal, count: resealer.count)
+    }
+
+    // MARK: A round
+
+    /// Returns whether there is nothing more to do.
+    private func runRound() async -> Bool {
+        let (begun, before) = (loop.now, keyring)
+        let olderCount = await exchangeReports()
+        let heard = peers.compactMap { reports[$0] }
+        let isComplete = heard.count + olderCount == peers.count
+        let unneeded = ownReport.unneededThrough
+        let merged = heard.reduce(keyring) { $0.merging($1.keyring, unneededThrough: unneeded) }
+        guard await vault.adopt(merged) else { return false }
+        // A peer with another kind of vault confirms only a keyring that is as new as its own.
+        let isCurrent = heard.allSatisfy { $0.keyring.sealing.number <= merged.newest.number }
+        cluster.updateKeys { state in
+            if isComplete { state.completeAt = begun }
+            if isCurrent, isComplete || olderCount > 0 || heard.contains(where: \.isConfirmed) {
+                state.maySeal = true
+            }
+        }
+        guard cluster.maySeal, await vault.noteVersion() else { return false }
+        guard cluster.version >= .fourth, cluster.time.isKnown else { return !keyring.isRotating }
+        let now = cluster.time.timestamp
+        let goal = policy.goal(of: keyring, at: now)
+        if heard.count == peers.count {
+            // Counting begins once no node makes more to count.
+            if heard.allSatisfy({ $0.keyring.sealing.number == keyring.sealing.number }) {
+                resealer.pursue(goal)
+            }
+            _ = await vault.adopt(keyring.advanced(by: heard + [ownReport], at: now))
+        }
+        if goal == nil { resealer.pursue(nil) }
+        if wantedVersion > keyring.newest.number || now >= policy.rotationDate(of: keyring),
+            heard.allSatisfy({ $0.keyring.isKin(of: keyring) })
+        {
+            await stage(at: now)
+        }
+        return keyring == before && !keyring.isRotating && goal == nil
+    }
+
+    /// Returns the number of peers that run an older release, which has only the first key.
+    private func exchangeReports() async -> Int {
+        var olderCount = 0
+        var answers: [MemberID: KeyReport] = [:]
+        for peer in peers {
+            let outcome = await cluster.ask(
+                peer, of: ClusterNode.vaultGroup, ownReport.encoded,
+                deadline: loop.now + Self.askTimeout)
+            if case .answer(let bytes) = outcome { answers[peer] = try? KeyReport(encoded: bytes) }
+            if case .moved = outcome { olderCount += 1 }
+        }
+        reports = answers
+        return olderCount
+    }
+
+    private func stage(at now: Timestamp) async {
+        guard !keyring.isRotating, await vault.failure == nil else { return }
+        let made = await vault.use { [random] vault throws(VaultError) in
+            try vault.makeKey(random: random)
+        }
+        guard case .success(let key) = made, let next = keyring.staging(key, at: now) else {
+            return
+        }
+        _ = await vault.adopt(next)
+    }
+
+    nonisolated func answer(
+        _ payload: [UInt8], from asker: MemberID, deadline: MonotonicInstant
+    ) async -> AskAnswer {
+        onLoop { rotation in
+            guard rotation.peers.contains(asker), let report = try? KeyReport(encoded: payload)
+            else {
+                return .overloaded
+            }
+            if report.keyring != rotation.reports[asker]?.keyring {
+                rotation.nextRoundAt = loop.now
+            }
+            return .answer(rotation.ownReport.encoded)
+        }
+    }
+}

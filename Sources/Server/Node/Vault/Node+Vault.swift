@@ -1,0 +1,91 @@
+import Cluster
+import Environment
+public import Gateway
+public import Keyring
+public import Primitives
+public import Vault
+
+/// The keys of a jurisdiction, as one node sees them.
+public struct VaultStatus: Sendable {
+    public let jurisdiction: String
+    public let isHardware: Bool
+    /// Nil while the vault is available.
+    public let failure: VaultError?
+    public let keyring: Keyring
+    public let policy: KeyPolicy
+    /// A node that did not answer lately has no report.
+    public let nodes: [(name: String, report: KeyReport?)]
+    public let now: Timestamp
+}
+
+/// Reasons why an operator's request to the vault is not begun.
+public enum VaultRefusal: Error, Sendable {
+    /// With the first node that runs an older release.
+    case tooOld(heldBackBy: String?)
+    case unavailable(VaultError)
+    /// This node has another key-encryption key, as during a move to HSMs.
+    case otherVault(node: String)
+    case keyringIsFull
+    case otherJurisdiction(String)
+    case noLeader
+}
+
+extension Node {
+    /// The time for which a request waits for an erasure.
+    private static let erasurePatience = Duration.seconds(10)
+
+    func startVault() async {
+        await vault.start()
+        await rotation.start()
+        await cluster.answer(for: ClusterNode.digestGroup, by: digests)
+        await cluster.answerVaultGuests { [weak self] ask, guest in
+            await self?.enroll(ask, of: guest) ?? .overloaded
+        }
+    }
+
+    public func vaultStatus() async -> VaultStatus {
+        VaultStatus(
+            jurisdiction: rotation.jurisdiction, isHardware: vault.isHardware,
+            failure: await vault.failure, keyring: vault.keys.keyring, policy: rotation.policy,
+            nodes: await rotation.nodes, now: cluster.time.timestamp)
+    }
+
+    /// Begins a rotation unless one runs, and returns its version.
+    public func rotateKeys() async throws(VaultRefusal) -> UInt32 {
+        try requireFourthVersion()
+        let status = await vaultStatus()
+        let keyring = status.keyring
+        if keyring.isRotating { return keyring.newest.number }
+        if let failure = status.failure { throw .unavailable(failure) }
+        if let other = status.nodes.first(where: { $0.report?.keyring.isKin(of: keyring) == false })
+        {
+            throw .otherVault(node: other.name)
+        }
+        guard let next = keyring.staging([], at: status.now) else { throw .keyringIsFull }
+        await rotation.want(next.newest.number)
+        return next.newest.number
+    }
+
+    /// Erases a person, or goes on with it. The result names only links that need the card for a
+    /// refund.
+    public func erase(_ subject: ErasureSubject) async throws(VaultRefusal) -> ErasureState {
+        try requireFourthVersion()
+        if let other = digests.otherJurisdiction(of: subject.slot) {
+            throw .otherJurisdiction(other)
+        }
+        switch await router.erase(subject, deadline: loop.now + Self.erasurePatience) {
+        case nil: throw .noLeader
+        case .erased(let cardCount, let rowCount, let links)?:
+            return .erased(
+                cardCount: cardCount, rowCount: rowCount,
+                links: links.filter(linksWithCards.contains))
+        case let state?: return state
+        }
+    }
+
+    private func requireFourthVersion() throws(VaultRefusal) {
+        guard cluster.version >= .fourth else {
+            throw .tooOld(heldBackBy: cluster.obstacle(to: .fourth))
+        }
+    }
+}

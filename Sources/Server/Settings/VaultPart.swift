@@ -1,0 +1,91 @@
+import Keyring
+public import Vault
+
+/// The vault of a node.
+public enum VaultSetting: Hashable, Sendable {
+    case software(keyFile: String)
+    case pkcs11(HSMOptions)
+}
+
+/// The section `vault` of a node's file.
+struct VaultPart {
+    let setting: VaultSetting
+    private(set) var policy = KeyPolicy()
+
+    init(
+        _ root: ConfigurationSection, _ environment: DeploymentEnvironment, folder: String,
+        cluster: String, jurisdiction: String
+    ) throws(CommandFailure) {
+        let vault = try root.section(
+            "vault", keys: ["software", "pkcs11", "rotation_days", "backup_days"])
+        policy.rotationDays = try vault.integer(
+            "rotation_days", in: 1...365, else: policy.rotationDays)
+        // Leaves room in the keyring for rotations by hand.
+        let backupDaysMax = policy.rotationDays * (Keyring.versionCountMax - 6)
+        policy.backupDays = try vault.integer(
+            "backup_days", in: 0...backupDaysMax, else: policy.backupDays)
+        guard vault.has("pkcs11") else {
+            let software = try vault.section("software", keys: ["key_file"])
+            guard environment == .development else {
+                throw vault.failure(
+                    "software", "\(VaultError.softwareVaultRefusedOutsideDevelopment)",
+                    remedy:
+                        "configure vault.pkcs11 (docs/vault.md), or set environment: development")
+            }
+            setting = .software(keyFile: try software.path("key_file", from: folder))
+            return
+        }
+        guard !vault.has("software") else {
+            throw vault.failure(
+                "software", "a key file is named, and an HSM is configured",
+                remedy: "remove vault.software; sunny vault init --key-file FILE moves its keys")
+        }
+        let hsm = try vault.section(
+            "pkcs11", keys: ["folder", "module", "token", "pin_file", "pin_variable"])
+        var options = HSMOptions(
+            folder: try hsm.path("folder", from: folder), cluster: cluster,
+            jurisdiction: jurisdiction)
+        if hsm.has("module") { options.module = try hsm.path("module", from: folder) }
+        options.token = try hsm.value("token", expecting: "1 to 32 bytes", else: options.token) {
+            (1...32).contains($0.utf8.count) ? $0 : nil
+        }
+        switch (hsm.has("pin_file"), hsm.has("pin_variable")) {
+        case (true, true):
+            throw hsm.failure("pin_variable", "pin_file is set too", remedy: "remove one of them")
+        case (true, false): options.pin = .file(try hsm.path("pin_file", from: folder))
+        case (false, true): options.pin = .variable(try hsm.name("pin_variable"))
+        case (false, false): break
+        }
+        setting = .pkcs11(options)
+    }
+}
+
+extension VaultSetting {
+    /// The section with all defaults.
+    ///
+    /// - Parameter isForNewNode: with the paths of a folder that `sunny cluster init` makes.
+    func tree(_ policy: KeyPolicy, isForNewNode: Bool = false) -> ConfigurationTree {
+        let (name, section): (String, ConfigurationTree)
+        switch self {
+        case .software(let keyFile):
+            (name, section) = (
+                "software", ["key_file": isForNewNode ? "vault.key" : .text(keyFile)]
+            )
+        case .pkcs11(let options):
+            let (source, pin) =
+                switch options.pin {
+                case .file(let path): ("pin_file", isForNewNode ? "vault/pin" : path)
+                case .variable(let name): ("pin_variable", name)
+                }
+            name = "pkcs11"
+            section = [
+                "folder": isForNewNode ? "vault" : .text(options.folder),
+                "module": .text(options.module), "token": .text(options.token), source: .text(pin),
+            ]
+        }
+        return [
+            name: section, "rotation_days": .number(policy.rotationDays),
+            "backup_days": .number(policy.backupDays),
+        ]
+    }
+}

@@ -1,0 +1,4 @@
+#pragma once
+
+/* Declarations only: the module is loaded at run time. */
+#include <softhsm/cryptoki.h>

@@ -1,0 +1,207 @@
+"""The keyring, rows and cards as another implementation reads and writes them: python-pkcs11."""
+
+import hmac
+import os
+import sqlite3
+import struct
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from tempfile import NamedTemporaryFile
+from unittest import mock
+
+import pkcs11
+from pkcs11 import Attribute, GCMParams, KeyType, Mechanism, ObjectClass
+
+from support.wire import crc32c
+
+SOFTHSM = "/usr/lib/softhsm/libsofthsm2.so"
+METHOD_KIND = 2
+# Shards of merchants have the numbers below.
+SHARD_COUNT_MAX = 1024
+
+
+def varint(value: int) -> bytes:
+    return bytes([value]) if value < 0x80 else bytes([value & 0x7F | 0x80]) + varint(value >> 7)
+
+
+def counted(*parts: str | bytes) -> bytes:
+    encoded = [part.encode() if isinstance(part, str) else part for part in parts]
+    return b"".join(varint(len(part)) + part for part in encoded)
+
+
+def hkdf(key: bytes, info: bytes) -> bytes:
+    return hmac.digest(hmac.digest(b"", key, "sha256"), info + b"\x01", "sha256")
+
+
+def derived(key: bytes, use: str) -> bytes:
+    return hkdf(key, f"sunny software vault 1 {use}".encode())
+
+
+class Keyring:
+    """A node's file of wrapped keys. A date of these decades has six bytes."""
+
+    HEAD, ACTIVE, RETIRED = 102, 1, 2
+
+    def __init__(self, folder: Path):
+        self.path = folder / "keyring"
+        content = self.path.read_bytes()
+        self.head, rest = content[: self.HEAD], content[self.HEAD + 1 : -4]
+        # By number: the wrapped key, and its dates and stage.
+        self.versions: dict[int, tuple[bytes, bytes]] = {}
+        while rest:
+            end = 57 if rest[50] == self.RETIRED else 51
+            self.versions[int.from_bytes(rest[:4], "little")] = rest[4:44], rest[44:end]
+            rest = rest[end:]
+
+    def put(self, number: int, wrapped: bytes, created: float, retired: float = 0) -> None:
+        def date(seconds: float) -> bytes:
+            return varint(int(seconds) * 2000)
+
+        stage = bytes([self.RETIRED]) + date(retired) if retired else bytes([self.ACTIVE])
+        self.versions[number] = wrapped, date(created) + stage
+        content = self.head + varint(len(self.versions))
+        for each, parts in sorted(self.versions.items()):
+            content += struct.pack("<I", each) + b"".join(parts)
+        self.path.write_bytes(content + struct.pack("<I", crc32c(content)))
+
+
+@dataclass
+class Row:
+    slot: int
+    kind: int
+    id: str
+    columns: bytes
+    # Of the data key that opened it.
+    version: int
+    plain: bytes
+
+
+class Token:
+    """The token of a node that does not run."""
+
+    def __init__(self, session: pkcs11.Session, folder: Path):
+        self.session = session
+        self.folder = folder
+        self.key = session.get_key(ObjectClass.SECRET_KEY, id=b"sunny")
+
+    @contextmanager
+    def _key(self, value: bytes) -> Iterator[pkcs11.SecretKey]:
+        key = self.session.create_object(
+            {
+                Attribute.CLASS: ObjectClass.SECRET_KEY,
+                Attribute.KEY_TYPE: KeyType.AES,
+                Attribute.VALUE: value,
+                Attribute.EXTRACTABLE: True,
+            }
+        )
+        try:
+            yield key
+        finally:
+            key.destroy()
+
+    def wrap(self, value: bytes) -> bytes:
+        with self._key(value) as key:
+            return self.key.wrap_key(key, mechanism=Mechanism.AES_KEY_WRAP)
+
+    def data_keys(self) -> dict[int, bytes]:
+        readable = {Attribute.SENSITIVE: False, Attribute.EXTRACTABLE: True}
+        return {
+            number: self.key.unwrap_key(
+                *(ObjectClass.SECRET_KEY, KeyType.AES, wrapped),
+                mechanism=Mechanism.AES_KEY_WRAP,
+                template=readable,
+            )[Attribute.VALUE]
+            for number, (wrapped, _) in Keyring(self.folder).versions.items()
+        }
+
+    def _gcm(self, operation: str, value: bytes, nonce: bytes, beside: bytes, data: bytes) -> bytes:
+        with self._key(value) as key:
+            return getattr(key, operation)(
+                data, mechanism=Mechanism.AES_GCM, mechanism_param=GCMParams(nonce, beside)
+            )
+
+    # Rows
+
+    def _row(self, operation: str, key: bytes, row: Row, header: bytes, data: bytes) -> bytes:
+        use = b"sunny shard 1 rows" + struct.pack("<I", row.slot & 0xFFFFFFFF) + header[:8]
+        nonce = bytes(4) + header[8:][::-1]
+        return self._gcm(operation, hkdf(derived(key, "shards"), use), nonce, row.columns, data)
+
+    def rows(self, data: Path) -> list[Row]:
+        """The merchants' rows in a data folder; version 0 where no key opens one."""
+        with closing(sqlite3.connect(data / "state.sqlite")) as state:
+            stored = state.execute(
+                "SELECT * FROM aggregate WHERE shard IN (SELECT slot FROM shard WHERE shard < ?)",
+                [SHARD_COUNT_MAX],
+            ).fetchall()
+        keys, rows = self.data_keys(), []
+        for slot, kind, name, owner, created, version, is_open, payload in stored:
+            columns = bytes([kind]) + counted(name, owner) + varint(2 * created) + varint(version)
+            row = Row(slot, kind, name, columns + bytes([is_open]), 0, b"")
+            for number, key in keys.items():
+                try:
+                    row.plain = self._row("decrypt", key, row, payload[:16], payload[16:])
+                    row.version = number
+                except pkcs11.PKCS11Error:
+                    continue
+            rows.append(row)
+        return rows
+
+    def store(self, data: Path, row: Row, key: bytes) -> None:
+        header = os.urandom(16)
+        payload = header + self._row("encrypt", key, row, header, row.plain)
+        with closing(sqlite3.connect(data / "state.sqlite")) as state, state:
+            state.execute(
+                "UPDATE aggregate SET payload = ? WHERE (shard, kind, id) = (?, ?, ?)",
+                [payload, row.slot, row.kind, row.id],
+            )
+
+    # Cards
+
+    @staticmethod
+    def card_header(key: bytes) -> bytes:
+        return b"\x01" + derived(key, "key id")[:8]
+
+    @classmethod
+    def card_in(cls, row: Row, key: bytes) -> bytes:
+        start = row.plain.index(cls.card_header(key))
+        return row.plain[start : start + row.plain[start - 1]]
+
+    def _beside(self, part: int, key: bytes, context: tuple[str, str, str]) -> bytes:
+        start = counted("sunny sealed") + bytes([part]) + counted(self.card_header(key), *context)
+        return start + struct.pack("<I", 1)
+
+    def open_card(self, card: bytes, key: bytes, context: tuple[str, str, str]) -> str:
+        """`context` is merchant, payment method and jurisdiction."""
+        outer = derived(key, "wrap")
+        own = self._gcm("decrypt", outer, card[9:21], self._beside(1, key, context), card[21:69])
+        beside = self._beside(2, key, context)
+        return self._gcm("decrypt", own, card[69:81], beside, card[81:]).decode()
+
+    def seal_card(self, number: str, key: bytes, context: tuple[str, str, str]) -> bytes:
+        own, card = os.urandom(32), self.card_header(key)
+        for part, outer, data in ((1, derived(key, "wrap"), own), (2, own, number.encode())):
+            nonce = os.urandom(12)
+            card += nonce + self._gcm(
+                "encrypt", outer, nonce, self._beside(part, key, context), data
+            )
+        return card
+
+
+@contextmanager
+def token(folder: Path) -> Iterator[Token]:
+    """Logs in to the SoftHSM2 of a vault's folder."""
+    with NamedTemporaryFile("w") as configuration:
+        configuration.write(f"directories.tokendir = {folder / 'tokens'}\nlog.level = ERROR\n")
+        configuration.flush()
+        with mock.patch.dict(os.environ, SOFTHSM2_CONF=configuration.name):
+            library = pkcs11.lib(SOFTHSM)
+            library.reinitialize()
+    pin = (folder / "pin").read_text().strip()
+    try:
+        with library.get_token(token_label="sunny").open(rw=True, user_pin=pin) as session:
+            yield Token(session, folder)
+    finally:
+        library.finalize()
