@@ -125,7 +125,11 @@ let system = layer(
         room("HSM", ["CPKCS11", "Primitives", "Vault"], settings: strictMemory),
         room("PostQuantum", ["Primitives", "Environment", "NodeTLS", "Vault", crypto]),
         room("Telemetry", ["Primitives", logging]),
-        .target(name: "CProcess"),
+        .target(
+            name: "CProcess",
+            linkerSettings: [
+                .unsafeFlags(["-Xlinker", "--wrap=free", "-Xlinker", "--wrap=realloc"])
+            ]),
     ])
 
 let server = layer(

@@ -6,21 +6,24 @@ them before they are encrypted.
 
 import base64
 import contextlib
+import functools
+import re
 import signal
 import socket
 import subprocess
 import threading
 import time
-from collections.abc import Iterator
 from pathlib import Path
+from urllib.parse import urlencode
 
 import pytest
-from support import cards, wire
+import requests
+from support import cards
 from support.demo import address, binary, read_page
 from support.formats import token
 from support.hooks import hook_server
 from support.made_cluster import free_ports
-from support.vault import OperatedCluster, edit
+from support.vault import OperatedCluster, add_https, edit
 from support.waiting import eventually
 
 APPROVED, DECLINED, CODE = cards.MEMORY_PROBE, "4000000000006975", "739"
@@ -57,19 +60,27 @@ def search(content: bytes) -> list[str]:
     return [name for name, needle in NEEDLES.items() if content.find(needle) >= 0]
 
 
-def pieces(path: Path) -> Iterator[bytes]:
-    """A file without its long runs of zeros, in pieces that overlap."""
-    size, last = 1 << 16, b""
-    zeros = bytes(size)
+def without_zeros(path: Path) -> bytes:
+    """A file with its long runs of zeros cut short: they are most of a core and of a journal."""
+    zeros = bytes(1 << 16)
     with path.open("rb") as file:
-        while piece := file.read(size):
-            if piece != zeros or last.strip(b"\0"):
-                yield last + piece
-            last = piece[-64:]
+        pieces = iter(lambda: file.read(len(zeros)), b"")
+        return b"".join(zeros[:32] if piece == zeros else piece for piece in pieces)
+
+
+@functools.cache
+def constants() -> list[bytes]:
+    """The canaries in the program's own table of test cards, each with its neighbours."""
+    program = Path(binary()).read_bytes()
+    found = re.finditer(f"{APPROVED}|{DECLINED}".encode(), program)
+    return [program[match.start() - 20 : match.end() + 20] for match in found]
 
 
 def search_file(path: Path) -> list[str]:
-    return [f"{path}: {name}" for piece in pieces(path) for name in search(piece)]
+    content = without_zeros(path)
+    for constant in constants():
+        content = content.replace(constant, b"")
+    return [f"{path}: {name}" for name in search(content)]
 
 
 def dump(pid: int, folder: Path) -> Path:
@@ -79,7 +90,9 @@ def dump(pid: int, folder: Path) -> Path:
     if b"not permitted" in done.stderr:
         pytest.skip("this system does not let a test dump another process")
     assert done.returncode == 0, done.stderr
-    return folder / f"core.{pid}"
+    core = folder / f"core.{pid}"
+    core.write_bytes(without_zeros(core))
+    return core
 
 
 class Tap:
@@ -120,6 +133,9 @@ class WatchedCluster(OperatedCluster):
         super().__init__(folder, "eu-1@eu", "eu-2@eu", "eu-3@eu", options=["--production"])
         self.answers: list[bytes] = []
         self.taps = []
+        self.secure_url = add_https(self, "eu-1")
+        # Its connections stay open, with their buffers.
+        self.session = requests.Session()
         for name, port in zip(self.ports, free_ports(3), strict=True):
             self.taps.append(Tap(self.ports[name][0], port))
             file = self.file(name)
@@ -136,18 +152,30 @@ class WatchedCluster(OperatedCluster):
             "payment_method_data[type]": "card",
         }
         form |= cards.flat_card(number, card) | {f"{card}[cvc]": CODE} | changes
-        base = address(self.node_called(name)["http"])
-        answer = wire.send(
-            base, "POST", "/v1/payment_intents", form, {"Authorization": f"Bearer {self.key}"}
+        base = self.secure_url if name == "eu-1" else address(self.node_called(name)["http"])
+        trusted = str(self.shop / "eu-1/https.crt")
+        answer = self.session.post(
+            base + "/v1/payment_intents", form, auth=(self.key, ""), verify=trusted, timeout=30
         )
-        self.answers.append(str(answer.headers).encode() + answer.body)
-        return answer.status
+        self.answers.append(str(answer.headers).encode() + answer.content)
+        return answer.status_code
+
+    def store_by_http2(self) -> None:
+        form = urlencode({"type": "card", **cards.flat_card(APPROVED, "card"), "card[cvc]": CODE})
+        curl = ["curl", "-s", "--http2", "--cacert", self.shop / "eu-1/https.crt", "-d", form]
+        curl += ["-u", f"{self.key}:", "-w", "%{http_version} %{http_code}"]
+        answer = subprocess.check_output(
+            [*curl, self.secure_url + "/v1/payment_methods"], timeout=30
+        )
+        assert answer.endswith(b"2 200")
+        self.answers.append(answer)
 
     def use_cards(self) -> None:
         for name in self.names:
             assert self.pay(name, APPROVED, description="a known text") == 200
             assert self.pay(name, DECLINED) == 402
             assert self.pay(name, APPROVED, currency="none") == 400
+        self.store_by_http2()
 
 
 def test_no_card_is_found_anywhere(tmp_path: Path) -> None:
@@ -182,6 +210,7 @@ def test_no_card_is_found_anywhere(tmp_path: Path) -> None:
                 process.send_signal(signal.SIGSTOP)
             cores = [dump(process.pid, tmp_path) for process in cluster.processes.values()]
         finally:
+            cluster.session.close()
             cluster.kill(*cluster.names)
             cluster.acquirer.kill()
             cluster.acquirer.wait()
@@ -201,7 +230,7 @@ def test_no_card_is_found_anywhere(tmp_path: Path) -> None:
     for kind, (contents, known) in captures.items():
         assert any(known in content for content in contents), kind
         assert [name for content in contents for name in search(content)] == [], kind
-    assert all(any(b"a known text" in piece for piece in pieces(core)) for core in cores)
+    assert all(b"a known text" in core.read_bytes() for core in cores)
     assert [
         hit for path in tmp_path.rglob("*") if path.is_file() for hit in search_file(path)
     ] == []

@@ -8,25 +8,11 @@ from support import cards
 from support.cluster import Shoppers, pay
 from support.demo import binary, run
 from support.formats import METHOD_KIND, token
-from support.made_cluster import free_ports
-from support.vault import OperatedCluster, edit, must, use_hsm
+from support.vault import OperatedCluster, add_https, must, use_hsm
 from support.waiting import eventually
 
 PLACES = ("eu-1@eu", "eu-2@eu", "eu-3@eu")
 CARD = {"type": "card", "card": cards.card()}
-
-
-def secure_client(cluster: OperatedCluster, name: str) -> stripe.StripeClient:
-    """Gives a node a listener with TLS."""
-    [port], own = free_ports(1), cluster.shop / name
-    command = (
-        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost"
-        " -addext subjectAltName=DNS:localhost -keyout https.key -out https.crt"
-    )
-    subprocess.run(command.split(), cwd=own, check=True, capture_output=True)
-    lines = f"  https: 127.0.0.1:{port}\n  certificate: https.crt\n  key: https.key\n"
-    edit(cluster.file(name), "\nlisten:\n", "\nlisten:\n" + lines)
-    return cluster.client_at(f"https://localhost:{port}", retries=2)
 
 
 def assert_resealed(cluster: OperatedCluster, version: int) -> None:
@@ -48,7 +34,7 @@ def test_production_survives_a_rotation_a_crash_and_a_lost_hsm_under_load(
     assert "environment: production" in cluster.file("eu-1").read_text()
     assert not list(cluster.shop.rglob("vault.key"))
     monkeypatch.setattr(stripe, "ca_bundle_path", str(cluster.shop / "eu-1/https.crt"))
-    client = secure_client(cluster, "eu-1")
+    client = cluster.client_at(add_https(cluster, "eu-1"), retries=2)
     try:
         cluster.start()
         assert "key-encryption key exported" in cluster.log("eu-1")
@@ -78,7 +64,7 @@ def test_production_survives_a_rotation_a_crash_and_a_lost_hsm_under_load(
         finally:
             shoppers.stop()
         assert rotation.returncode == 0
-        assert "entries left" in told and "key 1 is retired" in told
+        assert "left to reseal" in told and "key 1 is retired" in told
         assert shoppers.errors == []
         cluster.join("eu-4@eu")
         cluster.await_all_ready()

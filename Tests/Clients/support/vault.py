@@ -12,7 +12,7 @@ from typing import Any
 from support.demo import START_SECONDS, read_page, run
 from support.formats import SOFTHSM
 from support.iso8583_host import Host
-from support.made_cluster import MadeCluster
+from support.made_cluster import MadeCluster, free_ports
 from support.node import Gateway, write_configuration
 from support.waiting import eventually
 
@@ -149,3 +149,16 @@ class OperatedCluster(MadeCluster):
     def await_all_ready(self) -> None:
         super().await_all_ready()
         eventually(lambda: all(self.page(name)["version"] >= 4 for name in self.names))
+
+
+def add_https(cluster: OperatedCluster, name: str) -> str:
+    """Gives a node a listener with TLS, and returns its URL."""
+    [port], own = free_ports(1), cluster.shop / name
+    command = (
+        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost"
+        " -addext subjectAltName=DNS:localhost -keyout https.key -out https.crt"
+    )
+    subprocess.run(command.split(), cwd=own, check=True, capture_output=True)
+    lines = f"  https: 127.0.0.1:{port}\n  certificate: https.crt\n  key: https.key\n"
+    edit(cluster.file(name), "\nlisten:\n", "\nlisten:\n" + lines)
+    return f"https://localhost:{port}"

@@ -1,4 +1,5 @@
 import AdminPages
+import CProcess
 import Environment
 import Ingress
 import Logging
@@ -35,6 +36,8 @@ final class NodeService: Sendable {
             }
             supervision.tell(bound)
         }
+        // The libraries' buffers hold card numbers.
+        IngressServer.onEachThread { sunny_wipe_freed_memory() }
         var options = IngressOptions(address: process.file.httpAddress)
         options.connectionCountMax = FileLimit.raise(for: options.connectionCountMax, logger)
         do throws(IngressError) {

@@ -62,7 +62,7 @@ struct VaultEraseCommand: ParsableCommand {
         let links = answer.linksWithoutRefunds.map {
             "the link \($0) needs the card's number, and can refund these payments no more"
         }
-        let result = "\(answer.id) is erased: \(answer.cards) cards, \(answer.rows) rows"
+        let result = "\(answer.id) is erased: cards \(answer.cards), rows \(answer.rows)"
         return ([result, backups] + links).joined(separator: "\n")
     }
 }

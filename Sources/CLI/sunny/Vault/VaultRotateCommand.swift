@@ -75,7 +75,7 @@ extension VaultPage {
                 } else if node.version != keys.last?.version {
                     "waits for the new key"
                 } else if let cards = node.cards, let rows = node.rows, let entries = node.entries {
-                    "\(cards) cards, \(rows) rows, \(entries) entries left"
+                    "left to reseal: cards \(cards), rows \(rows), entries \(entries)"
                 } else {
                     "has the new key"
                 }

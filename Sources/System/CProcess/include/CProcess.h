@@ -28,3 +28,6 @@ int sunny_open_pipe(int *ends);
 const char *sunny_build_commit(void);
 const char *sunny_build_date(void);
 const char *sunny_build_swift(void);
+
+/// From now on, the calling thread wipes every block that it frees.
+void sunny_wipe_freed_memory(void);
