@@ -164,7 +164,7 @@ enum ReplyCase: CaseIterable {
 
 enum FailureCase: CaseIterable {
     case unavailable, keyInUse, keyMismatch, lockTimeout, overloaded, keyEnded, searchTooWide
-    case cardBlocked, nothingStored
+    case cardBlocked, nothingStored, vaultUnavailable
 
     init(_ failure: GatewayFailure) {
         self =
@@ -178,6 +178,7 @@ enum FailureCase: CaseIterable {
             case .searchTooWide: .searchTooWide
             case .cardBlocked: .cardBlocked
             case .nothingStored: .nothingStored
+            case .vaultUnavailable: .vaultUnavailable
             }
     }
 }
