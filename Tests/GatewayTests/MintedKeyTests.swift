@@ -74,6 +74,7 @@ import Vault
                 connections: nil, fileSystem: incarnation.files,
                 journalWorker: incarnation.makeWorker(),
                 writeWorker: incarnation.makeWorker(), readWorker: incarnation.makeWorker(),
+                snapshotWorker: incarnation.makeWorker(),
                 random: incarnation.random, vault: vault, vaultWorker: incarnation.makeWorker(),
                 sealer: vault.keys,
                 store: store, halt: incarnation.halt))

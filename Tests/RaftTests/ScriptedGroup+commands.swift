@@ -117,7 +117,9 @@ extension ScriptedGroup {
             members[try member(command)]?.disk.damage(at: index)
         case "restart": try restart(try member(command))
         default:
-            compact(try member(command), through: try command.integer("through"))
+            compact(
+                try member(command), through: try command.integer("through"),
+                snapshotByteCount: try command.integer("snapshot", default: 0))
         }
     }
 

@@ -101,7 +101,7 @@ final class ShardMember {
             seed: incarnation.random.next())
         let snapshots = SnapshotStorage(
             fileSystem: incarnation.files, directory: "/data/snapshots",
-            writer: incarnation.makeWorker())
+            worker: incarnation.makeWorker(), writer: incarnation.makeWorker())
         try snapshots.prepare()
         let replica = Replica<Nothing>(
             group: GroupID(0), node: node, loop: loop, journal: journal,

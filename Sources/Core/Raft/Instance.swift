@@ -339,17 +339,20 @@ public struct Instance: Sendable {
     /// reachable followers still need, up to a bound. Returns the new start of the log; the shell
     /// compacts the log on disk to it.
     ///
-    /// - Parameter isKept: whether members that are away may need all of it.
+    /// - Parameters:
+    ///   - isKept: whether members that are away may need all of it.
+    ///   - snapshotByteCount: the size of a snapshot. A log below it is the cheaper one to send.
     public mutating func compact(
-        through index: LogIndex, isKept: Bool = false, _ moment: Moment
+        through index: LogIndex, isKept: Bool = false, snapshotByteCount: Int = 0, _ moment: Moment
     ) -> LogPosition {
         var bound = min(index, appliedIndex)
-        if !isLogFull {
-            if isKept { return log.base }
-            if case .leader(let leader) = role {
-                for peer in leader.progress where isReachable(peer, moment) {
-                    bound = min(bound, peer.neededFrom(logBase: log.base.index))
-                }
+        if isKept, !isLogFull { return log.base }
+        if case .leader(let leader) = role, !isLogFull || log.byteCount <= snapshotByteCount {
+            // A long transfer outlives a short silence.
+            let isLong = snapshotByteCount > options.retainedByteCountMax
+            for peer in leader.progress
+            where isReachable(peer, moment) || (isLong && peer.needsSnapshot) {
+                bound = min(bound, peer.neededFrom(logBase: log.base.index))
             }
         }
         log.compact(through: bound)

@@ -53,7 +53,7 @@ extension ShardHost {
         _ descriptor: SnapshotDescriptor
     ) async -> Result<SnapshotReader, SnapshotReadError> {
         let (storage, group, soundness) = (snapshotStorage, group, table.soundness)
-        return await reader.run(on: loop) {
+        return await storage.worker.run(on: loop) {
             do throws(SnapshotReadError) {
                 return .success(try storage.check(group, descriptor, soundness()))
             } catch {
@@ -115,7 +115,10 @@ extension ShardHost {
                 }
             }
             guard let synced else { return false }
-            guard let covered = synced else { continue }
+            guard let covered = synced else {
+                await loop.sleep(for: StateWriter.fullPause)
+                continue
+            }
             snapshotStorage.synchronized?(covered)
             return true
         }
@@ -225,7 +228,10 @@ extension SnapshotStorage {
             case .flawed(let flaw): throw .changed(flaw)
             }
         }
-        try inStore { () throws(StateStoreError) in try store.write(rows, to: generation) }
+        try inStore { () throws(StateStoreError) in
+            try store.write(rows, to: generation)
+            try store.writeBack()
+        }
         return blocks
     }
 

@@ -82,7 +82,7 @@ extension ShardHost {
             guard let bytes = await ask(request, member), !bytes.isEmpty, !isRepairOvertaken
             else { return nil }
             let (storage, group, start) = (snapshotStorage, group, offset)
-            let result = await reader.run(on: loop) {
+            let result = await storage.worker.run(on: loop) {
                 Result { () throws(FileError) in
                     try storage.receive(bytes, at: start, for: group, isCopy: true)
                 }
@@ -95,7 +95,7 @@ extension ShardHost {
 
     private func checkCopy(_ copy: StateCopy) async -> SnapshotReader? {
         let (storage, group, isSound) = (snapshotStorage, group, table.soundness)
-        return await reader.run(on: loop) { storage.checkCopy(copy, of: group, isSound()) }
+        return await storage.worker.run(on: loop) { storage.checkCopy(copy, of: group, isSound()) }
     }
 
     private func storeCopy(_ copy: StateCopy, _ blocks: SnapshotReader) async -> Bool {
@@ -157,7 +157,7 @@ extension ShardHost {
             guard stored >= index else { return nil }
             let id = snapshots.nextID()
             copies.insert(id)
-            let result = await reader.run(on: loop) {
+            let result = await storage.worker.run(on: loop) {
                 SnapshotResult { () throws(SnapshotError) in
                     try storage.make(group, id: id, from: store)
                 }
@@ -173,7 +173,7 @@ extension ShardHost {
             ).encoded
         case .read(_, let id, let offset):
             guard copies.contains(id), let start = Int(exactly: offset) else { return nil }
-            return await reader.run(on: loop) {
+            return await storage.worker.run(on: loop) {
                 try? storage.read(
                     storage.madePath(group, id: id), at: start, count: Self.copyChunkByteCount)
             }

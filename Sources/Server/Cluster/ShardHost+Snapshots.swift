@@ -32,7 +32,7 @@ extension ShardHost {
         let id = snapshots.nextID()
         snapshots.making = .making(id: id, peers: [peer])
         let (storage, store, group) = (snapshotStorage, store, group)
-        reader.submit {
+        storage.worker.submit {
             SnapshotResult { () throws(SnapshotError) in
                 try storage.make(group, id: id, from: store)
             }
@@ -51,7 +51,7 @@ extension ShardHost {
                 configuration: raft.configuration(at: written.position.index),
                 byteCount: UInt64(written.byteCount), checksum: written.checksum)
             snapshots.making = .made(descriptor)
-            snapshots.noteMade()
+            snapshots.noteMade(byteCount: written.byteCount)
             for peer in peers { raft.onSnapshotPrepared(descriptor, for: peer, &directives) }
         case .success, .failure(.tooLarge):
             // Outdated, or impossible to send: the instance requests another one.
@@ -92,7 +92,7 @@ extension ShardHost {
             let start = Int(exactly: offset)
         else { return raft.onSnapshotUnavailable(for: peer) }
         let (storage, path) = (snapshotStorage, snapshotStorage.madePath(group, id: id))
-        reader.submit {
+        storage.worker.submit {
             FileResult { () throws(FileError) in
                 try storage.read(path, at: start, count: byteCount)
             }
@@ -114,7 +114,7 @@ extension ShardHost {
             start <= SnapshotFormat.fileByteCountMax - bytes.count
         else { return }
         let (storage, group, number) = (snapshotStorage, group, snapshots.receptionNumber)
-        reader.submit {
+        storage.worker.submit {
             FileResult { () throws(FileError) in
                 try storage.receive(bytes, at: start, for: group)
             }
@@ -150,7 +150,7 @@ extension ShardHost {
 
     func removeFile(_ path: String) {
         let storage = snapshotStorage
-        reader.submit {
+        storage.worker.submit {
             FileResult { () throws(FileError) in try storage.remove(path) }
         } then: { [self] result in
             onLoop { _ = $0.value(of: result) }

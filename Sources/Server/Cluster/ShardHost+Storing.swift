@@ -63,6 +63,8 @@ extension ShardHost {
     /// The largest number of portions, so that it takes three of the ten seconds between two
     /// checkpoints: all members do this at the same time, and commits wait for the slowest but few.
     private static let compactionPortionCount: LogIndex = 750
+    /// The log is in memory. This is minutes of a shard's highest load.
+    private static let logBehindSnapshotMax = 1 << 30
 
     /// Compacts the log through an entry that the store has synced, and then the journal.
     func compactLog(through stored: LogIndex) {
@@ -78,7 +80,10 @@ extension ShardHost {
         // The mark of the snapshot that is being installed goes further.
         guard !snapshots.isInstalling else { return }
         let step = min(index, raft.firstIndex - 1 + portion)
-        let base = raft.compact(through: step, isKept: isLogKept(), node.moment())
+        let base = raft.compact(
+            through: step, isKept: isLogKept(),
+            snapshotByteCount: min(snapshots.madeByteCount, Self.logBehindSnapshotMax),
+            node.moment())
         if base.index == step, step < index {
             loop.schedule(after: Self.compactionPause) { [self] in
                 onLoop { $0.compactLog(through: index, by: portion) }

@@ -31,6 +31,8 @@ enum SnapshotFormat {
     static let fileByteCountMax = 16 << 30
     /// The bytes read at a time to verify a file.
     static let readByteCount = 1 << 20
+    /// The bytes between two syncs: some ten milliseconds of a disk.
+    static let unsyncedByteCountMax = 4 << 20
 }
 
 /// Damage in a received snapshot.
@@ -127,7 +129,7 @@ package struct SnapshotWriter {
     private mutating func write(_ bytes: [UInt8]) throws(SnapshotError) {
         guard byteCount + bytes.count <= SnapshotFormat.fileByteCountMax else { throw .tooLarge }
         do throws(FileError) {
-            try file.write(bytes, at: byteCount)
+            try file.writeEvenly(bytes, at: byteCount)
         } catch {
             throw .file(error)
         }
@@ -256,6 +258,13 @@ extension AggregateKey {
 }
 
 extension File {
+    /// Syncs on the way: gigabytes that the system writes at once would stall the journal.
+    func writeEvenly(_ bytes: [UInt8], at offset: Int) throws(FileError) {
+        try write(bytes, at: offset)
+        let step = SnapshotFormat.unsyncedByteCountMax
+        if (offset + bytes.count) / step > offset / step { try synchronize() }
+    }
+
     fileprivate func size() throws(SnapshotReadError) -> Int {
         do throws(FileError) { return try byteCount() } catch { throw .file(error) }
     }

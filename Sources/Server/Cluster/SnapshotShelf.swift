@@ -29,6 +29,8 @@ struct SnapshotShelf: Sendable {
     /// Reads that wait for the end of an installation.
     var waiters: [Resumption<Void>] = []
     private(set) var madeCount = 0
+    /// The size of the last one that was made.
+    private(set) var madeByteCount = 0
     private(set) var installedCount = 0
 
     private var random: SeededRandom
@@ -40,6 +42,10 @@ struct SnapshotShelf: Sendable {
     /// A random id: it equals that of another snapshot with a chance of one in 2⁶⁴.
     mutating func nextID() -> UInt64 { random.next() }
 
-    mutating func noteMade() { madeCount += 1 }
+    mutating func noteMade(byteCount: Int) {
+        madeCount += 1
+        madeByteCount = byteCount
+    }
+
     mutating func noteInstalled() { installedCount += 1 }
 }

@@ -8,17 +8,21 @@ import StateStore
 public struct SnapshotStorage: Sendable {
     let fileSystem: any FileSystem
     let directory: String
+    /// The thread of the files. Making or verifying one can take minutes, so no request needs it.
+    let worker: any BlockingWorker
     /// The thread of the state's writes.
     let writer: any BlockingWorker
     /// Notified of what a sync of the store covers, before the journal drops it. Loop only.
     let synchronized: (@Sendable ([GroupID: LogIndex]) -> Void)?
 
     public init(
-        fileSystem: any FileSystem, directory: String, writer: any BlockingWorker,
+        fileSystem: any FileSystem, directory: String, worker: any BlockingWorker,
+        writer: any BlockingWorker,
         synchronized: (@Sendable ([GroupID: LogIndex]) -> Void)? = nil
     ) {
         self.fileSystem = fileSystem
         self.directory = directory
+        self.worker = worker
         self.writer = writer
         self.synchronized = synchronized
     }
@@ -121,7 +125,7 @@ extension SnapshotStorage {
         let file = try fileSystem.open(path, create: true)
         defer { file.close() }
         if offset == 0 { try file.truncate(to: 0) }
-        try file.write(bytes, at: offset)
+        try file.writeEvenly(bytes, at: offset)
     }
 
     func remove(_ path: String) throws(FileError) {

@@ -183,6 +183,7 @@ public actor Node: LoopActor {
         let storage = SnapshotStorage(
             fileSystem: environment.fileSystem,
             directory: configuration.dataDirectory + "/snapshots",
+            worker: environment.snapshotWorker,
             writer: environment.writeWorker, synchronized: configuration.writing.checkpointed)
         do {
             try storage.prepare()

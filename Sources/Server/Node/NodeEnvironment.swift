@@ -35,6 +35,8 @@ public struct NodeEnvironment: Sendable {
     public let writeWorker: any BlockingWorker
     /// The thread of the state's reads.
     public let readWorker: any BlockingWorker
+    /// The thread that makes, stores and verifies snapshots.
+    public let snapshotWorker: any BlockingWorker
     public let random: any RandomSource
     public let vault: NodeVault
     /// The thread of the vault's calls.
@@ -52,7 +54,8 @@ public struct NodeEnvironment: Sendable {
         loop: any NodeLoop, network: any Network, connections: PeerConnections?,
         fileSystem: any FileSystem,
         journalWorker: any BlockingWorker, writeWorker: any BlockingWorker,
-        readWorker: any BlockingWorker, random: any RandomSource, vault: NodeVault,
+        readWorker: any BlockingWorker, snapshotWorker: any BlockingWorker,
+        random: any RandomSource, vault: NodeVault,
         vaultWorker: any BlockingWorker, sealer: any Sealer, store: StateStore, halt: any NodeHalt,
         webhooks: (any WebhookSender)? = nil,
         onNotice: @escaping @Sendable (NodeNotice) -> Void = { _ in }
@@ -64,6 +67,7 @@ public struct NodeEnvironment: Sendable {
         self.journalWorker = journalWorker
         self.writeWorker = writeWorker
         self.readWorker = readWorker
+        self.snapshotWorker = snapshotWorker
         self.random = random
         self.vault = vault
         self.vaultWorker = vaultWorker

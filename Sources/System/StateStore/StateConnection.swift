@@ -98,8 +98,8 @@ enum StateConnection: Sendable {
         // A node has one writer and a few short reads: a longer wait has a cause that does not
         // pass.
         configuration.busyMode = .timeout(5)
-        // The read worker, and one more for tools.
-        configuration.maximumReaderCount = 2
+        // The workers of reads and of snapshots, and one more for tools.
+        configuration.maximumReaderCount = 3
         configuration.prepareDatabase { database in
             // A writer of 32 MiB keeps the inner pages of some million rows; a reader needs less.
             // No temporary files beside the sealed one, and pages are looked at before they are

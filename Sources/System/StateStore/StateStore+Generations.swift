@@ -218,7 +218,7 @@ extension StateStore {
 
     /// Reads all rows of a shard as of one moment, by kind and id, in portions.
     ///
-    /// All of it is one read transaction: a checkpoint waits for its end. In memory it has
+    /// All of it is one read transaction: checkpoints are refused until its end. In memory it has
     /// exclusive access.
     /// - Parameters:
     ///   - countMax: the most rows of a portion.
@@ -230,7 +230,9 @@ extension StateStore {
         _ group: GroupID, countMax: Int, byteCountMax: Int,
         _ visit: (AppliedState, [AggregateRow]) -> Bool
     ) throws(StateStoreError) -> Bool {
-        try view("export a shard") { database, counts in
+        exportCount.withLock { $0 += 1 }
+        defer { exportCount.withLock { $0 -= 1 } }
+        return try view("export a shard") { database, counts in
             guard let applied = try RowReader.applied(database, group) else { return false }
             let slot = try SlotTable.slot(of: group, in: database)
             counts.statements += 3

@@ -7,12 +7,14 @@ extension StateStore {
     /// a loss of power. In memory there is nothing to bring anywhere.
     ///
     /// SQLite syncs the write-ahead log, copies it, syncs the file and empties the log
-    /// (`SQLITE_CHECKPOINT_TRUNCATE`). Reads that are under way are waited for.
+    /// (`SQLITE_CHECKPOINT_TRUNCATE`). Reads that are under way are waited for, except exports.
     ///
     /// - Returns: how far each shard's journal may be compacted.
     /// - Throws: `io`, `full`, `busy` when a reader did not end; the journal must then be kept.
     public func checkpoint() throws(StateStoreError) -> [GroupID: LogIndex] {
         guard let writer = connection.writer else { throw .readOnly(operation: "checkpoint") }
+        // Waiting for it would hold up the writes of all shards.
+        guard exportCount.withLock({ $0 == 0 }) else { throw .busy(operation: "checkpoint") }
         do {
             // On the write connection no commit comes between the look and the checkpoint.
             return try writer.writeWithoutTransaction { database in

@@ -15,6 +15,8 @@ public final class StateStore: Sendable {
     private let tally = Mutex(StatementCounts())
     /// The active slot of each shard. Changed only by the writer.
     let slots: Mutex<SlotTable>
+    /// The exports that are under way.
+    let exportCount = Mutex(0)
     /// The path of a file on the machine's disk that is written here.
     private let writtenPath: String?
 

@@ -65,7 +65,7 @@ struct NodeProcess: Sendable {
             self.loop = loop
             // The journal has everything that the state's writer writes: commits do not wait for
             // it, and the installation of a snapshot, or the end, can.
-            workers = try ["journal", "state writer", "state reader", "vault"].map {
+            workers = try ["journal", "state writer", "state reader", "vault", "snapshots"].map {
                 try WorkerThread(name: $0, loop: loop, yields: $0 == "state writer")
             }
             certificateWorker =
@@ -89,6 +89,7 @@ struct NodeProcess: Sendable {
         let environment = NodeEnvironment(
             loop: loop, network: network, connections: connections, fileSystem: PosixFileSystem(),
             journalWorker: workers[0], writeWorker: workers[1], readWorker: workers[2],
+            snapshotWorker: workers[4],
             random: SystemRandom(), vault: vault, vaultWorker: workers[3], sealer: vault.keys,
             store: store,
             halt: ProcessHalt(), webhooks: webhooks,

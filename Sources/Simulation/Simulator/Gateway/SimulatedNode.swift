@@ -184,6 +184,7 @@ final class SimulatedNode: @unchecked Sendable {
                 connections: try connections(incarnation, seat),
                 fileSystem: incarnation.files, journalWorker: incarnation.makeWorker(),
                 writeWorker: incarnation.makeWorker(), readWorker: incarnation.makeWorker(),
+                snapshotWorker: incarnation.makeWorker(),
                 random: incarnation.random, vault: vault,
                 vaultWorker: SimulatedVaultWorker(loop: incarnation.loop),
                 sealer: WatchedSealer(sealer: keys, watch: sealed),

@@ -80,7 +80,7 @@ actor BenchMember<Machine: ShardMachine>: BenchMemberService {
         address = settings.plan.own.address
         loop = try UVLoop(name: "node")
         try loop.start()
-        let workers = try ["journal", "state writer", "state reader"].map { [loop] in
+        let workers = try ["journal", "state writer", "state reader", "snapshots"].map { [loop] in
             try WorkerThread(name: $0, loop: loop, yields: $0 == "state writer")
         }
         let random = SystemRandom()
@@ -95,7 +95,8 @@ actor BenchMember<Machine: ShardMachine>: BenchMemberService {
         let stored = try store.appliedStates().first
         storedIndex = stored?.index ?? 0
         let snapshots = SnapshotStorage(
-            fileSystem: PosixFileSystem(), directory: folder + "/snapshots", writer: workers[1])
+            fileSystem: PosixFileSystem(), directory: folder + "/snapshots", worker: workers[3],
+            writer: workers[1])
         try snapshots.prepare()
         let channels = try TLSChannels(files: CredentialFiles(folder: folder)) {
             CivilClock.now
