@@ -9,7 +9,7 @@ public struct SnapshotStorage: Sendable {
     let fileSystem: any FileSystem
     let directory: String
     /// The thread of the files. Making or verifying one can take minutes, so no request needs it.
-    let worker: any BlockingWorker
+    public var worker: any BlockingWorker
     /// The thread of the state's writes.
     let writer: any BlockingWorker
     /// Notified of what a sync of the store covers, before the journal drops it. Loop only.

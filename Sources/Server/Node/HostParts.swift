@@ -39,6 +39,12 @@ struct HostParts {
         guard let configuration = start.configurations[group] ?? founding else {
             preconditionFailure("\(group) has no members")
         }
+        // The topology and the links are small, and a new member serves nothing without them: their
+        // snapshots do not wait behind a shard's.
+        var snapshots = snapshots
+        if Int(group.rawValue) >= node.seat.founding.shards.count {
+            snapshots.worker = environment.readWorker
+        }
         return Replica(
             group: group, node: node, loop: environment.loop, journal: journal,
             log: start.groups[group], configuration: configuration, store: environment.store,
