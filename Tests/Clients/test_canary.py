@@ -175,7 +175,6 @@ class WatchedCluster(OperatedCluster):
             assert self.pay(name, APPROVED, description="a known text") == 200
             assert self.pay(name, DECLINED) == 402
             assert self.pay(name, APPROVED, currency="none") == 400
-        self.store_by_http2()
 
 
 def test_no_card_is_found_anywhere(tmp_path: Path) -> None:
@@ -185,6 +184,9 @@ def test_no_card_is_found_anywhere(tmp_path: Path) -> None:
             cluster.start()
             endpoints = cluster.clients()[0].v1.webhook_endpoints
             endpoints.create({"url": hooks.url, "enabled_events": ["*"]})
+            # Early: the TLS library holds a copy until seconds after such a connection has closed.
+            cluster.store_by_http2()
+            closed = time.monotonic()
             cluster.use_cards()
             with socket.create_connection(("127.0.0.1", cluster.control)) as control:
                 control.sendall(b"silence authorization count 1\n")
@@ -205,7 +207,7 @@ def test_no_card_is_found_anywhere(tmp_path: Path) -> None:
                 for node in cluster.nodes
                 for path in ("/metrics", "/admin/payments", "/admin/vault", "/admin/audit")
             ]
-            eventually(lambda: time.monotonic() > answered + 1)
+            eventually(lambda: time.monotonic() > max(answered + 1, closed + 10))
             for process in cluster.processes.values():
                 process.send_signal(signal.SIGSTOP)
             cores = [dump(process.pid, tmp_path) for process in cluster.processes.values()]
