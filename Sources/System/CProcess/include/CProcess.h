@@ -29,5 +29,6 @@ const char *sunny_build_commit(void);
 const char *sunny_build_date(void);
 const char *sunny_build_swift(void);
 
-/// From now on, the calling thread wipes every block that it frees.
+/// From now on, the calling thread wipes every block that it frees, and the other threads those of
+/// the size of a connection's buffers.
 void sunny_wipe_freed_memory(void);
