@@ -31,7 +31,10 @@ REQUIREMENTS := Tests/Clients/requirements.txt
 OLD_STRIPE := stripe==5.0.0
 
 help: ## List the targets.
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-17s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+# Programs that sell by Stripe, each with the SDK that it asks for.
+SHOPS := $(foreach shop,tryton djstripe,$(SUNNY_VENV)/shops/$(shop)/installed.txt)
 
 setup: $(SUNNY_VENV)/installed.txt $(SUNNY_VENV)/old-stripe ## Install what is missing, by apt and pip.
 
@@ -60,6 +63,11 @@ $(SUNNY_VENV)/old-stripe: | $(SUNNY_VENV)/installed.txt
 	@"$(SUNNY_VENV)/bin/python" -m pip install -q --disable-pip-version-check --no-deps \
 	  --target "$@" $(OLD_STRIPE)
 
+$(SUNNY_VENV)/shops/%/installed.txt: Tests/Clients/shops/%/requirements.txt | setup
+	@cmp -s "$<" "$@" || { python3 -m venv --clear "$(@D)" \
+	  && "$(@D)/bin/python" -m pip install -q --disable-pip-version-check -r "$<"; }
+	@cp "$<" "$@"
+
 # What `sunny version` prints. Only a change of it is compiled.
 BUILD_INFO := Sources/System/CProcess/build.h
 .PHONY: $(BUILD_INFO)
@@ -86,7 +94,7 @@ package: build ## Make a Debian package, in the folder of built things.
 demo: build ## Run three regions and two acquirers on this machine, to try out.
 	@"$(BINARY)" demo $(ARGS)
 
-test: setup lint wasm $(BUILD_INFO) ## Check the format, build everything, and run every test.
+test: setup $(SHOPS) lint wasm $(BUILD_INFO) ## Check the format, build everything, and run every test.
 	swift build $(SWIFT_FLAGS) --explicit-target-dependency-import-check error
 	swift test $(SWIFT_FLAGS) --disable-testable-imports
 	cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q
@@ -164,6 +172,11 @@ format: setup ## Format the sources.
 bench: build setup ## Measure this machine.
 	@"$(BINARY)" bench $(ARGS)
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" bench_iso8583.py
+
+.PHONY: bench-settlement
+bench-settlement: build setup ## Measure a settlement file of a million lines, and reconcile.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  bench_settlement.py $(ARGS)
 
 clean: ## Remove what was built.
 	swift package --scratch-path "$(SUNNY_SCRATCH)" clean

@@ -90,6 +90,7 @@ let core = layer(
         .target(name: "CChecksum"),
         room("Primitives", ["CChecksum"]),
         room("Payments", ["Primitives"]),
+        room("Clearing", ["Primitives", "Payments"]),
         room("Raft", ["Primitives"]),
         room("Liveness", ["Primitives"]),
         room("Gossip", ["Primitives"] + collections),
@@ -145,7 +146,7 @@ let server = layer(
             "Gateway",
             [
                 "Primitives", "Environment", "Payments", "Resilience", "ISO8583", "StateStore",
-                "Vault", "Telemetry", "Cluster",
+                "Vault", "Telemetry", "Cluster", "Clearing",
             ] + collections),
         .target(name: "COpenAPI"),
         room(
@@ -159,7 +160,7 @@ let server = layer(
             [
                 "Primitives", "Environment", "Payments", "Raft", "Topology", "Journal",
                 "StateStore", "Vault", "Telemetry", "Cluster", "Gateway", "MerchantAPI",
-                "Resilience", "Keyring",
+                "Resilience", "Keyring", "Clearing",
             ]),
         room(
             "Signing", ["Primitives", "Environment", "PeerWire", "Renewal", "NodeTLS"]),
@@ -175,21 +176,25 @@ let server = layer(
             "Settings",
             [
                 "Primitives", "Environment", "Payments", "Vault", "Cluster", "Gateway",
-                "MerchantAPI", "Node", "NodeTLS", "Topology", "Keyring", yams,
+                "MerchantAPI", "Node", "NodeTLS", "Topology", "Keyring", "Clearing", yams,
             ]),
         room(
             "AdminPages",
             [
                 "Primitives", "Environment", "Payments", "Topology", "Renewal", "Resilience",
                 "NodeTLS", "Vault", "Cluster", "Gateway", "MerchantAPI", "Node", "Settings",
-                "Keyring",
+                "Keyring", "Clearing",
             ]),
     ])
 
 let simulation = layer(
     "Simulation",
     [
-        room("Acquirer", ["Primitives", "Environment", "ISO8583", grdb]),
+        room("BackOffice", ["Primitives", "Environment", "Clearing", grdb]),
+        room(
+            "Acquirer",
+            ["Primitives", "Environment", "ISO8583", "Payments", "Clearing", "BackOffice", grdb]),
+        room("Bank", ["Primitives", "Environment", "Clearing", "BackOffice"]),
         room("Chaos", ["Primitives", "Settings"]),
         room("CoreSimulator", ["Primitives", "Raft", "Liveness", "Linearizability"]),
         .systemLibrary(
@@ -204,13 +209,16 @@ let simulation = layer(
                 "CSwiftHooks", "Primitives", "Environment", "Payments", "Linearizability",
                 "ISO8583", "Topology", "Journal", "StateStore", "SQLiteDisk", "Vault", "Cluster",
                 "Gateway", "MerchantAPI", "Acquirer", "Node", "Chaos", "Resilience", "Keyring",
+                "Clearing", "BackOffice", "Bank",
             ] + collections),
     ])
 
 let commandLine = layer(
     "CLI",
     [
-        room("Reconciliation", ["ISO8583", "Payments", "Acquirer", "AdminPages"]),
+        room(
+            "Reconciliation",
+            ["ISO8583", "Payments", "Acquirer", "AdminPages", "Primitives", "Clearing", grdb]),
         .executableTarget(
             name: "sunny",
             dependencies: [
@@ -220,6 +228,7 @@ let commandLine = layer(
                 "Linearizability", "Ingress", "Settings", "AdminPages", "Reconciliation",
                 "CProcess", "ISO8583", "PeerWire", "NodeTLS", "Renewal", "Signing",
                 "Resilience", "Webhooks", "Chaos", "CFaults", "Keyring", "HSM", "PostQuantum",
+                "Clearing", "BackOffice", "Bank",
                 logging, lifecycle, argumentParser,
             ] + collections,
             swiftSettings: strict,
@@ -271,7 +280,7 @@ let package = Package(
     ],
     targets: core + system + server + simulation + commandLine + [
         tests(of: "Primitives"),
-        tests(of: "Payments", ["Primitives", "CAllocations"]),
+        tests(of: "Payments", ["Primitives", "Clearing", "CAllocations"]),
         tests(of: "Liveness", ["Primitives", "ScriptKit"]),
         tests(of: "Gossip", ["Primitives", "ScriptKit"]),
         tests(of: "Linearizability", ["Primitives"]),

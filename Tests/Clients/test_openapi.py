@@ -18,6 +18,7 @@ from support import cards, wire
 from support.amounts import next_amount
 from support.demo import Demo, run
 from support.hooks import HookServer, hook_server
+from support.waiting import eventually
 
 ENDPOINTS = Path(__file__).parents[2] / "Sources/Server/MerchantAPI/Endpoints.swift"
 
@@ -268,6 +269,7 @@ def test_every_route_answers_as_documented(call: Caller, hooks: HookServer) -> N
 
     use_charges(call)
     use_setups(call)
+    use_money(call)
     assert call.routes == documented_routes()
 
 
@@ -297,6 +299,39 @@ def use_charges(call: Caller) -> None:
         assert (second["has_more"], second["next_page"]) == (False, None)
     found = call("GET /v1/customers/search", query="email:'ADA@shop.example'")
     assert [it["id"] for it in found["data"]] == [customer]
+
+
+def use_money(call: Caller) -> None:
+    for card in ("createDispute", "createIssuerFraudRecord"):
+        call("POST /v1/payment_intents", **sale(payment_method=f"pm_card_{card}"))
+    funds = sale(amount=5000, currency="chf", payment_method="pm_card_bypassPending")
+    call("POST /v1/payment_intents", **funds)
+    eventually(lambda: any(it["amount"] > 0 for it in call("GET /v1/balance")["available"]))
+    payout = call("POST /v1/payouts", amount=100, currency="chf", expand=["destination"])["id"]
+    call("POST /v1/payouts/{id}", payout, metadata={"a": "b"})
+    call("POST /v1/payouts/{id}/cancel", payout)
+
+    part = "--b\r\nContent-Disposition: form-data; name={}\r\n\r\n{}\r\n"
+    body = part.format("purpose", "dispute_evidence") + part.format("file", "%PDF-") + "--b--"
+    headers = {"Content-Type": "multipart/form-data; boundary=b"}
+    file = call.demo.send("POST", "/v1/files", body, headers=headers)
+    assert_documented("POST /v1/files", file)
+    assert call.demo.get(f"/v1/files/{file.json['id']}/contents").body == b"%PDF-"
+    call.routes |= {"POST /v1/files", "GET /v1/files/{id}/contents"}
+
+    dispute = call("GET /v1/disputes")["data"][0]["id"]
+    call("POST /v1/disputes/{id}", dispute, evidence={"receipt": file.json["id"]}, submit=False)
+    call("POST /v1/disputes/{id}/close", dispute)
+    for name in (
+        "balance_transactions",
+        "disputes",
+        "files",
+        "payouts",
+        "radar/early_fraud_warnings",
+    ):
+        call(f"GET /v1/{name}/{{id}}", call(f"GET /v1/{name}")["data"][0]["id"])
+    call("GET /v1/balance_transactions", expand=["data.source"])
+    call("GET /v1/events", limit=30)
 
 
 def use_setups(call: Caller) -> None:
@@ -598,12 +633,14 @@ def test_generated_requests_are_answered_as_documented(own_demo: Demo, hooks: Ho
     # A third of the requests break the document's rules.
     valid, invalid = schemathesis.GenerationMode.POSITIVE, schemathesis.GenerationMode.NEGATIVE
     operations = [found.ok() for found in schema.get_all_operations()]
+    # An upload is no form.
+    operations = [it for it in operations if it.label != "POST /v1/files"]
     strategies = [
         operation.as_strategy(generation_mode=mode)
         for operation in operations
         for mode in (valid, valid, invalid)
         # It has no parameters that could be wrong.
-        if mode == valid or operation.path != "/v1/account"
+        if mode == valid or operation.path not in ("/v1/account", "/v1/balance")
     ]
 
     @hypothesis.seed(1)

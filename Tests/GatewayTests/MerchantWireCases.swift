@@ -9,7 +9,7 @@ enum CommandCase: CaseIterable {
     case cancelPayment, createRefund, cancelRefund, updatePayment, updateRefund
     case account, createCustomer, updateCustomer, deleteCustomer, attachMethod, detachMethod
     case updateMethod, createEndpoint, updateEndpoint, deleteEndpoint, resendEvent, log
-    case confirmPaymentPresent, authenticatePayment, setUp
+    case confirmPaymentPresent, authenticatePayment, setUp, answerDispute, money
 
     init(_ command: MerchantCommand) {
         self =
@@ -26,6 +26,7 @@ enum CommandCase: CaseIterable {
             case .cancelRefund: .cancelRefund
             case .updatePayment: .updatePayment
             case .updateRefund: .updateRefund
+            case .answerDispute: .answerDispute
             case .object(let command): CommandCase(command)
             }
     }
@@ -46,6 +47,7 @@ enum CommandCase: CaseIterable {
             case .resendEvent: .resendEvent
             case .log: .log
             case .setUp: .setUp
+            case .money: .money
             }
     }
 }
@@ -63,7 +65,8 @@ enum SourceCase: CaseIterable {
         case .object(.attachMethod(let method, _)): self.init(method)
         case .object(.setUp(let order)): self.init(order.method)
         case .createPaymentMethod, .incrementPayment, .capturePayment, .cancelPayment,
-            .createRefund, .cancelRefund, .updateRefund, .object, .authenticatePayment:
+            .createRefund, .cancelRefund, .updateRefund, .object, .authenticatePayment,
+            .answerDispute:
             return nil
         }
     }
@@ -82,7 +85,7 @@ enum QueryCase: CaseIterable {
     case payment, paymentMethod, newest, after, before
     case key, account, customer, endpoint, customers, methods, endpoints, charges, refunds
     case customerPayments, event, events, accounts, auditLines, search, setupIntent
-    case setupIntents
+    case setupIntents, payouts, files, disputes, fraudWarnings, money
 
     init(_ query: MerchantQuery) {
         switch query {
@@ -101,17 +104,22 @@ enum QueryCase: CaseIterable {
                 case .accounts: .accounts
                 case .auditLines: .auditLines
                 case .setupIntents: .setupIntents
+                case .payouts: .payouts
+                case .files: .files
                 }
         case .parts(let page):
             self =
                 switch page.kind {
                 case .charges: .charges
                 case .refunds: .refunds
+                case .disputes: .disputes
+                case .fraudWarnings: .fraudWarnings
                 case .payments: .customerPayments
                 }
         case .event: self = .event
         case .events: self = .events
         case .search: self = .search
+        case .money: self = .money
         case .setupIntent: self = .setupIntent
         case .payments(let page):
             self =
@@ -127,7 +135,7 @@ enum QueryCase: CaseIterable {
 enum ReplyCase: CaseIterable {
     case payment, declined, incrementDeclined, refund, paymentMethod, refused, failure
     case queriedPayment, queriedMethod, payments, noSuchCursor, queryFailure
-    case record, key, object, objects, parts, noSuchObject, events
+    case record, key, object, objects, parts, noSuchObject, events, transactions, contents
 
     init(_ answer: MerchantAnswer) {
         switch answer {
@@ -157,6 +165,8 @@ enum ReplyCase: CaseIterable {
                 case .parts: .parts
                 case .noSuchObject: .noSuchObject
                 case .events: .events
+                case .transactions: .transactions
+                case .contents: .contents
                 }
         }
     }

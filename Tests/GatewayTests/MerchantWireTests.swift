@@ -107,8 +107,10 @@ import Testing
         case (.events(let left, let leftMore), .events(let right, let rightMore)):
             left == right && leftMore == rightMore
         case (.noSuchObject, .noSuchObject): true
-        case (.payment, _), (.paymentMethod, _), (.payments, _), (.noSuchCursor, _), (.failure, _),
-            (.key, _), (.object, _), (.objects, _), (.parts, _), (.events, _), (.noSuchObject, _):
+        case (.transactions(let left, let leftMore), .transactions(let right, let rightMore)):
+            left == right && leftMore == rightMore
+        case (.contents(let left), .contents(let right)): left == right
+        default:
             false
         }
     }

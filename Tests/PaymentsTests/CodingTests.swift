@@ -29,7 +29,8 @@ private func forms(_ values: [some BinaryCodable & Equatable]) -> [any Specimen]
 @Suite("The binary form")
 struct CodingTests {
     private let specimens: [any Specimen] =
-        forms(Samples.events + Samples.moreEvents) + forms([Samples.payment])
+        forms(Samples.events + Samples.moreEvents + Samples.clearingEvents)
+        + forms([Samples.payment])
         + forms(Samples.commands)
         + forms(Samples.attempts) + forms(Samples.effects) + forms(Samples.refunds)
         + forms(Samples.statuses) + forms(Samples.outcomes) + forms(Samples.awaited)
@@ -37,7 +38,8 @@ struct CodingTests {
         + forms([Samples.storedMethod]) + forms([Samples.fullTerms])
         + forms(Samples.disputes) + forms([Samples.hold]) + forms(Samples.presences)
         + forms([Fixture.payment]) + forms([Fixture.merchant])
-        + forms(Samples.objects) + forms(Samples.accountCommands) + forms(Samples.lines)
+        + forms(Samples.objects + Samples.moneyRecords.map(MerchantRecord.money))
+        + forms(Samples.accountCommands) + forms(Samples.lines)
         + forms([Samples.customerUpdate, CustomerUpdate()])
         + forms([Samples.endpointUpdate, EndpointUpdate()])
 

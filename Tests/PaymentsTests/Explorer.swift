@@ -1,3 +1,4 @@
+import Clearing
 import Payments
 import Primitives
 
@@ -13,6 +14,8 @@ struct ExplorerBounds {
     var refundCountMax = 0
     var disputeCountMax = 0
     var settles = false
+    /// Whether lines of an acquirer's files come at any time.
+    var readsFiles = false
     /// Whether the merchant changes terms and metadata.
     var updates = false
     /// True when the acquirer answers effects in the order of their numbers, as the outbox sends
@@ -72,6 +75,8 @@ struct Explorer {
                 guard let next = step(walk, command) else { continue }
                 if seen.insert(StateDigest(next)).inserted { frontier.append(next) }
             }
+            for next in bounds.readsFiles ? stepsOfFiles(walk) : []
+            where seen.insert(StateDigest(next)).inserted { frontier.append(next) }
             if bounds.incrementCountMax > 0, let next = walk.reachingHost,
                 seen.insert(StateDigest(next)).inserted
             {
@@ -187,6 +192,10 @@ struct Explorer {
             inputs += [
                 .escalateDispute(number: number),
                 .answerDispute(number: number, evidence: [], isSubmitted: true),
+                .respondToDispute(
+                    number: number,
+                    .update(evidence: .none, metadata: Samples.metadataUpdate, isSubmitted: false)),
+                .respondToDispute(number: number, .accept),
                 .closeDispute(number: number, .won), .closeDispute(number: number, .lost),
             ]
         }
@@ -204,7 +213,10 @@ struct Explorer {
                     .capture(attempt: attempt.number, number: capture.number), capture.amount)
             }
         }
-        for refund in payment.refunds { settle(.refund(number: refund.number), -refund.amount) }
+        for refund in payment.refunds {
+            settle(.refund(number: refund.number), -refund.amount)
+            settle(.returnedRefund(number: refund.number), refund.amount)
+        }
         for dispute in payment.disputes {
             settle(.dispute(number: dispute.number), -dispute.amount)
         }
@@ -242,6 +254,32 @@ struct Explorer {
         }
         note(events, walk.payment.status, next.payment.status)
         return next
+    }
+
+    /// The walks after each line. A line brings exactly its amount or nothing, and that once.
+    private mutating func stepsOfFiles(_ walk: Walk) -> [Walk] {
+        var unsold = PaymentClearing(walk.payment, in: walk.context)
+        unsold.failUnknownSale()
+        var walks = [walk]
+        walks[0].payment = unsold.payment
+        for line in walk.payment.possibleLines {
+            decisionCount += 1
+            let (next, isApplied) = walk.taking(line)
+            let entries = next.payment.ledger.dropFirst(walk.payment.ledger.count)
+            let paid = entries.reduce(0) { $0 + $1.sum(of: .bank) }
+            expect(
+                isApplied ? paid == line.settledAmount : entries.isEmpty,
+                "\(line.text) brought \(paid)", walk)
+            expect(
+                next.taking(line).walk.payment == next.payment, "\(line.text) counts twice", walk)
+            var wrong = line
+            wrong.amount += 1
+            expect(
+                line.settledAmount == 0 || !walk.taking(wrong).isApplied, "\(wrong.text) is taken",
+                walk)
+            walks.append(next)
+        }
+        return walks
     }
 
     private mutating func note(
@@ -292,7 +330,7 @@ struct Explorer {
         }
     }
 
-    private static let hostileEvents = Samples.events + Samples.moreEvents
+    private static let hostileEvents = Samples.events + Samples.moreEvents + Samples.clearingEvents
 
     private static let hostileCommands: [PaymentCommand] = {
         var commands: [PaymentCommand] = Samples.commands
@@ -380,7 +418,10 @@ struct Explorer {
     /// for a final payment. Cases in which a host answered in any order, or refused what it must
     /// not refuse, are left to operators.
     private mutating func checkHost(_ walk: Walk, _ moment: String) {
-        guard bounds.answersInOrder, !walk.host.hasRefused, !walk.payment.hasUnfinishedWork else {
+        // The model of the host does not hear what a file has confirmed.
+        guard bounds.answersInOrder, !bounds.readsFiles, !walk.host.hasRefused,
+            !walk.payment.hasUnfinishedWork
+        else {
             return
         }
         let (held, capturable) = (walk.host.held, walk.payment.amountCapturable)

@@ -50,6 +50,14 @@ struct ExplorerTests {
             "updates", ExplorerBounds(refundCountMax: 1, updates: true, amounts: [1]), statuses: 6)
     }
 
+    @Test("lines of files that cross unknown sales, captures, refunds and each other")
+    func files() {
+        explore(
+            "files",
+            ExplorerBounds(refundCountMax: 1, readsFiles: true, amounts: Self.isLarge ? [1] : []),
+            statuses: 6)
+    }
+
     @Test("disputes beside refunds, and settlement")
     func disputes() {
         explore(

@@ -67,6 +67,16 @@ struct PaymentAudit {
             expect(
                 balances.total == 0 && balances.pendingTotal == 0, "the ledger is out of balance")
         }
+        for (account, isPending) in [
+            (LedgerAccount.merchantPending, true), (.merchantAvailable, false),
+        ] {
+            let listed = BalanceTransaction.Source.payment(payment).transactions.filter {
+                ($0.availableSince == nil) == isPending
+            }
+            expect(
+                listed.reduce(balances[account]) { $0 + $1.entry.merchantNet } == 0,
+                "\(account) is not the sum of its transactions")
+        }
         let expected = ExpectedBalances(payment, disputeFee: disputeFee)
         for account in LedgerAccount.allCases {
             expect(
@@ -148,6 +158,8 @@ private struct ExpectedBalances {
             (amount, share) = (capture.amount, capture.amount - capture.fee)
         case .refund(let number):
             (amount, share) = (-payment.refunds[number].amount, -payment.refunds[number].amount)
+        case .returnedRefund(let number):
+            (amount, share) = (payment.refunds[number].amount, payment.refunds[number].amount)
         case .dispute(let number):
             (amount, share) = (-payment.disputes[number].amount, 0)
         }

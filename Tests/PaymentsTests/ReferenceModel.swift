@@ -24,6 +24,8 @@ struct ReferenceModel {
     var outbox: [(kind: String, number: Int, isOpen: Bool)] = []
     var disputes: [(id: String, amount: Int64, state: String, covered: Int64)] = []
     var settled: [String] = []
+    /// Refunds that failed after they had succeeded.
+    var returned: [Int] = []
 
     private let week: Int64 = 7 * 86_400_000
 
@@ -109,6 +111,7 @@ struct ReferenceModel {
             if word == .paid, refunds[number].state == "pending" {
                 refunds[number].state = "succeeded"
             }
+            if word == .returned, refunds[number].state == "succeeded" { returned.append(number) }
             if word == .returned, ["pending", "succeeded"].contains(refunds[number].state) {
                 refunds[number].state = "failed"
             }
@@ -120,6 +123,10 @@ struct ReferenceModel {
             refuse(number)
         case .openDispute, .escalateDispute, .answerDispute, .closeDispute:
             return dispute(command)
+        case .respondToDispute(let number, _):
+            // The walk only accepts, which is possible while evidence is.
+            return dispute(.answerDispute(number: number, evidence: [], isSubmitted: false))
+                && dispute(.closeDispute(number: number, .lost))
         case .settle(let item, let amount):
             return settle(item, amount.minorUnits)
         case .update(let update, let method):
@@ -344,9 +351,13 @@ struct ReferenceModel {
                 owed = captures[number].amount
             }
         case .refund(let number):
-            if refunds.indices.contains(number), refunds[number].state == "succeeded" {
+            if refunds.indices.contains(number),
+                refunds[number].state == "succeeded" || returned.contains(number)
+            {
                 owed = -refunds[number].amount
             }
+        case .returnedRefund(let number):
+            if returned.contains(number) { owed = refunds[number].amount }
         case .dispute(let number):
             if disputes.indices.contains(number), disputes[number].state == "lost" {
                 owed = -disputes[number].amount

@@ -84,7 +84,9 @@ struct ReferenceTests {
         case 18...20: return .effectAcknowledged(number: effect, isDeferred: part == 0)
         case 21: return .effectRefused(number: effect, responseCode: "12")
         case 22: return .openDispute(dispute(part, max(1, amount)))
-        case 23: return .escalateDispute(number: part)
+        case 23:
+            return amount > 5
+                ? .escalateDispute(number: part) : .respondToDispute(number: part, .accept)
         case 24:
             return part == 0
                 ? .answerDispute(number: part, evidence: [], isSubmitted: amount > 5)
@@ -128,6 +130,9 @@ struct ReferenceTests {
         let item: SettlementItem
         var owed = amount
         switch amount % 3 {
+        case 0 where amount > 12:
+            item = .returnedRefund(number: part)
+            if payment.refunds.indices.contains(part) { owed = payment.refunds[part].amount }
         case 0:
             item = .refund(number: part)
             if payment.refunds.indices.contains(part) { owed = -payment.refunds[part].amount }

@@ -90,10 +90,3 @@ extension AcquirerBook.Key {
         AcquirerBook.Key(terminal: "", stan: stan, reference: reference)
     }
 }
-
-extension AcquirerTransaction {
-    /// The currency as we write it.
-    var currencyCode: String {
-        Int(currency).flatMap { Currency(number: $0)?.code } ?? currency
-    }
-}

@@ -24,15 +24,10 @@ import ISO8583
 ///     returned         the same: the bank undid what the acquirer had done
 ///     failed, canceled absent, or declined
 ///
-/// Payments are passed one at a time, before and after the journals, and are not kept: only the
-/// versions of the first reading are. The journals' rows are.
+/// Everything here is in memory: `Spool` passes a range of references at a time.
 public struct Reconciliation {
     private var books: [AcquirerBook]
-    /// By a checksum of the payment's id.
-    private var versions: [UInt64: UInt64] = [:]
     private var paymentCount = 0
-    /// Acquirers that payments name, and that have no journal here.
-    public private(set) var missingJournals: Set<String> = []
     private var breaks: [ReconciliationReport.Break] = []
     private var inFlight: [ReconciliationReport.InFlight] = []
     private var ourSums: [String: ReconciliationReport.Sums] = [:]
@@ -54,11 +49,13 @@ public struct Reconciliation {
         after: [PaymentRecord]
     ) -> ReconciliationReport {
         var comparison = Reconciliation(journals: journals.map(\.name))
-        for payment in before { comparison.noteBefore(payment) }
+        let versions = Dictionary(before.map { ($0.id, $0.version) }) { $1 }
         for (place, journal) in journals.enumerated() {
             for row in journal.transactions { comparison.add(row, toJournal: place) }
         }
-        for payment in after { comparison.check(payment) }
+        for payment in after {
+            comparison.check(payment, hasMoved: versions[payment.id] != payment.version)
+        }
         return comparison.finish()
     }
 
@@ -67,20 +64,9 @@ public struct Reconciliation {
         books = journals.map { AcquirerBook(name: $0) }
     }
 
-    /// Takes a payment of before the journals are read.
-    public mutating func noteBefore(_ payment: PaymentRecord) {
-        versions[Self.digest(payment.id)] = payment.version
-    }
-
     /// Takes a journal's next row.
     public mutating func add(_ row: AcquirerTransaction, toJournal place: Int) {
         books[place].add(row)
-    }
-
-    /// Takes a payment of after that.
-    public mutating func check(_ payment: PaymentRecord) {
-        paymentCount += 1
-        check(payment, hasMoved: versions[Self.digest(payment.id)] != payment.version)
     }
 
     /// The report, once both sides are complete.
@@ -89,15 +75,11 @@ public struct Reconciliation {
         return report(paymentCount: paymentCount)
     }
 
-    /// FNV-1a: two ids of a hundred million have one by a chance of 1 to 4000, and then a payment
-    /// counts as changed.
-    private static func digest(_ id: String) -> UInt64 {
-        id.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
-    }
-
     // MARK: Our side
 
-    private mutating func check(_ payment: PaymentRecord, hasMoved: Bool) {
+    /// - Parameter hasMoved: whether it changed while the journals were read.
+    mutating func check(_ payment: PaymentRecord, hasMoved: Bool) {
+        paymentCount += 1
         for attempt in payment.attempts {
             attemptCount += 1
             noteOnce(attempt.trace, payment)
@@ -133,7 +115,6 @@ public struct Reconciliation {
         _ state: PaymentRecord.Attempt.State
     ) -> Int? {
         if let index = books.firstIndex(where: { $0.name == trace.link }) { return index }
-        missingJournals.insert(trace.link)
         if state != .notSent {
             report(.missingWithThem, trace, payment, "there is no acquirer \(trace.link)")
         }

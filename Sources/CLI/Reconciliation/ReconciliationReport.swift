@@ -19,6 +19,10 @@ public struct ReconciliationReport: Codable, Hashable, Sendable {
             case amount, currency, state
             /// Two movements have the same message key.
             case duplicate
+            case late
+            case otherAcquirer = "other_acquirer"
+            /// A settlement file is missing or refused.
+            case file
         }
 
         public var kind: Kind
@@ -55,6 +59,19 @@ public struct ReconciliationReport: Codable, Hashable, Sendable {
         public var theirs: Sums
     }
 
+    /// Money that has changed hands in one currency, by each side that sees it.
+    public struct Flows: Codable, Hashable, Sendable {
+        public var currency: String
+        public var settledInLedger: Int64 = 0
+        public var settledByAcquirers: Int64 = 0
+        public var receivedByBank: Int64 = 0
+        public var paidOutInLedger: Int64 = 0
+        public var paidOutByBank: Int64 = 0
+    }
+
+    /// More of each are counted, and not listed.
+    static let listedCountMax = 10_000
+
     public var paymentCount: Int
     public var attemptCount: Int
     /// Rows of the acquirers' journals.
@@ -63,9 +80,70 @@ public struct ReconciliationReport: Codable, Hashable, Sendable {
     public var inFlight: [InFlight]
     /// By currency.
     public var totals: [Totals]
+    public var flows: [Flows] = []
+    public var payoutCount = 0
+    var unlistedBreakCount = 0
+    var unlistedInFlightCount = 0
+
+    public var breakCount: Int { breaks.count + unlistedBreakCount }
+    public var inFlightCount: Int { inFlight.count + unlistedInFlightCount }
 
     public var verdict: Verdict {
         if !breaks.isEmpty { return .broken }
         return inFlight.isEmpty ? .balanced : .inFlight
+    }
+}
+
+extension ReconciliationReport {
+    /// Adds the report about other references.
+    mutating func add(_ other: ReconciliationReport) {
+        attemptCount += other.attemptCount
+        transactionCount += other.transactionCount
+        for found in other.breaks { add(found) }
+        for found in other.inFlight { note(found.payment, found.detail) }
+        for total in other.totals {
+            guard let place = totals.firstIndex(where: { $0.currency == total.currency }) else {
+                totals = (totals + [total]).sorted { $0.currency < $1.currency }
+                continue
+            }
+            for sum in [\Sums.held, \.captured, \.refunded] {
+                totals[place].ours[keyPath: sum] += total.ours[keyPath: sum]
+                totals[place].theirs[keyPath: sum] += total.theirs[keyPath: sum]
+            }
+        }
+    }
+
+    mutating func add(_ found: Break) {
+        if breaks.count < Self.listedCountMax {
+            breaks.append(found)
+        } else {
+            unlistedBreakCount += 1
+        }
+    }
+
+    /// A break that no message names.
+    package mutating func add(
+        _ kind: Break.Kind, _ source: String, reference: String, payment: String?, _ detail: String
+    ) {
+        add(
+            Break(
+                kind: kind, acquirer: source, terminal: "", stan: 0, reference: reference,
+                payment: payment, detail: detail))
+    }
+
+    mutating func note(_ id: String, _ detail: String) {
+        if inFlight.count < Self.listedCountMax {
+            inFlight.append(InFlight(payment: id, detail: detail))
+        } else {
+            unlistedInFlightCount += 1
+        }
+    }
+
+    mutating func add(_ amount: Int64, _ currency: String, to flow: WritableKeyPath<Flows, Int64>) {
+        guard amount != 0 else { return }
+        if !flows.contains(where: { $0.currency == currency }) {
+            flows = (flows + [Flows(currency: currency)]).sorted { $0.currency < $1.currency }
+        }
+        flows[flows.firstIndex { $0.currency == currency }!][keyPath: flow] += amount
     }
 }

@@ -16,5 +16,7 @@ struct SimulateCommand: ParsableCommand {
             Then everything is mended, and what clients were told is held against the ledger and \
             the acquirer's own journal. Exit code 0 when every promise was kept, 1 when one was not.
             """,
-        subcommands: [SimulateGatewayCommand.self, SimulateRaftCommand.self])
+        subcommands: [
+            SimulateGatewayCommand.self, SimulateMoneyCommand.self, SimulateRaftCommand.self,
+        ])
 }

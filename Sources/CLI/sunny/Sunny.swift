@@ -31,9 +31,11 @@ struct Sunny: ParsableCommand {
             """,
         version: "\(VersionReport())",
         subcommands: [
-            DemoCommand.self, NodeCommand.self, AcquirerCommand.self, ClusterCommand.self,
+            DemoCommand.self, NodeCommand.self, AcquirerCommand.self, BankCommand.self,
+            ClusterCommand.self,
             PayCommand.self, PaymentsCommand.self, EventsCommand.self, TriggerCommand.self,
             MerchantsCommand.self, KeysCommand.self, AuditCommand.self, LinksCommand.self,
+            SettlementCommand.self, PayoutsCommand.self, ClockCommand.self,
             VaultCommand.self, ConfigCommand.self, ReconcileCommand.self, JournalCommand.self,
             SimulateCommand.self,
             ChaosCommand.self, BenchCommand.self, VersionCommand.self,

@@ -5,6 +5,10 @@ public enum APIResource: UInt8, CaseIterable, Sendable {
     case account = 0
     case charges, customers, events, paymentIntents, paymentMethods, refunds, setupIntents, tokens
     case webhookEndpoints
+    case balance, balanceTransactions, disputes, files, payouts, radar
+
+    /// The version of the cluster from which it is served, and can be granted.
+    public var version: ClusterVersion { rawValue < Self.balance.rawValue ? .first : .fifth }
 
     public var name: String {
         switch self {
@@ -18,6 +22,12 @@ public enum APIResource: UInt8, CaseIterable, Sendable {
         case .setupIntents: "setup_intents"
         case .tokens: "tokens"
         case .webhookEndpoints: "webhook_endpoints"
+        case .balanceTransactions: "balance_transactions"
+        case .balance: "balance"
+        case .disputes: "disputes"
+        case .files: "files"
+        case .payouts: "payouts"
+        case .radar: "radar"
         }
     }
 }

@@ -46,14 +46,17 @@ public struct Dispute: Hashable, Sendable {
         }
 
         /// True while the money is withdrawn from the merchant, or gone.
-        var holdsMoney: Bool {
+        public var holdsMoney: Bool {
             switch self {
             case .needsResponse, .underReview, .lost: true
             case .warningNeedsResponse, .warningUnderReview, .warningClosed, .won: false
             }
         }
 
-        var isOpen: Bool {
+        /// True while the merchant may answer.
+        public var needsResponse: Bool { self == .needsResponse || self == .warningNeedsResponse }
+
+        public var isOpen: Bool {
             switch self {
             case .warningNeedsResponse, .warningUnderReview, .needsResponse, .underReview: true
             case .warningClosed, .won, .lost: false
@@ -67,13 +70,16 @@ public struct Dispute: Hashable, Sendable {
     public let amount: Int64
     public let reason: Reason
     public let opened: Timestamp
-    public let evidenceDue: Timestamp
+    public package(set) var evidenceDue: Timestamp
     public package(set) var status: Status
-    /// The merchant's evidence, by the names of the public API; set once it is submitted.
+    /// The merchant's evidence, by the names of the public API.
     public package(set) var evidence: Metadata
     /// The part of the amount that the merchant's balance covers. The rest is this gateway's loss,
     /// as more is disputed than was left of the payment.
     public package(set) var covered: Int64
+    /// At most one for the inquiry, and one for the chargeback.
+    public package(set) var submissionCount = 0
+    public package(set) var metadata: Metadata = []
 
     public init(
         number: Int, caseNumber: String, amount: Int64, reason: Reason, opened: Timestamp,
@@ -99,6 +105,53 @@ public struct Dispute: Hashable, Sendable {
     public static let evidenceCountMax = 30
     public static let evidenceTextByteCountMax = 20_000
     public static let evidenceByteCountMax = 150_000
+}
+
+/// A merchant's answer to a dispute.
+public enum DisputeAnswer: Hashable, Sendable {
+    case update(evidence: MetadataUpdate, metadata: MetadataUpdate, isSubmitted: Bool)
+    /// The merchant gives up.
+    case accept
+}
+
+extension DisputeAnswer: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .update(let evidence, let metadata, let isSubmitted):
+            writer.fields(0, evidence, metadata, isSubmitted)
+        case .accept: writer.fields(1)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0:
+            self = .update(
+                evidence: try reader.field(), metadata: try reader.field(),
+                isSubmitted: try reader.field())
+        case 1: self = .accept
+        default: throw .invalid(what: "answer to a dispute", offset: start)
+        }
+    }
+}
+
+/// The pieces of evidence, by the names of the public API.
+public enum EvidenceField {
+    public static let texts = [
+        "access_activity_log", "billing_address", "cancellation_policy_disclosure",
+        "cancellation_rebuttal", "customer_email_address", "customer_name", "customer_purchase_ip",
+        "duplicate_charge_explanation", "duplicate_charge_id", "product_description",
+        "refund_policy_disclosure", "refund_refusal_explanation", "service_date",
+        "shipping_address", "shipping_carrier", "shipping_date", "shipping_tracking_number",
+        "uncategorized_text",
+    ]
+    /// Their values are ids of files.
+    public static let files = [
+        "cancellation_policy", "customer_communication", "customer_signature",
+        "duplicate_charge_documentation", "receipt", "refund_policy", "service_documentation",
+        "shipping_documentation", "uncategorized_file",
+    ]
 }
 
 /// A dispute as the acquirer reports it.

@@ -77,7 +77,10 @@ extension Payment {
         }
         for place in attempts.indices { copy.attempts[place].start = attempts[place].start.erased }
         for place in refunds.indices { copy.refunds[place].metadata = [] }
-        for place in disputes.indices { copy.disputes[place].evidence = [] }
+        for place in disputes.indices {
+            copy.disputes[place].evidence = []
+            copy.disputes[place].metadata = []
+        }
         return copy
     }
 }
@@ -98,9 +101,11 @@ extension PaymentEvent {
             return .disputeOpened(dispute, fee: fee)
         case .disputeAnswered(let number, _, let isSubmitted):
             return .disputeAnswered(number: number, evidence: [], isSubmitted: isSubmitted)
+        case .disputeUpdated(let number, _): return .disputeUpdated(number: number, [])
         case .authenticationFailed, .incrementStarted, .approved, .declined, .notSent, .lost,
             .lateApproval, .captured, .released, .canceled, .refundCanceled, .refundConcluded,
-            .effectAcknowledged, .effectRefused, .disputeEscalated, .disputeClosed, .settled:
+            .effectAcknowledged, .effectRefused, .disputeEscalated, .disputeClosed, .settled,
+            .cleared:
             return self
         }
     }
@@ -135,7 +140,7 @@ extension MerchantRecord {
         case .customer(let customer): .customer(customer.erased)
         case .method(let method): .method(method.erased)
         case .setupIntent(let intent): .setupIntent(intent.erased)
-        case .account, .endpoint, .auditLine: self
+        case .account, .endpoint, .auditLine, .money: self
         }
     }
 }

@@ -238,6 +238,9 @@ extension MerchantEvent: BinaryCodable {
         case (.payment(let payment, _, let part?), .charge):
             payment.attempts.indices.contains(part)
         case (.payment(let payment, _, let part?), .refund): payment.refunds.indices.contains(part)
+        case (.payment(let payment, _, let part?), .dispute):
+            payment.disputes.indices.contains(part)
+        case (.payment(let payment, _, nil), .fraudWarning): payment.fraudWarning != nil
         case (.record, .record): true
         case (.payment, _), (.record, _): false
         }

@@ -22,6 +22,10 @@ public enum EventType: UInt8, CaseIterable, Sendable {
 
     /// After days of failures; not when its merchant disables it.
     case endpointDisabled = 96
+    case disputeCreated = 112
+    case disputeUpdated, disputeClosed, fundsWithdrawn, fundsReinstated, fraudWarningCreated
+    case payoutCreated = 128
+    case payoutUpdated, payoutPaid, payoutFailed, payoutCanceled, balanceAvailable, fileCreated
 
     public var name: String {
         switch self {
@@ -53,12 +57,25 @@ public enum EventType: UInt8, CaseIterable, Sendable {
         case .setupFailed: "setup_intent.setup_failed"
         case .setupCanceled: "setup_intent.canceled"
         case .endpointDisabled: "webhook_endpoint.disabled"
+        case .disputeCreated: "charge.dispute.created"
+        case .disputeUpdated: "charge.dispute.updated"
+        case .disputeClosed: "charge.dispute.closed"
+        case .fundsWithdrawn: "charge.dispute.funds_withdrawn"
+        case .fundsReinstated: "charge.dispute.funds_reinstated"
+        case .fraudWarningCreated: "radar.early_fraud_warning.created"
+        case .payoutCreated: "payout.created"
+        case .payoutUpdated: "payout.updated"
+        case .payoutPaid: "payout.paid"
+        case .payoutFailed: "payout.failed"
+        case .payoutCanceled: "payout.canceled"
+        case .balanceAvailable: "balance.available"
+        case .fileCreated: "file.created"
         }
     }
 
     /// The object that the event shows.
     public enum Subject: Sendable {
-        case payment, charge, refund, record
+        case payment, charge, refund, dispute, fraudWarning, record
     }
 
     public var subject: Subject {
@@ -72,8 +89,12 @@ public enum EventType: UInt8, CaseIterable, Sendable {
         case .chargeRefundUpdated, .refundCreated, .refundUpdated, .refundFailed: .refund
         case .customerCreated, .customerUpdated, .customerDeleted, .methodAttached,
             .methodDetached, .methodUpdated, .setupCreated, .setupRequiresAction, .setupSucceeded,
-            .setupFailed, .setupCanceled, .endpointDisabled:
+            .setupFailed, .setupCanceled, .endpointDisabled, .payoutCreated, .payoutUpdated,
+            .payoutPaid, .payoutFailed, .payoutCanceled, .balanceAvailable, .fileCreated:
             .record
+        case .disputeCreated, .disputeUpdated, .disputeClosed, .fundsWithdrawn, .fundsReinstated:
+            .dispute
+        case .fraudWarningCreated: .fraudWarning
         }
     }
 
@@ -81,13 +102,15 @@ public enum EventType: UInt8, CaseIterable, Sendable {
     public var isChange: Bool {
         switch self {
         case .chargeUpdated, .chargeRefunded, .chargeRefundUpdated, .refundUpdated,
-            .customerUpdated, .methodUpdated, .methodDetached:
+            .customerUpdated, .methodUpdated, .methodDetached, .disputeUpdated, .payoutUpdated:
             true
         case .paymentCreated, .paymentRequiresAction, .paymentFailed, .paymentSucceeded,
             .paymentCapturableUpdated, .paymentCanceled, .chargeSucceeded, .chargeFailed,
             .chargeCaptured, .chargeExpired, .refundCreated, .refundFailed, .customerCreated,
             .customerDeleted, .methodAttached, .setupCreated, .setupRequiresAction,
-            .setupSucceeded, .setupFailed, .setupCanceled, .endpointDisabled:
+            .setupSucceeded, .setupFailed, .setupCanceled, .endpointDisabled, .disputeCreated,
+            .disputeClosed, .fundsWithdrawn, .fundsReinstated, .fraudWarningCreated, .payoutCreated,
+            .payoutPaid, .payoutFailed, .payoutCanceled, .balanceAvailable, .fileCreated:
             false
         }
     }

@@ -121,7 +121,7 @@ extension FieldUpdate {
     }
 }
 
-extension FieldUpdate: BinaryCodable where Value: BinaryCodable {
+extension FieldUpdate: BinaryCodable, BinaryField where Value: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         encode(to: &writer) { $0.write($1) }
     }

@@ -31,6 +31,7 @@ extension SettlementItem: BinaryCodable {
         case .dispute(let number):
             writer.write(UInt8(2))
             writer.writeVarint(UInt64(number))
+        case .returnedRefund(let number): writer.write(UInt8(3), number)
         }
     }
 
@@ -40,6 +41,7 @@ extension SettlementItem: BinaryCodable {
         case 0: self = .capture(attempt: try reader.readIndex(), number: try reader.readIndex())
         case 1: self = .refund(number: try reader.readIndex())
         case 2: self = .dispute(number: try reader.readIndex())
+        case 3: self = .returnedRefund(number: try reader.readIndex())
         default: throw .invalid(what: "settlement item", offset: start)
         }
     }

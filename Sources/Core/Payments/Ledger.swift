@@ -198,7 +198,8 @@ public struct LedgerEntry: Hashable, Sendable {
     /// The fee earned, in minor units.
     public var fee: Int64 { -sum(of: .fees) }
 
-    private func sum(of account: LedgerAccount) -> Int64 {
+    /// The debit of one account, in minor units.
+    public func sum(of account: LedgerAccount) -> Int64 {
         postings.reduce(0) { $1.account == account ? $0 + $1.debit : $0 }
     }
 }
@@ -208,6 +209,7 @@ public enum SettlementItem: Hashable, Sendable {
     case capture(attempt: Int, number: Int)
     case refund(number: Int)
     case dispute(number: Int)
+    case returnedRefund(number: Int)
 }
 
 /// Sums of postings per account in one currency; debits positive.
@@ -253,6 +255,12 @@ public struct LedgerBalances: Hashable, Sendable {
             }
         }
         return debits == .min ? .min : -debits
+    }
+
+    /// The largest payout, in minor units: the available balance, less refunds that pending sales
+    /// do not cover.
+    public func payable(reserved: Int64) -> Int64 {
+        max(0, min(-self[.merchantAvailable], max(0, merchantBalance) - reserved))
     }
 
     /// Debits minus credits over all accounts, posted and pending: both zero over all books of a

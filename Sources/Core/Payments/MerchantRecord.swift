@@ -8,6 +8,8 @@ public enum MerchantRecord: Hashable, Sendable {
     indirect case endpoint(WebhookEndpoint)
     indirect case auditLine(AuditLine)
     indirect case setupIntent(SetupIntent)
+    /// From version 5 of the cluster on.
+    indirect case money(MoneyRecord)
 
     public var merchant: MerchantID {
         switch self {
@@ -17,6 +19,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .endpoint(let endpoint): endpoint.merchant
         case .auditLine: .operators
         case .setupIntent(let intent): intent.facts.merchant
+        case .money(let record): record.owner.merchant
         }
     }
 
@@ -28,6 +31,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .method(let method): method.isLive
         case .endpoint(let endpoint): endpoint.isLive
         case .setupIntent(let intent): intent.facts.isLive
+        case .money(let record): record.owner.isLive
         }
     }
 
@@ -39,6 +43,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .endpoint(let endpoint): endpoint.created
         case .auditLine(let line): line.at
         case .setupIntent(let intent): intent.facts.at
+        case .money(let record): record.created
         }
     }
 
@@ -49,13 +54,16 @@ public enum MerchantRecord: Hashable, Sendable {
         case .method(let method): method.metadata
         case .endpoint(let endpoint): endpoint.metadata
         case .setupIntent(let intent): intent.facts.metadata
+        case .money(.payout(let payout)): payout.metadata
+        case .money: []
         }
     }
 
     /// Whether only its id is left.
     public var isDeleted: Bool {
         switch self {
-        case .account, .method, .auditLine, .setupIntent: false
+        case .money(.file(let file)): file.state != .stored
+        case .account, .method, .auditLine, .setupIntent, .money: false
         case .customer(let customer): customer.details == nil
         case .endpoint(let endpoint): endpoint.isDeleted
         }
@@ -70,6 +78,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .endpoint(let endpoint): endpoint.version
         case .auditLine: 1
         case .setupIntent(let intent): intent.revision
+        case .money(let record): record.version
         }
     }
 }
@@ -89,6 +98,7 @@ public enum ObjectRefusal: Hashable, Sendable {
     case otherCustomer(PaymentMethodID, CustomerID)
     case endpointsExhausted
     case noSuchSetup(SetupIntentID)
+    case money(MoneyRefusal)
 }
 
 extension MerchantRecord: BinaryCodable {
@@ -112,6 +122,7 @@ extension MerchantRecord: BinaryCodable {
         case .setupIntent(let intent):
             writer.write(UInt8(5))
             writer.write(intent)
+        case .money(let record): writer.fields(6, record)
         }
     }
 
@@ -124,6 +135,7 @@ extension MerchantRecord: BinaryCodable {
         case 3: self = .endpoint(try reader.read())
         case 4: self = .auditLine(try reader.read())
         case 5: self = .setupIntent(try reader.read())
+        case 6: self = .money(try reader.read())
         default: throw .invalid(what: "record", offset: start)
         }
     }
@@ -159,6 +171,7 @@ extension ObjectRefusal: BinaryCodable {
         case .noSuchSetup(let id):
             writer.write(UInt8(8))
             writer.write(id)
+        case .money(let refusal): writer.fields(9, refusal)
         }
     }
 
@@ -174,6 +187,7 @@ extension ObjectRefusal: BinaryCodable {
         case 6: self = .otherCustomer(try reader.read(), try reader.read())
         case 7: self = .endpointsExhausted
         case 8: self = .noSuchSetup(try reader.read())
+        case 9: self = .money(try reader.read())
         default: throw .invalid(what: "refusal about an object", offset: start)
         }
     }

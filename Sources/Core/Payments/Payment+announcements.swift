@@ -16,11 +16,15 @@
 //   refund created                 refund.created, charge.refunded
 //   refund ended, or changed       refund.updated or refund.failed, and charge.refund.updated
 //   capture acknowledged           charge.updated
+//   dispute opened                 charge.dispute.created; funds_withdrawn unless an inquiry
+//   answered, escalated            charge.dispute.updated; funds_withdrawn if escalated
+//   decided                        funds_reinstated if won; charge.dispute.closed
+//   fraud reported                 radar.early_fraud_warning.created
 
 /// One event for merchants.
 public struct Announcement: Hashable, Sendable {
     public let type: EventType
-    /// The number of the charge or refund that it shows; nil for the payment.
+    /// The number of the charge, refund or dispute that it shows; nil for the payment.
     public let part: Int?
 
     public init(_ type: EventType, _ part: Int? = nil) {
@@ -81,9 +85,20 @@ extension Payment {
             return end(ofRefund: number)
         case .effectAcknowledged(let number, _, _), .effectRefused(let number, _, _):
             return announcements(ofEffect: number, before: before)
+        case .disputeOpened(let dispute, _):
+            return [Announcement(.disputeCreated, dispute.number)]
+                + (dispute.status.holdsMoney ? [Announcement(.fundsWithdrawn, dispute.number)] : [])
+        case .disputeEscalated(let number, _, _, _):
+            return [Announcement(.disputeUpdated, number), Announcement(.fundsWithdrawn, number)]
+        case .disputeAnswered(let number, _, _), .disputeUpdated(let number, _):
+            return [Announcement(.disputeUpdated, number)]
+        case .disputeClosed(let number, _, _):
+            return (disputes[number].status == .won ? [Announcement(.fundsReinstated, number)] : [])
+                + [Announcement(.disputeClosed, number)]
+        case .cleared(.unsold(let number)): return failure(of: number)
+        case .cleared(.fraudWarned): return [Announcement(.fraudWarningCreated)]
         case .attemptStarted, .incrementStarted, .declined, .notSent, .lost, .lateApproval,
-            .disputeOpened, .disputeEscalated, .disputeAnswered, .disputeClosed, .settled,
-            .updated:
+            .settled, .updated, .cleared:
             return []
         }
     }

@@ -139,6 +139,7 @@ extension Dispute: BinaryCodable {
         writer.write(status.rawValue)
         writer.writeArray(evidence)
         writer.writeSigned(covered)
+        writer.fields(submissionCount, metadata)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -153,6 +154,8 @@ extension Dispute: BinaryCodable {
         let start = reader.offset
         covered = try reader.readAmount()
         guard covered <= amount else { throw .invalid(what: "covered amount", offset: start) }
+        submissionCount = try reader.readIndex()
+        metadata = try reader.readMetadata()
     }
 }
 
@@ -373,9 +376,11 @@ extension PaymentCreated: BinaryCodable {
 extension Payment: BinaryCodable {
     /// The version of the binary form.
     public static let formatVersion: UInt8 = 1
+    /// The same with a fraud warning at its end; 2 is `RecordedPayment`'s.
+    private static let warnedVersion: UInt8 = 3
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(Self.formatVersion)
+        writer.write(fraudWarning == nil ? Self.formatVersion : Self.warnedVersion)
         writer.write(facts)
         writer.writeVarint(version)
         writer.write(status)
@@ -385,12 +390,13 @@ extension Payment: BinaryCodable {
         writer.writeArray(disputes)
         writer.writeList(effects)
         writer.writeList(ledger)
+        if let fraudWarning { writer.write(fraudWarning) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         let format = try reader.readByte()
-        guard format == Self.formatVersion else {
+        guard format == Self.formatVersion || format == Self.warnedVersion else {
             throw .unsupportedVersion(found: UInt64(format), offset: start)
         }
         facts = try reader.read()
@@ -402,6 +408,7 @@ extension Payment: BinaryCodable {
         disputes = try reader.readArray()
         effects = try reader.readList()
         ledger = try reader.readList()
+        if format == Self.warnedVersion { fraudWarning = try reader.read(Timestamp.self) }
         guard isConsistent else { throw .invalid(what: "payment", offset: start) }
     }
 
@@ -458,7 +465,8 @@ extension Payment: BinaryCodable {
         switch cause {
         case .charge(let attempt, let number), .settlement(.capture(let attempt, let number)):
             hasCapture(number, of: attempt)
-        case .refund(let number), .refundReturned(let number), .settlement(.refund(let number)):
+        case .refund(let number), .refundReturned(let number), .settlement(.refund(let number)),
+            .settlement(.returnedRefund(let number)):
             refunds.indices.contains(number)
         case .dispute(let number), .disputeWon(let number), .disputeLost(let number),
             .settlement(.dispute(let number)):

@@ -51,6 +51,8 @@ extension Payment {
             decideUpdate(update, method)
         case .updateRefund(let number, let metadata):
             decideUpdateRefund(number, metadata)
+        case .respondToDispute(let number, let answer):
+            decideRespond(number, answer, context)
         }
     }
 

@@ -5,7 +5,7 @@ import Primitives
 // MARK: Deciding
 
 extension Payment {
-    var hasOpenDispute: Bool {
+    public var hasOpenDispute: Bool {
         disputes.contains { $0.status == .needsResponse || $0.status == .underReview }
     }
 
@@ -95,6 +95,30 @@ extension Payment {
         ])
     }
 
+    func decideRespond(
+        _ number: Int, _ answer: DisputeAnswer, _ context: DecisionContext
+    ) -> Result<[PaymentEvent], Refusal> {
+        guard disputes.indices.contains(number) else {
+            return .failure(.noSuchDispute(number: number))
+        }
+        let dispute = disputes[number]
+        guard case .update(let evidence, let metadata, let isSubmitted) = answer else {
+            // Under review the issuer decides, and may already have.
+            guard dispute.status.needsResponse else { return unexpected(dispute) }
+            return decideCloseDispute(number, .lost, context)
+        }
+        let notes = metadata.applied(to: dispute.metadata)
+        guard notes.isWithinLimits else { return .failure(.metadataTooLarge) }
+        let noted: [PaymentEvent] =
+            notes == dispute.metadata ? [] : [.disputeUpdated(number: number, notes)]
+        guard evidence != .none || isSubmitted else { return .success(noted) }
+        if dispute.status.needsResponse, context.now > dispute.evidenceDue {
+            return .failure(.object(.money(.evidenceOverdue)))
+        }
+        return decideAnswerDispute(number, evidence.applied(to: dispute.evidence), isSubmitted).map
+        { noted + $0 }
+    }
+
     func decideCloseDispute(
         _ number: Int, _ resolution: DisputeResolution, _ context: DecisionContext
     ) -> Result<[PaymentEvent], Refusal> {
@@ -125,13 +149,13 @@ extension Payment {
         return .success([.settled(item, at: context.now)])
     }
 
-    private func isSettled(_ item: SettlementItem) -> Bool {
+    public func isSettled(_ item: SettlementItem) -> Bool {
         ledger.contains { $0.cause == .settlement(item) }
     }
 
     /// The amount that the acquirer owes for an item, negative when it is owed; and the merchant's
     /// pending share. Nil for an item that is not posted.
-    private func owed(for item: SettlementItem) -> (amount: Int64, merchantShare: Int64)? {
+    public func owed(for item: SettlementItem) -> (amount: Int64, merchantShare: Int64)? {
         switch item {
         case .capture(let attempt, let number):
             guard attempts.indices.contains(attempt), let hold = attempts[attempt].hold,
@@ -141,10 +165,15 @@ extension Payment {
             let capture = hold.captures[number]
             return (capture.amount, capture.amount - capture.fee)
         case .refund(let number):
-            guard refunds.indices.contains(number), case .succeeded = refunds[number].state else {
+            guard refunds.indices.contains(number),
+                ledger.contains(where: { $0.cause == .refund(number: number) && $0.isPosted })
+            else { return nil }
+            return (-refunds[number].amount, -refunds[number].amount)
+        case .returnedRefund(let number):
+            guard ledger.contains(where: { $0.cause == .refundReturned(number: number) }) else {
                 return nil
             }
-            return (-refunds[number].amount, -refunds[number].amount)
+            return (refunds[number].amount, refunds[number].amount)
         case .dispute(let number):
             guard disputes.indices.contains(number), disputes[number].status == .lost,
                 ledger.contains(where: { $0.cause == .disputeLost(number: number) })
@@ -205,6 +234,7 @@ extension Payment {
             throw .unexpectedState
         }
         disputes[number].evidence = evidence
+        if isSubmitted { disputes[number].submissionCount += 1 }
     }
 
     mutating func close(

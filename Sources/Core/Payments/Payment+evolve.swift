@@ -57,6 +57,11 @@ extension Payment {
             try change(terms, method)
         case .refundUpdated(let number, let metadata):
             try change(metadata, ofRefund: number)
+        case .disputeUpdated(let number, let metadata):
+            guard disputes.indices.contains(number) else { throw .unexpectedNumber }
+            disputes[number].metadata = metadata
+        case .cleared(let event):
+            try clear(event)
         }
         version += 1
     }

@@ -63,7 +63,10 @@ public import Primitives
 //  any                    evidence                   disputeAnswered          unchanged
 //  any                    dispute decided            disputeClosed            unchanged
 //  any                    settlement                 settled                  unchanged
+//  any                    dispute's metadata         disputeUpdated           unchanged
 //  any                    late approval              lateApproval             unchanged
+//
+// An acquirer's files add `cleared` events (`Payment+clearing.swift`).
 //
 // Every other pair is a `Refusal`, or has no event, and nothing changes. `StateTableTests` holds
 // the rows against what the explorer sees. While an attempt is pending or reversing the payment is
@@ -167,6 +170,8 @@ public struct Payment: Hashable, Sendable {
     public package(set) var disputes: [Dispute]
     public package(set) var effects: ShortList<3, Effect>
     public package(set) var ledger: ShortList<4, LedgerEntry>
+    /// The time at which the issuer reported the charge as fraud.
+    public package(set) var fraudWarning: Timestamp? = nil
 
     public var id: PaymentID { facts.id }
     public var merchant: MerchantID { facts.merchant }
@@ -183,9 +188,9 @@ public struct Payment: Hashable, Sendable {
     public static let effectCountMax = 320
 
     /// The ledger entries that a payment can have: a capture has one that is pending, one that
-    /// resolves it, and the settlement; a refund a fourth when it is returned; a dispute its
+    /// resolves it, and the settlement; a refund two more when it is returned; a dispute its
     /// withdrawal, its result, and the settlement.
-    static let ledgerCountMax = 3 * Capture.countMax + 4 * PartID.countMax + 3 * PartID.countMax
+    static let ledgerCountMax = 3 * Capture.countMax + 5 * PartID.countMax + 3 * PartID.countMax
 
     /// The next message of the outbox; later ones wait for its answer.
     public var nextEffect: Effect? {

@@ -77,6 +77,7 @@ extension PaymentCommand: BinaryCodable {
         case .updateRefund(let number, let metadata):
             writer.write(UInt8(21), number)
             writer.write(metadata)
+        case .respondToDispute(let number, let answer): writer.fields(22, number, answer)
         }
     }
 
@@ -124,6 +125,7 @@ extension PaymentCommand: BinaryCodable {
         case 19: self = .settle(try reader.read(), try reader.read())
         case 20: self = .update(try reader.read(), method: try reader.readOptional())
         case 21: self = .updateRefund(number: try reader.readIndex(), try reader.read())
+        case 22: self = .respondToDispute(number: try reader.readIndex(), try reader.read())
         default: throw .invalid(what: "payment command", offset: start)
         }
     }

@@ -37,6 +37,7 @@ public enum PaymentCommand: Hashable, Sendable {
     /// Other terms, and the card to charge if one is given.
     case update(PaymentUpdate, method: PaymentMethodSnapshot?)
     case updateRefund(number: Int, MetadataUpdate)
+    case respondToDispute(number: Int, DisputeAnswer)
 
     public static func confirm(method: PaymentMethodSnapshot?) -> PaymentCommand {
         .confirm(method: method, Presence(), authenticates: false)

@@ -107,6 +107,8 @@ extension PaymentEvent: BinaryCodable {
         case .refundUpdated(let number, let metadata):
             writer.write(UInt8(25), number)
             writer.writeArray(metadata)
+        case .disputeUpdated(let number, let metadata): writer.fields(26, number, metadata)
+        case .cleared(let event): writer.fields(27, event)
         }
     }
 
@@ -176,6 +178,8 @@ extension PaymentEvent: BinaryCodable {
         case 24: self = .updated(try reader.read(), method: try reader.readOptional())
         case 25:
             self = .refundUpdated(number: try reader.readIndex(), try reader.readMetadata())
+        case 26: self = .disputeUpdated(number: try reader.readIndex(), try reader.readMetadata())
+        case 27: self = .cleared(try reader.read())
         default: throw .invalid(what: "payment event", offset: start)
         }
     }

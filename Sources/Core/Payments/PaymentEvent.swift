@@ -40,6 +40,9 @@ public enum PaymentEvent: Hashable, Sendable {
     /// The merchant changed the terms, or the card to charge.
     case updated(PaymentTerms, method: PaymentMethodSnapshot?)
     case refundUpdated(number: Int, Metadata)
+    /// From version 5 of the cluster on, as what follows.
+    case disputeUpdated(number: Int, Metadata)
+    case cleared(ClearingEvent)
 
     /// The traces that the event uses up.
     public func forEachTrace(_ body: (AcquirerTrace) -> Void) {
@@ -56,7 +59,7 @@ public enum PaymentEvent: Hashable, Sendable {
         case .created, .actionRequired, .authenticationFailed, .approved, .declined, .notSent,
             .refundCanceled, .refundConcluded, .effectAcknowledged, .effectRefused,
             .disputeOpened, .disputeEscalated, .disputeAnswered, .disputeClosed, .settled,
-            .updated, .refundUpdated:
+            .updated, .refundUpdated, .disputeUpdated, .cleared:
             break
         }
     }

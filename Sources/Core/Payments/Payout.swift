@@ -2,16 +2,18 @@ public import Primitives
 
 // Money on its way to a merchant's bank.
 //
-//  from       input         to         postings
-//  ---------  ------------  ---------  ------------------------------
-//  (none)     create        pending    available  → in transit
-//  pending    send          inTransit  none
-//  pending    cancel        canceled   in transit → available
-//  inTransit  arrive        paid       in transit → bank
-//  inTransit  return        failed     in transit → available
-//  paid       return        failed     bank       → available
+//  from              input    to        postings
+//  ----------------  -------  --------  ------------------------------
+//  (none)            create   pending   available  → in transit
+//  pending           send     unknown   none; the order is written after this commit
+//  pending           cancel   canceled  in transit → available
+//  unknown           accept   accepted  none
+//  unknown accepted  arrive   paid      in transit → bank
+//  unknown accepted  return   failed    in transit → available
+//  paid              return   failed    bank       → available
 //
-// Every other pair is a refusal, or has no event. A payout never exceeds what is available.
+// A bank that repeats itself changes nothing. Every other pair is a refusal. An unknown payout is
+// ordered again under the same id, and never given up: the bank may have paid it.
 
 /// The direction of a payout's money.
 public enum PayoutStep: UInt8, Hashable, Sendable {
@@ -20,61 +22,64 @@ public enum PayoutStep: UInt8, Hashable, Sendable {
     case returned
 }
 
-/// A payout: `po_<stem>`.
-public struct PayoutID: Hashable, Comparable, Sendable, CustomStringConvertible {
-    public let stem: IdentifierStem
-
-    public init(stem: IdentifierStem) {
-        self.stem = stem
-    }
-
-    /// Reads `po_…`; nil when it is not the id of a payout.
-    public init?(_ text: some StringProtocol) {
-        guard let stem = IdentifierStem(prefix: "po_", text) else { return nil }
-        self.stem = stem
-    }
-
-    public static func < (left: PayoutID, right: PayoutID) -> Bool { left.stem < right.stem }
-    public var description: String { "po_\(stem.text)" }
+public enum PayoutKind: ObjectKind {
+    public static var prefix: String { "po_" }
 }
 
-public struct PayoutCreated: Hashable, Sendable {
-    public let id: PayoutID
-    public let merchant: MerchantID
-    public let isLive: Bool
+public typealias PayoutID = ObjectID<PayoutKind>
+
+/// The facts of a payout that never change.
+public struct PayoutTerms: Hashable, Sendable {
+    public let owner: MerchantMode
     public let amount: Money
-    public let at: Timestamp
+    public let created: Timestamp
+    /// The name of the gateway's bank.
+    public let bank: String
+    public let destination: BankAccount
+    /// The period whose balance transactions it pays; nil for a payout by hand.
+    public let period: Int?
+    public let description: String?
 
     public init(
-        id: PayoutID, merchant: MerchantID, isLive: Bool, amount: Money, at: Timestamp
+        owner: MerchantMode, amount: Money, created: Timestamp, bank: String,
+        destination: BankAccount, period: Int?, description: String?
     ) {
-        self.id = id
-        self.merchant = merchant
-        self.isLive = isLive
+        self.owner = owner
         self.amount = amount
-        self.at = at
+        self.created = created
+        self.bank = bank
+        self.destination = destination
+        self.period = period
+        self.description = description
     }
+
+    /// A payout by hand goes with the next day's, and can be canceled until then.
+    public var departure: CivilDay {
+        max(CivilDay(created).advanced(by: period == nil ? 1 : 0), destination.usableFrom)
+    }
+
+    public var arrival: CivilDay { departure.advanced(by: 1) }
 }
 
-public enum PayoutCommand: UInt8, Hashable, Sendable, CaseIterable {
-    /// The bank accepted the order.
-    case send = 0
-    case cancel
-    case arrive
-    /// The bank returned the money.
-    case `return`
-}
-
-public enum PayoutEvent: Hashable, Sendable {
-    case created(PayoutCreated)
-    case sent(at: Timestamp)
-    case canceled(at: Timestamp)
-    case arrived(at: Timestamp)
-    case returned(at: Timestamp)
+public enum PayoutCommand: Hashable, Sendable {
+    case send, cancel, accept, arrive
+    case `return`(code: String)
+    case update(MetadataUpdate)
 }
 
 /// One payout with its ledger entries.
 public struct Payout: Hashable, Sendable {
+    public enum State: Hashable, Sendable {
+        case pending
+        /// The bank may have the order.
+        case unknown(since: CivilDay)
+        case accepted(since: CivilDay)
+        case paid
+        case failed(code: String)
+        case canceled
+    }
+
+    /// The state as merchants see it.
     public enum Status: UInt8, Hashable, Sendable, CaseIterable {
         case pending = 0
         case inTransit, paid, failed, canceled
@@ -90,131 +95,151 @@ public struct Payout: Hashable, Sendable {
         }
     }
 
-    public let facts: PayoutCreated
-    public private(set) var version: UInt64
-    public private(set) var status: Status
-    public private(set) var ledger: [LedgerEntry]
+    public let id: PayoutID
+    public let terms: PayoutTerms
+    public private(set) var version: UInt64 = 1
+    public private(set) var state = State.pending
+    public private(set) var metadata: Metadata
+    public private(set) var ledger: [LedgerEntry] = []
 
-    public init(_ facts: PayoutCreated) {
-        self.facts = facts
-        version = 1
-        status = .pending
-        ledger = [
-            .payout(
-                .left, amount: facts.amount.minorUnits, from: .merchantAvailable,
-                to: .payoutInTransit, at: facts.at)
-        ]
-    }
-
-    /// The first event of a payout, or the reason to reject it. `available` is the merchant's
-    /// available balance in this currency, in minor units.
-    public static func decideCreate(
-        _ facts: PayoutCreated, available: Int64
-    ) -> Result<PayoutEvent, Refusal> {
-        let amount = facts.amount.minorUnits
+    /// A new payout, or the reason to reject it.
+    ///
+    /// - Parameter payable: the limit of the merchant's balance, in minor units.
+    public static func create(
+        _ id: PayoutID, _ terms: PayoutTerms, metadata: Metadata, payable: Int64
+    ) -> Result<Payout, Refusal> {
+        let amount = terms.amount.minorUnits
         guard amount > 0 else { return .failure(.amountNotPositive) }
-        guard amount <= available else {
-            return .failure(.insufficientBalance(requested: amount, available: available))
+        guard amount <= payable else {
+            return .failure(.insufficientBalance(requested: amount, available: payable))
         }
-        return .success(.created(facts))
+        guard metadata.isWithinLimits else { return .failure(.metadataTooLarge) }
+        var payout = Payout(id: id, terms: terms, metadata: metadata)
+        payout.move(.left, from: .merchantAvailable, to: .payoutInTransit, terms.created)
+        return .success(payout)
     }
 
-    /// Decides `command` on this state. A bank's message that does not fit has no event, as banks
-    /// repeat themselves. Total over all states and commands.
-    public func decide(
-        _ command: PayoutCommand, at now: Timestamp
-    ) -> Result<[PayoutEvent], Refusal> {
-        switch (command, status) {
-        case (.send, .pending): .success([.sent(at: now)])
-        case (.cancel, .pending): .success([.canceled(at: now)])
-        case (.cancel, .inTransit), (.cancel, .paid), (.cancel, .failed), (.cancel, .canceled):
-            .failure(.unexpectedPayoutStatus(status))
-        case (.arrive, .inTransit): .success([.arrived(at: now)])
-        case (.return, .inTransit), (.return, .paid): .success([.returned(at: now)])
-        case (.send, _), (.arrive, _), (.return, _): .success([])
+    public var status: Status {
+        switch state {
+        case .pending: .pending
+        case .unknown, .accepted: .inTransit
+        case .paid: .paid
+        case .failed: .failed
+        case .canceled: .canceled
         }
     }
 
-    /// Applies one more event; one that does not fit changes nothing.
-    public mutating func evolve(_ event: PayoutEvent) throws(Misfit) {
-        switch (event, status) {
-        case (.created, _):
-            throw .alreadyCreated
-        case (.sent, .pending):
-            status = .inTransit
-        case (.canceled(let at), .pending):
-            status = .canceled
-            move(.returned, from: .payoutInTransit, to: .merchantAvailable, at)
-        case (.arrived(let at), .inTransit):
-            status = .paid
-            move(.arrived, from: .payoutInTransit, to: .bank, at)
-        case (.returned(let at), .inTransit):
-            status = .failed
-            move(.returned, from: .payoutInTransit, to: .merchantAvailable, at)
-        case (.returned(let at), .paid):
-            status = .failed
-            move(.returned, from: .bank, to: .merchantAvailable, at)
-        case (.sent, _), (.canceled, _), (.arrived, _), (.returned, _):
-            throw .unexpectedState
+    public var isOpen: Bool { status == .pending || status == .inTransit }
+
+    /// The payout after a command: in its next version, or unchanged. Total over all states and
+    /// commands.
+    public func decide(_ command: PayoutCommand, at now: Timestamp) -> Result<Payout, Refusal> {
+        var next = self
+        next.version += 1
+        switch (command, state) {
+        case (.send, .pending): next.state = .unknown(since: CivilDay(now))
+        case (.accept, .unknown(let day)): next.state = .accepted(since: day)
+        case (.cancel, .pending):
+            next.state = .canceled
+            next.move(.returned, from: .payoutInTransit, to: .merchantAvailable, now)
+        case (.arrive, .unknown), (.arrive, .accepted):
+            next.state = .paid
+            next.move(.arrived, from: .payoutInTransit, to: .bank, now)
+        case (.return(let code), .unknown), (.return(let code), .accepted),
+            (.return(let code), .paid):
+            next.state = .failed(code: code)
+            let holder: LedgerAccount = state == .paid ? .bank : .payoutInTransit
+            next.move(.returned, from: holder, to: .merchantAvailable, now)
+        case (.update(let update), _):
+            next.metadata = update.applied(to: metadata)
+            guard next.metadata.isWithinLimits else { return .failure(.metadataTooLarge) }
+            if next.metadata == metadata { return .success(self) }
+        case (.accept, .accepted), (.accept, .paid), (.accept, .failed), (.arrive, .paid),
+            (.return, .failed):
+            return .success(self)
+        case (.arrive, .failed) where ledger.contains(where: { $0.cause == .payout(.arrived) }):
+            return .success(self)
+        case (.send, _), (.cancel, _), (.accept, _), (.arrive, _), (.return, _):
+            return .failure(.unexpectedPayoutStatus(status))
         }
-        version += 1
+        return .success(next)
+    }
+
+    /// The event that tells the merchant of this version; nil where nothing visible changed.
+    public func announcement(after before: Payout) -> EventType? {
+        guard status != before.status else {
+            return metadata == before.metadata ? nil : .payoutUpdated
+        }
+        return switch status {
+        case .pending, .inTransit: .payoutUpdated
+        case .paid: .payoutPaid
+        case .failed: .payoutFailed
+        case .canceled: .payoutCanceled
+        }
     }
 
     private mutating func move(
         _ step: PayoutStep, from: LedgerAccount, to: LedgerAccount, _ at: Timestamp
     ) {
-        ledger.append(
-            .payout(step, amount: facts.amount.minorUnits, from: from, to: to, at: at))
+        ledger.append(.payout(step, amount: terms.amount.minorUnits, from: from, to: to, at: at))
     }
 }
 
-extension PayoutCreated: BinaryCodable {
+extension PayoutTerms: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(id.stem)
-        writer.write(merchant)
-        writer.write(isLive)
-        writer.write(amount)
-        writer.write(at)
+        writer.fields(owner, amount, created, bank)
+        writer.fields(destination, period, description)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        id = PayoutID(stem: try reader.read())
-        merchant = try reader.read()
-        isLive = try reader.readBool()
-        amount = try reader.read()
-        at = try reader.read()
+        owner = try reader.field()
+        amount = try reader.field()
+        created = try reader.field()
+        bank = try reader.field()
+        destination = try reader.field()
+        period = try reader.field()
+        description = try reader.field()
     }
 }
 
-extension PayoutEvent: BinaryCodable {
+extension Payout.State: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .created(let facts):
-            writer.write(UInt8(0))
-            writer.write(facts)
-        case .sent(let at): writer.write(1, at)
-        case .canceled(let at): writer.write(2, at)
-        case .arrived(let at): writer.write(3, at)
-        case .returned(let at): writer.write(4, at)
+        case .pending: writer.fields(0)
+        case .unknown(let day): writer.fields(1, day)
+        case .accepted(let day): writer.fields(2, day)
+        case .paid: writer.fields(3)
+        case .failed(let code): writer.fields(4, code)
+        case .canceled: writer.fields(5)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: self = .created(try reader.read())
-        case 1: self = .sent(at: try reader.read())
-        case 2: self = .canceled(at: try reader.read())
-        case 3: self = .arrived(at: try reader.read())
-        case 4: self = .returned(at: try reader.read())
-        default: throw .invalid(what: "payout event", offset: start)
+        case 0: self = .pending
+        case 1: self = .unknown(since: try reader.field())
+        case 2: self = .accepted(since: try reader.field())
+        case 3: self = .paid
+        case 4: self = .failed(code: try reader.field())
+        case 5: self = .canceled
+        default: throw .invalid(what: "state of a payout", offset: start)
         }
     }
 }
 
-extension ByteWriter {
-    fileprivate mutating func write(_ tag: UInt8, _ at: Timestamp) {
-        write(tag)
-        write(at)
+extension Payout: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(id, terms, version, state)
+        writer.fields(metadata, ledger)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        id = try reader.field()
+        terms = try reader.field()
+        version = try reader.field()
+        state = try reader.field()
+        metadata = try reader.field()
+        ledger = try reader.field()
     }
 }

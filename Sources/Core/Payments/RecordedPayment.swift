@@ -54,6 +54,9 @@ public struct RecordedPayment: Hashable, Sendable {
         history!.events += event.encoded
     }
 
+    /// The stamp of the last event; nil where only the state is known.
+    public var changed: Timestamp? { history?.lastAt }
+
     /// The known events, the oldest first: all of them, unless older ones were folded.
     public var events: [PaymentEvent] {
         var reader = ByteReader(history?.events ?? [])

@@ -7,9 +7,8 @@ public enum TestCards {
         /// A special case of 3-D Secure, or another page that the payer has to answer.
         case authentication
         case riskChecks
-        case disputes
-        /// Refunds that fail or succeed later.
-        case delayedRefunds
+        /// The networks' programs that prevent or decide disputes.
+        case disputePrograms
         /// A terminal, and a PIN.
         case inPersonPayments
     }
@@ -30,6 +29,18 @@ public enum TestCards {
     /// The reason why a test card cannot be used yet; nil for other cards.
     public static func missingFeature(of number: CardNumber) -> MissingFeature? {
         unbuilt.first { $0.numbers.contains(where: number.hasDigits) }?.feature
+    }
+
+    /// The published results of the cards whose address checks do not pass; nil for others, as no
+    /// acquirer is sent an address.
+    public static func addressChecks(of card: CardFacts) -> (line: String?, postalCode: String?) {
+        switch card.brand == .visa ? card.lastFour : "" {
+        case "0010": ("fail", "fail")
+        case "0028": ("fail", "pass")
+        case "0036": ("pass", "fail")
+        case "0044": ("unavailable", "unavailable")
+        default: (nil, nil)
+        }
     }
 
     /// Every number of the lists, some of them twice.
@@ -91,15 +102,13 @@ public enum TestCards {
             ]
         ),
         (
-            .disputes,
+            .disputePrograms,
             [
-                "4061219946393810", "4000000000000259", "6026507838377928", "4000000000002685",
-                "4000000000001976", "4000000000005423", "4000000404000079", "4000000404000038",
+                "4061219946393810", "6026507838377928", "4000000404000038",
                 "4000008400000779", "5105008400000002", "4000000001000043", "4000008400000795",
                 "4000000404004816", "4000000404005649", "5105000300000018",
             ]
         ),
-        (.delayedRefunds, ["4000000000007726", "4000000000005126"]),
         (
             .inPersonPayments,
             ["4001007020000002", "4000008260000075", "4001000360000005", "4000002760000008"]

@@ -1,10 +1,7 @@
 /// A value with one compact binary form, written field after field in a fixed order.
 ///
 /// The form is pinned by golden files: a change of it is a new version of the enclosing envelope.
-public protocol BinaryCodable {
-    func encode(to writer: inout ByteWriter)
-    init(from reader: inout ByteReader) throws(DecodingError)
-}
+public protocol BinaryCodable: BinaryField {}
 
 // Generic code here is inlinable: callers get code for their own types, without a metadata look-up
 // for each value.

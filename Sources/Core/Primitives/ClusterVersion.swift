@@ -16,6 +16,7 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let second = ClusterVersion(rawValue: 2)
     public static let third = ClusterVersion(rawValue: 3)
     public static let fourth = ClusterVersion(rawValue: 4)
+    public static let fifth = ClusterVersion(rawValue: 5)
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }
@@ -42,7 +43,7 @@ public struct SupportedVersions: Hashable, Sendable {
     }
 
     /// Those of this program.
-    public static let current = SupportedVersions(oldest: .first, newest: .fourth)
+    public static let current = SupportedVersions(oldest: .first, newest: .fifth)
     /// Those of release 65bbff1.
     public static let ofFirstRelease = SupportedVersions(oldest: .first, newest: .first)
 

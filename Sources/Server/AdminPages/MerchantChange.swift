@@ -203,7 +203,7 @@ private struct SettingsChange: Sendable {
 extension String {
     /// Whether people can be shown it in a table: up to 100 characters, and nothing that moves a
     /// cursor.
-    fileprivate var isShortLine: Bool {
+    var isShortLine: Bool {
         count <= 100
             && unicodeScalars.allSatisfy { scalar in
                 switch scalar.properties.generalCategory {

@@ -124,6 +124,10 @@ public struct PaymentRecord: Codable, Hashable, Sendable {
     public var attempts: [Attempt]
     public var refunds: [Refund]
     public var effects: [Effect]
+    /// The sum that the acquirer has paid for it, less what it took; nil before any.
+    public var settledAmount: Int64?
+    /// The numbers of its disputes' cases; nil without any.
+    public var cases: [String]?
 
     package init(
         id: String, merchant: String, isLive: Bool, version: UInt64, currency: String,
@@ -152,6 +156,11 @@ extension PaymentRecord {
         let charged = payment.attempts.last { $0.captured > 0 }
         refunds = payment.refunds.map { Refund($0, of: charged) }
         effects = payment.effects.map { Effect($0, charged: charged?.number ?? 0) }
+        let settled = payment.ledger.reduce(0) { $0 + $1.sum(of: .bank) }
+        if settled != 0, let charged {
+            settledAmount = settled.signum() * charged.units(of: abs(settled))
+        }
+        if !payment.disputes.isEmpty { cases = payment.disputes.map(\.caseNumber) }
     }
 }
 

@@ -118,7 +118,8 @@ extension PaymentEvent {
             .effectAcknowledged(_, let at, _), .effectRefused(_, _, let at),
             .disputeEscalated(_, _, _, let at), .disputeClosed(_, _, let at), .settled(_, let at):
             at
-        case .disputeAnswered, .updated, .refundUpdated: nil
+        case .cleared(.sold(_, let at)), .cleared(.fraudWarned(let at)): at
+        case .disputeAnswered, .updated, .refundUpdated, .disputeUpdated, .cleared: nil
         }
     }
 
@@ -175,6 +176,12 @@ extension PaymentEvent {
         case .updated(_, let method):
             return "terms changed" + (method == nil ? "" : ", and the card")
         case .refundUpdated(let number, _): return "metadata of refund \(number) changed"
+        case .disputeUpdated(let number, _): return "metadata of dispute \(number) changed"
+        case .cleared(.sold): return "the acquirer's file has the sale: it is not reversed"
+        case .cleared(.unsold): return "the acquirer's file does not have the sale"
+        case .cleared(.fraudWarned): return "the issuer reported fraud"
+        case .cleared(.evidenceDue(let number, let due)):
+            return "evidence for dispute \(number) is due on \(CivilDay(due))"
         }
     }
 }

@@ -55,6 +55,29 @@ public struct Replica<Machine: ShardMachine>: Sendable {
         }
     }
 
+    /// The changed aggregates that wait for the store. Loop only.
+    public var unwrittenCount: Int { host.onLoop { _ in table.aggregates.unwrittenCount } }
+
+    /// Loads aggregates in one read, ahead of their `fetch`. Loop only.
+    public func prefetch(_ keys: [AggregateKey]) async { await host.load(keys) }
+
+    /// A page of `openAggregates` behind an id, and the id for the next page; nil at the end.
+    public func openPage(
+        _ kind: AggregateKind, after last: String?
+    ) async -> (aggregates: [Machine.Aggregate], next: String?) {
+        let (store, group) = (host.store, group)
+        let (stored, waiting) = await storedRows(kind) { () throws(StateStoreError) in
+            try store.openRows(group: group, kind: kind, after: last)
+        }
+        let end = stored.count == AggregateQuery.limitMax ? stored.last?.row.key.id : nil
+        var found = stored.filter { waiting[$0.row.key] == nil }
+        for (key, aggregate) in waiting where key.id > last ?? "" && key.id <= end ?? key.id {
+            let row = aggregate.row(key: key)
+            if row.isOpen { found.append((aggregate, row)) }
+        }
+        return (found.sorted { $0.row.key.id < $1.row.key.id }.map { $0.aggregate }, end)
+    }
+
     /// All aggregates of a kind with unfinished work, sorted by id. Loop only.
     public func openAggregates(_ kind: AggregateKind) async -> [Machine.Aggregate] {
         let (store, group) = (host.store, group)

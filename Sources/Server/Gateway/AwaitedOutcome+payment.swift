@@ -25,7 +25,8 @@ extension AwaitedOutcome {
             case .created, .actionRequired, .authenticationFailed, .approved, .declined, .notSent,
                 .lost, .lateApproval, .released, .canceled, .refundCanceled, .refundConcluded,
                 .effectAcknowledged, .effectRefused, .disputeOpened, .disputeEscalated,
-                .disputeAnswered, .disputeClosed, .settled, .updated, .refundUpdated:
+                .disputeAnswered, .disputeClosed, .settled, .updated, .refundUpdated,
+                .disputeUpdated, .cleared:
                 continue
             }
         }

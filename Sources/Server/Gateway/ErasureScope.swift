@@ -62,7 +62,10 @@ struct ErasureScope: Sendable {
 private typealias Person = (customer: CustomerID?, ids: [IdentifierStem])
 
 extension Payment {
-    fileprivate var needsCard: Bool { hasUnfinishedWork || openHold != nil }
+    /// An open dispute needs its evidence.
+    fileprivate var needsCard: Bool {
+        hasUnfinishedWork || openHold != nil || disputes.contains { $0.status.isOpen }
+    }
 
     fileprivate var person: Person {
         var cards = attempts.map(\.method.id) + [method?.id, facts.method?.id].compactMap { $0 }
@@ -84,7 +87,7 @@ extension MerchantRecord {
                 [intent.facts.id.stem, intent.method?.id.stem, intent.facts.method?.id.stem]
                     .compactMap { $0 }
             )
-        case .account, .endpoint, .auditLine: nil
+        case .account, .endpoint, .auditLine, .money: nil
         }
     }
 }
@@ -111,7 +114,7 @@ extension GatewayAggregate {
         case .eventCopy(let copy): copy.record.person
         case .idempotency(let record, _):
             if case .completed(let outcome) = record.state { outcome.person } else { nil }
-        case .books, .shard, .attempt, .due, .feed, .delivery, .place: nil
+        case .books, .shard, .attempt, .due, .feed, .delivery, .place, .money: nil
         }
     }
 
@@ -128,7 +131,7 @@ extension GatewayAggregate {
                 record.state = .completed(outcome.erased)
             }
             return .idempotency(record, merchant: merchant)
-        case .books, .shard, .attempt, .due, .feed, .delivery, .place: return self
+        case .books, .shard, .attempt, .due, .feed, .delivery, .place, .money: return self
         }
     }
 }

@@ -21,7 +21,7 @@ extension Replica where Machine == GatewayMachine {
     }
 
     /// The last page of a feed.
-    func feed(_ owner: FeedOwner) async -> FeedPage {
+    func feed(_ owner: MerchantMode) async -> FeedPage {
         guard case .feed(let page)? = await fetch(.feed(owner, in: group)) else {
             return FeedPage()
         }
@@ -29,7 +29,7 @@ extension Replica where Machine == GatewayMachine {
     }
 
     /// The page with an event; nil when it is no longer kept, or never was.
-    func page(with number: UInt64, of owner: FeedOwner) async -> FeedPage? {
+    func page(with number: UInt64, of owner: MerchantMode) async -> FeedPage? {
         let last = await feed(owner)
         if number >= last.first { return number < last.next ? last : nil }
         let key = AggregateKey.feedPage(owner, FeedPage.index(of: number), in: group)
@@ -37,7 +37,7 @@ extension Replica where Machine == GatewayMachine {
         return page
     }
 
-    func event(_ number: UInt64, of owner: FeedOwner) async -> MerchantEvent? {
+    func event(_ number: UInt64, of owner: MerchantMode) async -> MerchantEvent? {
         guard let page = await page(with: number, of: owner), let lines = try? page.lines(),
             lines.indices.contains(Int(number - page.first))
         else { return nil }
@@ -46,7 +46,7 @@ extension Replica where Machine == GatewayMachine {
 
     /// An event with its object; nil when that cannot be shown any more.
     func event(
-        _ line: EventLine, _ number: UInt64, of owner: FeedOwner
+        _ line: EventLine, _ number: UInt64, of owner: MerchantMode
     ) async -> MerchantEvent? {
         guard let subject = await subject(of: line, number, owner) else { return nil }
         let id = EventID(merchant: owner.merchant, isLive: owner.isLive, number: number)
@@ -54,7 +54,7 @@ extension Replica where Machine == GatewayMachine {
     }
 
     private func subject(
-        of line: EventLine, _ number: UInt64, _ owner: FeedOwner
+        of line: EventLine, _ number: UInt64, _ owner: MerchantMode
     ) async -> MerchantEvent.Subject? {
         switch line.subject {
         case .payment(let id, let version, let part):
@@ -76,7 +76,7 @@ extension Replica where Machine == GatewayMachine {
     /// The numbers of a page's events and one more, newest first, with their lines; nil when so
     /// many events do not match that the search was given up.
     func lines(
-        _ page: EventPage, of owner: FeedOwner
+        _ page: EventPage, of owner: MerchantMode
     ) async -> [(number: UInt64, line: EventLine)]? {
         let newest = await feed(owner)
         let isBackwards = if case .before = page.cursor { true } else { false }

@@ -12,24 +12,32 @@ struct EntryContext {
     let stamp: Timestamp
     let keepsEvents: Bool
     let requestID: String?
+    /// Nil before version 5 of the cluster.
+    private(set) var testLead: Int64?
 
     init(_ entry: ShardEntry, _ group: GroupID) {
         self.group = group
         stamp = entry.stamp
         keepsEvents = entry.events.first == .eventsKept
         requestID = entry.requestID
+        if case .testClock(let lead)? = entry.events.dropFirst().first { testLead = lead }
+    }
+
+    /// The entry's time by the clock of a mode.
+    func time(isLive: Bool) -> Timestamp {
+        stamp.advanced(byMilliseconds: isLive ? 0 : testLead ?? 0)
     }
 
     func line(of announcement: Announcement, _ payment: Payment) -> EventLine {
         EventLine(
-            type: announcement.type, at: stamp, requestID: requestID,
+            type: announcement.type, at: time(isLive: payment.isLive), requestID: requestID,
             subject: .payment(payment.id, version: payment.version, part: announcement.part))
     }
 }
 
 extension GatewayMachine {
     static func tell(
-        _ lines: [EventLine], to owner: FeedOwner, _ group: GroupID,
+        _ lines: [EventLine], to owner: MerchantMode, _ group: GroupID,
         _ table: inout AggregateTable<GatewayAggregate>
     ) {
         guard !lines.isEmpty else { return }
@@ -44,20 +52,31 @@ extension GatewayMachine {
         table.set(key, .feed(page))
     }
 
-    /// Enters new refunds, and the payment of a customer, into their lists.
+    /// Enters new refunds, disputes and warnings, and the payment of a customer, into their lists.
     static func list(
         _ events: [PaymentEvent], of payment: Payment, _ group: GroupID,
         _ table: inout AggregateTable<GatewayAggregate>
     ) {
         let owner = objectOwner(payment.merchant, isLive: payment.isLive)
+        func enter(_ kind: AggregateKind, _ number: Int, at created: Timestamp) {
+            let place = AttemptPlace(
+                payment: payment.id, number: number, created: created, owner: owner)
+            table.set(
+                .place(kind, PartID(payment: payment.id, number: number), in: group), .place(place))
+        }
         for event in events {
             switch event {
             case .refundCreated(let refund):
-                let place = AttemptPlace(
-                    payment: payment.id, number: refund.number, created: refund.created,
-                    owner: owner)
-                let id = PartID(payment: payment.id, number: refund.number)
-                table.set(.refundPlace(id, in: group), .place(place))
+                enter(.refundPlace, refund.number, at: refund.created)
+            case .disputeOpened(let dispute, _):
+                enter(.disputePlace, dispute.number, at: dispute.opened)
+            case .cleared(.fraudWarned(let at)):
+                enter(.warningPlace, 0, at: at)
+            case .disputeAnswered(let number, _, isSubmitted: true):
+                let submission = Submission(
+                    payment: payment.id, dispute: number,
+                    number: payment.disputes[number].submissionCount)
+                store(.submission(submission), group, &table)
             case .created, .updated:
                 let customer = payment.terms.details.customer
                 // A payment that never had one has no line.
@@ -102,8 +121,16 @@ extension GatewayMachine {
                 table.set(.due(object, in: group), .due(object, at: intent.expires))
             }
         }
-        guard let type else { return }
-        let owner = FeedOwner(record)
+        if case .money(let money) = record { follow(money, before, context, &table) }
+        if let type { tell(type, of: record, before, context, &table) }
+    }
+
+    static func tell(
+        _ type: EventType, of record: MerchantRecord, _ before: MerchantRecord?,
+        _ context: EntryContext, _ table: inout AggregateTable<GatewayAggregate>
+    ) {
+        let group = context.group
+        let owner = MerchantMode(record)
         let number =
             if case .feed(let page) = table[.feed(owner, in: group)] { page.next } else {
                 UInt64(1)
@@ -114,12 +141,13 @@ extension GatewayMachine {
             at: context.stamp)
         table.set(.eventCopy(owner, number, in: group), .eventCopy(copy))
         let line = EventLine(
-            type: type, at: context.stamp, requestID: context.requestID, subject: .copy)
+            type: type, at: context.time(isLive: owner.isLive), requestID: context.requestID,
+            subject: .copy)
         tell([line], to: owner, group, &table)
     }
 }
 
-extension FeedOwner {
+extension MerchantMode {
     /// The owner column of lists.
     var listText: String { objectOwner(merchant, isLive: isLive) }
 

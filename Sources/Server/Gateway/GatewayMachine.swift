@@ -27,8 +27,14 @@ public enum GatewayMachine: ShardMachine {
                     keys.created.append(.attempt(start.trace, in: group))
                 }
                 keys.known.append(.merchantBooks(scope, in: group))
-                if let link = scope.link { keys.known.append(.linkBooks(link, scope, in: group)) }
-                if keepsEvents { keys.known.append(.feed(FeedOwner(scope), in: group)) }
+                if let link = scope.link {
+                    keys.known.append(
+                        .books(MerchantMode(scope), scope.currency, with: link, in: group))
+                }
+                if events.contains(where: { $0.mayChangeAvailable }) {
+                    keys.known.append(.purse(MerchantMode(scope), scope.currency, in: group))
+                }
+                if keepsEvents { keys.known.append(.feed(MerchantMode(scope), in: group)) }
             case .methodCreated(let method):
                 keys.created.append(.method(method.id, in: group))
             case .keyClaimed(let facts, _):
@@ -42,14 +48,20 @@ public enum GatewayMachine: ShardMachine {
             case .recordChanged(let record, let type):
                 let key = AggregateKey.record(record, in: group)
                 if record.version == 1 { keys.created.append(key) } else { keys.known.append(key) }
-                if type != nil { keys.known.append(.feed(FeedOwner(record), in: group)) }
+                if type != nil { keys.known.append(.feed(MerchantMode(record), in: group)) }
+                if case .money(.payout(let payout)) = record {
+                    keys.known += Self.keys(of: payout.terms, group)
+                }
             case .delivered(let progress):
                 keys.known += progress.map { .delivery($0.endpoint, in: group) }
             case .cardsResealed(let cards):
                 keys.known += cards.map { .method($0.method, in: group) }
             case .erased(let rows):
                 keys.known += rows.map { $0.key(in: group) }
-            case .clockCorrected, .eventsKept:
+            case .balanceTold(let balance):
+                keys.known.append(.feed(balance.owner, in: group))
+                keys.known += balance.funds.map { .purse(balance.owner, $0.currency, in: group) }
+            case .clockCorrected, .eventsKept, .testClock, .stored:
                 break
             }
         }
@@ -88,6 +100,8 @@ public enum GatewayMachine: ShardMachine {
             (.feedPage, stamp.advanced(byMilliseconds: -eventAge).milliseconds),
             (.eventCopy, stamp.advanced(byMilliseconds: -eventAge).milliseconds),
             (.setupDue, AggregateKey.notDue + 1),
+            (.fileDue, AggregateKey.notDue + 1),
+            (.piece, AggregateKey.notDue + 1),
         ]
     }
 
@@ -133,7 +147,8 @@ public enum GatewayMachine: ShardMachine {
             case .inFlight: return record.requestID == facts.requestID ? nil : key
             case .completed: return key
             }
-        case .clockCorrected, .eventsKept, .delivered, .cardsResealed, .erased:
+        case .clockCorrected, .eventsKept, .delivered, .cardsResealed, .erased, .testClock, .stored,
+            .balanceTold:
             return nil
         }
     }
@@ -186,6 +201,12 @@ public enum GatewayMachine: ShardMachine {
             for card in cards { reseal(card, group, &table) }
         case .erased(let rows):
             for row in rows { erase(row.key(in: group), &table) }
+        case .testClock(let lead):
+            facts.testLead = lead
+        case .stored(let rows):
+            for row in rows { store(row, group, &table) }
+        case .balanceTold(let balance):
+            tell(balance, context, &table)
         case .clockCorrected, .eventsKept:
             break
         }
@@ -208,7 +229,7 @@ public enum GatewayMachine: ShardMachine {
                 let place = AttemptPlace(
                     payment: scope.payment, number: start.number,
                     created: start.trace.transmittedAt,
-                    owner: context.keepsEvents ? FeedOwner(scope).listText : "")
+                    owner: context.keepsEvents ? MerchantMode(scope).listText : "")
                 table.set(.attempt(start.trace, in: group), .attempt(place))
             }
             let before = current?.payment.status
@@ -226,34 +247,22 @@ public enum GatewayMachine: ShardMachine {
             lines += told.map { context.line(of: $0, current!.payment) }
         }
         guard let payment = current?.payment else { return }
-        for entry in payment.ledger[postedCount...] { post(entry, scope, group, &table) }
+        if payment.ledger.count > postedCount {
+            post(
+                Array(payment.ledger[postedCount...]), of: .payment(payment), with: scope.link,
+                context, &table)
+        }
         table.set(key, .payment(current!))
         if context.keepsEvents { list(events, of: payment, group, &table) }
-        tell(lines, to: FeedOwner(scope), group, &table)
+        tell(lines, to: MerchantMode(scope), group, &table)
         let due = payment.expires
         // The previous line follows from the payment, and need not be read.
         if due != wasDue {
-            let object = ExpiringObject.payment(scope.payment)
+            let isTest = !scope.isLive && context.testLead != nil
+            let object: ExpiringObject =
+                isTest ? .testPayment(scope.payment) : .payment(scope.payment)
             table.set(.due(object, in: group), .due(object, at: due))
         }
-    }
-
-    /// Posts an entry to the merchant's books and to those with the link: together they balance.
-    private static func post(
-        _ entry: LedgerEntry, _ scope: PaymentScope, _ group: GroupID,
-        _ table: inout AggregateTable<GatewayAggregate>
-    ) {
-        guard let link = scope.link else {
-            preconditionFailure("\(scope.payment) has a ledger entry and no link")
-        }
-        let merchantKey = AggregateKey.merchantBooks(scope, in: group)
-        var merchantBooks = books(merchantKey, table)
-        merchantBooks.post(entry) { $0.belongsToMerchant }
-        table.set(merchantKey, .books(merchantBooks, owner: "\(scope.merchant)"))
-        let linkKey = AggregateKey.linkBooks(link, scope, in: group)
-        var linkBooks = books(linkKey, table)
-        linkBooks.post(entry) { !$0.belongsToMerchant }
-        table.set(linkKey, .books(linkBooks, owner: "link:\(link)"))
     }
 
     private static func outcome(
@@ -292,12 +301,6 @@ public enum GatewayMachine: ShardMachine {
         return record
     }
 
-    private static func books(
-        _ key: AggregateKey, _ table: AggregateTable<GatewayAggregate>
-    ) -> LedgerBalances {
-        guard case .books(let balances, _) = table[key] else { return LedgerBalances() }
-        return balances
-    }
 }
 
 extension ShardFacts {

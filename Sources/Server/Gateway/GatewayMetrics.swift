@@ -1,5 +1,6 @@
 import Environment
 import Payments
+import Primitives
 import Resilience
 public import Telemetry
 
@@ -16,6 +17,8 @@ public struct GatewayMetrics: Sendable {
     private let events: MetricRegistry.Counter
     private let proposals: MetricRegistry.Counter
     private let webhooks: MetricRegistry.Counter
+    private let breaks: MetricRegistry.Gauge
+    private let obstacles: MetricRegistry.Gauge
 
     public init(_ registry: MetricRegistry) {
         messages = registry.counter(
@@ -46,6 +49,17 @@ public struct GatewayMetrics: Sendable {
         webhooks = registry.counter(
             "sunny_webhook_deliveries_total", "Messages to merchants' endpoints, by their answer.",
             labels: "answer")
+        breaks = registry.gauge(
+            "sunny_settlement_breaks", "Open breaks of a shard that this node leads.",
+            labels: "shard")
+        obstacles = registry.gauge(
+            "sunny_settlement_files_refused",
+            "Missing or refused files that such a shard waits for.", labels: "shard")
+    }
+
+    func clearing(of group: GroupID, breakCount: Int, obstacleCount: Int) {
+        breaks.set(Int64(breakCount), "\(group.rawValue)")
+        obstacles.set(Int64(obstacleCount), "\(group.rawValue)")
     }
 
     func webhookAnswered(_ answer: WebhookAnswer) {

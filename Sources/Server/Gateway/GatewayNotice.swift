@@ -16,4 +16,8 @@ public enum GatewayNotice: Hashable, Sendable {
     case reversalEnded(PaymentID, link: String, refusedWith: String?)
     /// A webhook endpoint has failed for days, and gets no more events.
     case endpointDisabled(EndpointID, of: MerchantID)
+    /// A file of an acquirer or a bank is not read, nor are those behind it.
+    case fileRefused(source: String, number: Int, reason: String)
+    /// A payout order or evidence could not be written; it is retried.
+    case fileNotWritten(source: String, reason: String)
 }

@@ -1,3 +1,4 @@
+package import Clearing
 package import Cluster
 public import Environment
 public import Payments
@@ -21,6 +22,9 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     private nonisolated let node: ClusterNode
     let shards: [MerchantShard]
     package nonisolated let links: LinkDirectory
+    package nonisolated let sources: [ClearingSource]
+    private let exchange: ExchangeParts?
+    private let readers: [FolderReader]
 
     /// The time beyond the caller's deadline for an answer from within, with the state committed by
     /// then.
@@ -34,7 +38,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     package init(
         replicas: [Replica<GatewayMachine>], node: ClusterNode, region: String,
         links: [LinkOptions], options: GatewayOptions, cards: any CardOpener,
-        webhooks: WebhookParts?,
+        webhooks: WebhookParts?, exchange: ExchangeParts?,
         loop: any NodeLoop, network: any Network, random: any RandomSource,
         metrics: GatewayMetrics, home: @escaping @Sendable (GroupID) -> String?,
         onLinksOwned: @escaping @Sendable (_ region: String, _ term: Term?) -> Void,
@@ -55,21 +59,41 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
             MerchantShard(replica: replica, node: node, loop: loop) { term in
                 ShardGateway(
                     replica: replica, term: term, links: directory, options: options,
-                    webhooks: webhooks, loop: loop, random: random, metrics: metrics,
+                    webhooks: webhooks, exchange: exchange, loop: loop, random: random,
+                    metrics: metrics,
                     onNotice: onNotice)
             }
         }
         box.shards = shards
+        sources = options.sources
+        self.exchange = exchange
+        let served: @Sendable () -> [Int] = {
+            guard node.version >= .fifth else { return [] }
+            return replicas.indices.filter { place in
+                let leader = replicas[place].host.leaderToTell.flatMap { node.members[$0] }
+                return directory.ownsLinks(of: replicas[place].group, leaderRegion: leader?.region)
+            }
+        }
+        readers = options.sources.compactMap { source in
+            exchange.map {
+                FolderReader(
+                    source, $0, shards: box.shards, loop: loop, served: served, onNotice: onNotice)
+            }
+        }
     }
 
     /// Joins the elections of the shards. The links come with their shards (`LinkDirectory.add`).
     public func start() async {
         for shard in shards { await shard.start() }
+        for reader in readers { await reader.start() }
     }
 
     /// Ends the links that this node owns.
     public func stop() async {
+
+        for reader in readers { await reader.stop() }
         await links.stop()
+
     }
 
     /// Shards whose requests this node cannot have served, sorted by id.
@@ -107,7 +131,40 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
         _ line: @escaping @Sendable (Payment) -> [UInt8]
     ) -> PaymentPortions {
         PaymentPortions(
-            shards.filter { $0.host.isReplica }.map(\.replica), loop: loop, line)
+            shards.filter { $0.host.isReplica }.map(\.replica), .payment, loop: loop
+        ) { if case .payment(let recorded) = $0 { line(recorded.payment) } else { nil } }
+    }
+
+    /// The same for payouts.
+    package nonisolated func payoutPortions(_ line: @escaping @Sendable (Payout) -> [UInt8])
+        -> PaymentPortions
+    {
+        PaymentPortions(shards.filter { $0.host.isReplica }.map(\.replica), .payout, loop: loop) {
+            if case .record(.money(.payout(let payout))) = $0 { line(payout) } else { nil }
+        }
+    }
+
+    /// The answers of all shards' leaders, in order; nil when one gives none.
+    package func askAll(_ ask: ClearingAsk) async -> [ClearingAnswer]? {
+        var answers: [ClearingAnswer] = []
+        for shard in shards {
+            let deadline = loop.now + .seconds(10)
+            let answer = await within(deadline, else: nil) {
+                await shard.ask(ask, deadline: deadline)
+            }
+            guard let answer else { return nil }
+            answers.append(answer)
+        }
+        return answers
+    }
+
+    /// Tells the acquirers and the bank of test mode the clock's lead.
+    package func tellTestClock(lead: Int64) async throws(ClearingError) {
+        for source in sources where !source.isLive {
+            try await exchange?.run {
+                try $0.write(Array("\(lead)\n".utf8), to: source.folder.clock)
+            }.get()
+        }
     }
 
     /// A payment with its history; nil inside for none, and outside where this node has no current

@@ -62,6 +62,18 @@ package actor LinkDirectory: LoopActor {
         }
     }
 
+    /// Whether this node owns the links of a shard: those of its home, or else of its leader's
+    /// region. Where neither is known, every owner does. Loop only.
+    nonisolated func ownsLinks(of shard: GroupID, leaderRegion: String?) -> Bool {
+        onLoop { directory in
+            let name = directory.home(shard) ?? leaderRegion
+            let named = directory.regions.filter { $0.region == name }
+            return (named.isEmpty ? directory.regions : named).contains {
+                $0.host.servingTerm != nil
+            }
+        }
+    }
+
     /// The reasons why no payment of these shards can reach an acquirer; empty while one can, or
     /// could a moment ago: during a change of owner the links have none. Loop only.
     ///

@@ -228,6 +228,11 @@ enum LinkMessages {
         }
     }
 
+    /// Whether an accepted refund stays pending until a file has it.
+    static func isDeferred(_ answer: Message) -> Bool {
+        answer.trimmedText(.additionalResponseData) == "PENDING"
+    }
+
     /// The result of an attempt.
     enum Reading: Hashable {
         case approved(code: String, VerificationCodeCheck)

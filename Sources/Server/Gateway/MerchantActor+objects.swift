@@ -16,6 +16,9 @@ extension MerchantActor {
         guard await enterObjects() else { return .failure(.overloaded) }
         defer { leaveObjects() }
         guard loop.now < request.deadline else { return .failure(.lockTimeout) }
+        if case .money(let command) = command {
+            return await shard.treasury?.perform(command, request, key) ?? .failure(.unavailable)
+        }
         var facts: [ShardEvent] = []
         switch await decide(command, request, &facts) {
         case .failure(let refusal):
@@ -106,6 +109,7 @@ extension MerchantActor {
                 previous: last.map { sha256Digest(of: $0.encoded) } ?? AuditLine.noDigest,
                 entry: entry)
             return put(.auditLine(line), nil, &facts)
+        case .money: preconditionFailure("the treasury decides on the money of \(id)")
         case .setUp(let order):
             preconditionFailure("\(id) decides on \(order.action) elsewhere")
         }

@@ -105,6 +105,8 @@ actor MerchantActor: LoopActor {
         case .updateRefund(let payment, let number, let metadata):
             return await run(
                 .updateRefund(number: number, metadata), on: payment, request, key)
+        case .answerDispute(let payment, let number, let answer):
+            return await respond(to: number, of: payment, answer, request, key)
         case .object(let command):
             return await change(command, request, key)
         }
@@ -148,7 +150,7 @@ actor MerchantActor: LoopActor {
         let paymentID = PaymentID(stem: IdentifierStem(slot: id.stem.slot, random: random))
         let creation = PaymentCreated(
             id: paymentID, merchant: id, isLive: request.isLive,
-            at: await shard.nextStamp(), terms: new.terms,
+            at: await shard.now(isLive: request.isLive), terms: new.terms,
             clientSecret: Base62.random(25, from: random), method: method)
         if case .failure(let refusal) = Payment.decideCreate(creation) {
             return await refuse(refusal, key)
@@ -268,6 +270,22 @@ actor MerchantActor: LoopActor {
             }
         }
         return await run(command, on: payment, request, key)
+    }
+
+    private func respond(
+        to dispute: Int, of payment: PaymentID, _ answer: DisputeAnswer, _ request: MerchantRequest,
+        _ key: KeyFacts
+    ) async -> CommandReply {
+        guard let treasury = await shard.treasury else { return .failure(.unavailable) }
+        let owner = MerchantMode(merchant: id, isLive: request.isLive)
+        switch await treasury.keepFiles(of: answer, for: payment, of: owner) {
+        case .failure(let refusal): return await refuse(refusal, key)
+        case .success(false): return .failure(.unavailable)
+        case .success(true): break
+        }
+        let reply = await run(.respondToDispute(number: dispute, answer), on: payment, request, key)
+        await treasury.wake()
+        return reply
     }
 
     private func run(

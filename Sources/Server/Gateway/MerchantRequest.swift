@@ -95,6 +95,8 @@ public enum MerchantCommand: Sendable {
     case object(ObjectCommand)
     /// The cardholder's answer to a challenge; nil for a failure.
     case authenticatePayment(PaymentID, challenge: UInt64, CardholderAuthentication?)
+    /// From version 5 on.
+    case answerDispute(PaymentID, number: Int, DisputeAnswer)
 }
 
 /// A payment to create.
@@ -166,6 +168,7 @@ public enum MerchantQuery: Sendable {
     case events(EventPage)
     case search(SearchPage)
     case setupIntent(SetupIntentID)
+    case money(MoneyQuery)
 }
 
 /// A page of a merchant's payments, newest first.
@@ -216,6 +219,9 @@ public enum QueryReply: Sendable {
     /// The cursor is no object of this kind.
     case noSuchObject
     case events([MerchantEvent], hasMore: Bool)
+    case transactions([BalanceTransaction], hasMore: Bool)
+    /// A part of a file.
+    case contents([UInt8])
     case failure(GatewayFailure)
 }
 

@@ -236,6 +236,27 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         return nil
     }
 
+    /// Has the leader's treasury answer; nil when none does. Every such ask may be repeated.
+    func ask(_ ask: ClearingAsk, deadline: MonotonicInstant) async -> ClearingAnswer? {
+        while loop.now < deadline {
+            if let answer = await answerHere(ask) { return answer }
+            if serving.server == nil, let leader = leaderGuess.memberToAsk(of: host, node) {
+                let outcome = await node.ask(leader, of: group, ask.message, deadline: deadline)
+                learn(from: outcome, of: leader)
+                if case .answer(let bytes) = outcome { return try? ClearingAnswer(encoded: bytes) }
+            }
+            await loop.sleep(for: Self.pause)
+        }
+        return nil
+    }
+
+    private func answerHere(_ ask: ClearingAsk) async -> ClearingAnswer? {
+        guard let gateway = await current(), await host.readBarrier(), !isMoving else { return nil }
+        // The asker has seen the version.
+        host.prove(.fifth)
+        return await gateway.treasury?.answer(ask)
+    }
+
     /// Asks the leader, if one is known.
     private func ask(
         _ question: MerchantAsk, deadline: MonotonicInstant
@@ -280,6 +301,10 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         if let subject = ErasureSubject(ask: payload) {
             guard let gateway = await current() else { return .moved(to: host.leaderToTell) }
             return .answer(await gateway.erase(subject, until: deadline).encoded)
+        }
+        if let ask = ClearingAsk(message: payload) {
+            return await answerHere(ask).map { .answer($0.encoded) }
+                ?? .moved(to: host.leaderToTell)
         }
         if let approval = LateApproval(encoded: payload) {
             guard let gateway = await current() else { return .moved(to: host.leaderToTell) }

@@ -73,7 +73,7 @@ extension MerchantCommand {
         case .createPaymentMethod, .object: false
         case .createPayment, .confirmPayment, .incrementPayment, .capturePayment, .cancelPayment,
             .createRefund, .cancelRefund, .updatePayment, .updateRefund,
-            .authenticatePayment:
+            .authenticatePayment, .answerDispute:
             true
         }
     }
@@ -121,10 +121,13 @@ extension MerchantQuery {
         case (.objects(let records, _), .search(let page)):
             page.kind == .customers && records.count <= page.limit
                 && records.allSatisfy { owner.has($0) }
-        case (.noSuchObject, .search):
-            true
-        case (.payment, _), (.paymentMethod, _), (.payments, _), (.noSuchCursor, _), (.key, _),
-            (.object, _), (.objects, _), (.noSuchObject, _), (.events, _), (.parts, _):
+        case (.noSuchObject, .search), (.noSuchObject, .money), (.contents, .money(.contents)): true
+        case (.object(let record), .money): record.map { owner.has($0) } ?? true
+        case (.transactions(let found, _), .money):
+            found.allSatisfy {
+                $0.source.owner == MerchantMode(merchant: owner.merchant, isLive: owner.isLive)
+            }
+        default:
             false
         }
     }
@@ -161,7 +164,11 @@ extension QueryReply {
         case .parts(let parts, let hasMore):
             let kept = parts.cut(query.isBackwards, toByteCount: byteCountMax)
             return .parts(kept, hasMore: hasMore || kept.count < parts.count)
-        case .payment, .paymentMethod, .noSuchCursor, .key, .object, .noSuchObject, .failure:
+        case .transactions(let found, let hasMore):
+            let kept = found.cut(query.isBackwards, toByteCount: byteCountMax)
+            return .transactions(kept, hasMore: hasMore || kept.count < found.count)
+        case .payment, .paymentMethod, .noSuchCursor, .contents, .key, .object, .noSuchObject,
+            .failure:
             return self
         }
     }
@@ -174,6 +181,8 @@ extension PaymentPart {
         case .charges: payment.attempts.indices.contains(number)
         case .refunds: payment.refunds.indices.contains(number)
         case .payments: true
+        case .disputes: payment.disputes.indices.contains(number)
+        case .fraudWarnings: payment.fraudWarning != nil
         }
     }
 }
@@ -186,7 +195,9 @@ extension MerchantQuery {
         case .objects(let page): if case .before = page.cursor { true } else { false }
         case .events(let page): if case .before = page.cursor { true } else { false }
         case .parts(let page): if case .before = page.cursor { true } else { false }
-        case .payment, .paymentMethod, .key, .account, .customer, .endpoint, .event, .search,
+        case .money(.transactions(let page)): page.isBefore
+        case .payment, .paymentMethod, .key, .money, .account, .customer, .endpoint, .event,
+            .search,
             .setupIntent:
             false
         }

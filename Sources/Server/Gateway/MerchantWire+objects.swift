@@ -53,6 +53,7 @@ extension ObjectCommand {
         case .setUp(let order):
             writer.write(UInt8(12))
             order.encode(to: &writer)
+        case .money(let command): writer.fields(13, command)
         }
     }
 
@@ -77,6 +78,7 @@ extension ObjectCommand {
         case 10: self = .resendEvent(try reader.readVarint(), to: try reader.read())
         case 11: self = .log(try reader.read())
         case 12: self = .setUp(try SetupOrder(from: &reader, code))
+        case 13: self = .money(try reader.read())
         default: throw .invalid(what: "command about an object", offset: start)
         }
     }
@@ -114,6 +116,8 @@ extension ObjectPage: BinaryCodable {
         case .accounts: writer.write(UInt8(3))
         case .auditLines: writer.write(UInt8(4))
         case .setupIntents: writer.write(UInt8(5))
+        case .payouts: writer.write(UInt8(6))
+        case .files: writer.write(UInt8(7))
         }
         switch cursor {
         case nil: writer.write(UInt8(0))
@@ -138,6 +142,8 @@ extension ObjectPage: BinaryCodable {
         case 3: kind = .accounts
         case 4: kind = .auditLines
         case 5: kind = .setupIntents
+        case 6: kind = .payouts
+        case 7: kind = .files
         default: throw .invalid(what: "kind of objects", offset: start)
         }
         let cursorStart = reader.offset
@@ -173,6 +179,8 @@ extension PartPage: BinaryCodable {
         case .payments(let customer):
             writer.write(UInt8(2))
             writer.write(customer)
+        case .disputes: writer.write(UInt8(3))
+        case .fraudWarnings: writer.write(UInt8(4))
         }
         switch cursor {
         case nil: writer.write(UInt8(0))
@@ -196,6 +204,8 @@ extension PartPage: BinaryCodable {
         case 0: kind = .charges
         case 1: kind = .refunds
         case 2: kind = .payments(of: try reader.read())
+        case 3: kind = .disputes
+        case 4: kind = .fraudWarnings
         default: throw .invalid(what: "kind of parts", offset: start)
         }
         let cursorStart = reader.offset

@@ -73,6 +73,10 @@ extension QueryReply: BinaryCodable {
             writer.write(UInt8(10))
             writer.write(hasMore)
             writer.writeArray(parts)
+        case .transactions(let transactions, let hasMore): writer.fields(11, transactions, hasMore)
+        case .contents(let bytes):
+            writer.write(UInt8(12))
+            writer.write(bytes)
         }
     }
 
@@ -98,6 +102,8 @@ extension QueryReply: BinaryCodable {
         case 10:
             let hasMore = try reader.readBool()
             self = .parts(try reader.readPage(), hasMore: hasMore)
+        case 11: self = .transactions(try reader.readPage(), hasMore: try reader.readBool())
+        case 12: self = .contents(try reader.readBytes())
         default: throw .invalid(what: "query reply", offset: start)
         }
     }

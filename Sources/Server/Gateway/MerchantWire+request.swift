@@ -82,7 +82,7 @@ extension MerchantCommand {
         case .object(.attachMethod(let method, _)): method.newMethod
         case .object(.setUp(let order)): order.method?.newMethod
         case .incrementPayment, .capturePayment, .cancelPayment, .createRefund, .cancelRefund,
-            .updateRefund, .object, .authenticatePayment:
+            .updateRefund, .object, .authenticatePayment, .answerDispute:
             nil
         }
     }
@@ -101,7 +101,7 @@ extension MerchantCommand {
             .capturePayment(let payment, _, _), .cancelPayment(let payment, _),
             .createRefund(let payment, _, _, _, _), .cancelRefund(let payment, _),
             .updatePayment(let payment, _, _), .updateRefund(let payment, _, _),
-            .authenticatePayment(let payment, _, _):
+            .authenticatePayment(let payment, _, _), .answerDispute(let payment, _, _):
             payment
         }
     }
@@ -166,6 +166,8 @@ extension MerchantCommand {
             writer.write(payment)
             writer.writeVarint(challenge)
             writer.writeOptional(authentication)
+        case .answerDispute(let payment, let number, let answer):
+            writer.fields(13, payment, number, answer)
         }
     }
 
@@ -216,6 +218,8 @@ extension MerchantCommand {
         case 12:
             self = .authenticatePayment(
                 try reader.read(), challenge: try reader.readVarint(), try reader.readOptional())
+        case 13:
+            self = .answerDispute(try reader.read(), number: try reader.field(), try reader.read())
         default: throw .invalid(what: "command", offset: start)
         }
     }
@@ -308,6 +312,7 @@ extension MerchantQuery: BinaryCodable {
         case .setupIntent(let id):
             writer.write(UInt8(12))
             writer.write(id)
+        case .money(let query): writer.fields(13, query)
         }
     }
 
@@ -327,6 +332,7 @@ extension MerchantQuery: BinaryCodable {
         case 10: self = .parts(try reader.read())
         case 11: self = .search(try reader.read())
         case 12: self = .setupIntent(try reader.read())
+        case 13: self = .money(try reader.read())
         default: throw .invalid(what: "query", offset: start)
         }
     }

@@ -19,6 +19,7 @@ public enum ObjectCommand: Sendable {
     /// Adds a line to the operators' log, which belongs to `MerchantID.operators`.
     case log(AuditLine.Entry)
     case setUp(SetupOrder)
+    case money(MoneyCommand)
 }
 
 /// The facts of a new webhook endpoint.
@@ -53,6 +54,7 @@ public struct ObjectPage: Hashable, Sendable {
         case accounts
         case auditLines
         case setupIntents
+        case payouts, files
     }
 
     public enum Cursor: Hashable, Sendable {
@@ -99,6 +101,7 @@ public struct PartPage: Hashable, Sendable {
         case charges
         case refunds
         case payments(of: CustomerID)
+        case disputes, fraudWarnings
     }
 
     public enum Cursor: Hashable, Sendable {

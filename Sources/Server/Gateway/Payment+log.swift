@@ -51,6 +51,11 @@ extension PaymentEvent {
         case .settled: "settled"
         case .updated: "updated"
         case .refundUpdated: "refund_updated"
+        case .disputeUpdated: "dispute_updated"
+        case .cleared(.sold): "sale_in_file"
+        case .cleared(.unsold): "sale_not_in_file"
+        case .cleared(.fraudWarned): "fraud_warning"
+        case .cleared(.evidenceDue): "evidence_due"
         }
     }
 }

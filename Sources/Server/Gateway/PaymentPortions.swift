@@ -1,23 +1,24 @@
 import Cluster
 package import Environment
 import Payments
+import StateStore
 
-/// All payments of a node's shards as text, one shard after the other.
+/// All payments or payouts of a node's shards as text, one shard after the other.
 package struct PaymentPortions: Sendable {
     package let loop: any NodeLoop
     private var shards: ArraySlice<AggregatePortions<GatewayMachine, [UInt8]>>
 
     init(
-        _ replicas: [Replica<GatewayMachine>], loop: any NodeLoop,
-        _ line: @escaping @Sendable (Payment) -> [UInt8]
+        _ replicas: [Replica<GatewayMachine>], _ kind: AggregateKind, loop: any NodeLoop,
+        _ line: @escaping @Sendable (GatewayAggregate) -> [UInt8]?
     ) {
         self.loop = loop
         shards =
             replicas.map { replica in
-                replica.portions(.payment) { aggregates in
+                replica.portions(kind) { aggregates in
                     var lines: [UInt8] = []
-                    for case .payment(let recorded) in aggregates {
-                        lines += line(recorded.payment)
+                    for text in aggregates.compactMap(line) {
+                        lines += text
                         lines.append(UInt8(ascii: "\n"))
                     }
                     return lines

@@ -22,15 +22,15 @@ extension GatewayRouter {
 
 extension Replica where Machine == GatewayMachine {
     /// Both modes of each account.
-    fileprivate func feedOwners() async -> [FeedOwner] {
-        var owners: [FeedOwner] = []
+    fileprivate func feedOwners() async -> [MerchantMode] {
+        var owners: [MerchantMode] = []
         var cursor: ListCursor?
         while true {
             let query = AggregateQuery(
                 group: group, kind: .account, owner: accountOwner, cursor: cursor, limit: 100)
             let page = await list(query)
             for case .record(.account(let account)) in page {
-                owners += [true, false].map { FeedOwner(merchant: account.id, isLive: $0) }
+                owners += [true, false].map { MerchantMode(merchant: account.id, isLive: $0) }
                 cursor = .after(
                     ListPosition(created: account.created.milliseconds, id: account.id.stem.text))
             }
@@ -39,7 +39,7 @@ extension Replica where Machine == GatewayMachine {
     }
 
     fileprivate func payments(
-        changedBy request: String, of owner: FeedOwner
+        changedBy request: String, of owner: MerchantMode
     ) async -> [PaymentID] {
         var next = await feed(owner).next
         while next > 1, let page = await page(with: next - 1, of: owner),

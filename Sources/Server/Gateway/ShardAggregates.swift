@@ -27,16 +27,32 @@ public enum GatewayAggregate: Hashable, Sendable {
     indirect case delivery(DeliveryProgress)
     /// A line of the lists of refunds, and of customers' payments.
     case place(AttemptPlace)
+    indirect case money(MoneyRow)
 }
 
-/// An object of which something ends by itself: a hold, or a challenge.
+/// An object of which something ends by itself: a hold, a challenge, or a file.
 public enum ExpiringObject: Hashable, Sendable {
     case payment(PaymentID)
     case setupIntent(SetupIntentID)
+    /// A payment that goes by the test clock.
+    case testPayment(PaymentID)
+    case file(FileID, isLive: Bool)
+
+    /// The owner column of objects that go by the test clock; others have none.
+    static let testList = "test"
+
+    var hasTestClock: Bool {
+        switch self {
+        case .payment, .setupIntent: false
+        case .testPayment: true
+        case .file(_, let isLive): !isLive
+        }
+    }
 
     var stem: IdentifierStem {
         switch self {
-        case .payment(let id): id.stem
+        case .payment(let id), .testPayment(let id): id.stem
+        case .file(let id, _): id.stem
         case .setupIntent(let id): id.stem
         }
     }
@@ -73,6 +89,8 @@ public struct ShardFacts: Hashable, Sendable {
     public var nextTraceSequence: UInt64 = 0
     /// The newest stamp in the log.
     public var stamp = Timestamp(milliseconds: 0)
+    /// The test clock's lead in milliseconds; nil before version 5 of the cluster.
+    public var testLead: Int64?
 
     public init() {}
 }
@@ -135,7 +153,9 @@ extension AggregateKey {
 
     static func due(_ object: ExpiringObject, in group: GroupID) -> AggregateKey {
         switch object {
-        case .payment(let id): AggregateKey(group: group, kind: .due, id: id.stem.text)
+        case .file(let id, _): AggregateKey(group: group, kind: .fileDue, id: id.stem.text)
+        case .payment(let id), .testPayment(let id):
+            AggregateKey(group: group, kind: .due, id: id.stem.text)
         case .setupIntent(let id): AggregateKey(group: group, kind: .setupDue, id: id.stem.text)
         }
     }
@@ -145,13 +165,7 @@ extension AggregateKey {
     static let notDue: Int64 = 0
 
     static func merchantBooks(_ scope: PaymentScope, in group: GroupID) -> AggregateKey {
-        books("\(scope.merchant)", scope, in: group)
-    }
-
-    static func linkBooks(
-        _ link: String, _ scope: PaymentScope, in group: GroupID
-    ) -> AggregateKey {
-        books("link:\(link)", scope, in: group)
+        books(MerchantMode(scope), scope.currency, in: group)
     }
 
     static func account(_ id: MerchantID, in group: GroupID) -> AggregateKey {
@@ -175,6 +189,7 @@ extension AggregateKey {
         case .auditLine(let line):
             AggregateKey(group: group, kind: .auditLine, id: line.stem.text)
         case .setupIntent(let intent): .setupIntent(intent.facts.id, in: group)
+        case .money(let record): record.key(in: group)
         }
     }
 
@@ -182,24 +197,24 @@ extension AggregateKey {
         AggregateKey(group: group, kind: .setupIntent, id: id.stem.text)
     }
 
-    static func feed(_ owner: FeedOwner, in group: GroupID) -> AggregateKey {
+    static func feed(_ owner: MerchantMode, in group: GroupID) -> AggregateKey {
         AggregateKey(group: group, kind: .feed, id: owner.text)
     }
 
     static func feedPage(
-        _ owner: FeedOwner, _ index: UInt64, in group: GroupID
+        _ owner: MerchantMode, _ index: UInt64, in group: GroupID
     ) -> AggregateKey {
         AggregateKey(group: group, kind: .feedPage, id: "\(owner.text):\(index)")
     }
 
     static func eventCopy(
-        _ owner: FeedOwner, _ number: UInt64, in group: GroupID
+        _ owner: MerchantMode, _ number: UInt64, in group: GroupID
     ) -> AggregateKey {
         AggregateKey(group: group, kind: .eventCopy, id: "\(owner.text):\(number)")
     }
 
-    static func refundPlace(_ id: PartID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .refundPlace, id: id.text(prefix: ""))
+    static func place(_ kind: AggregateKind, _ id: PartID, in group: GroupID) -> AggregateKey {
+        AggregateKey(group: group, kind: kind, id: id.text(prefix: ""))
     }
 
     static func customerPayment(_ id: PaymentID, in group: GroupID) -> AggregateKey {
@@ -210,12 +225,13 @@ extension AggregateKey {
         AggregateKey(group: group, kind: .delivery, id: id.stem.text)
     }
 
-    private static func books(
-        _ owner: String, _ scope: PaymentScope, in group: GroupID
+    /// A merchant's books, or the shard's with a link or a bank.
+    static func books(
+        _ owner: MerchantMode, _ currency: Currency, with link: String? = nil, in group: GroupID
     ) -> AggregateKey {
-        let mode = scope.isLive ? "live" : "test"
-        return AggregateKey(
-            group: group, kind: .books, id: "\(owner):\(scope.currency.code):\(mode)")
+        let name = link.map { "link:\($0)" } ?? "\(owner.merchant)"
+        let mode = owner.isLive ? "live" : "test"
+        return AggregateKey(group: group, kind: .books, id: "\(name):\(currency.code):\(mode)")
     }
 
     static func shard(_ group: GroupID) -> AggregateKey {
@@ -256,6 +272,7 @@ extension GatewayAggregate: ShardAggregate {
         case .shard(let facts):
             writer.writeVarint(facts.nextTraceSequence)
             writer.write(facts.stamp)
+            if let lead = facts.testLead { writer.writeSigned(lead) }
             owner = ""
         case .attempt(let place), .place(let place):
             writer.write(place.payment)
@@ -267,7 +284,7 @@ extension GatewayAggregate: ShardAggregate {
         case .due(let object, let time):
             writer.write(object.stem)
             writer.writeOptional(time)
-            owner = ""
+            owner = object.hasTestClock ? ExpiringObject.testList : ""
             created = time?.milliseconds ?? AggregateKey.notDue
         case .record(let record):
             writer.write(record)
@@ -276,6 +293,7 @@ extension GatewayAggregate: ShardAggregate {
             created = record.created.milliseconds
             version = record.version
             if case .endpoint(let endpoint) = record { isOpen = endpoint.isEnabled }
+            if case .money(.payout(let payout)) = record { isOpen = payout.isOpen }
             if case .setupIntent(let intent) = record, case .processing = intent.status {
                 isOpen = true
             }
@@ -292,6 +310,9 @@ extension GatewayAggregate: ShardAggregate {
         case .delivery(let progress):
             writer.write(progress)
             owner = ""
+        case .money(let row):
+            writer.write(row)
+            (owner, created, isOpen) = row.columns
         }
         return AggregateRow(
             key: key, owner: owner, created: created, version: version, isOpen: isOpen,
@@ -315,16 +336,22 @@ extension GatewayAggregate: ShardAggregate {
             var facts = ShardFacts()
             facts.nextTraceSequence = try reader.readVarint()
             facts.stamp = try reader.read()
+            if reader.remainingCount > 0 { facts.testLead = try reader.readSigned() }
             self = .shard(facts)
         case .attempt:
             self = .attempt(try AttemptPlace(from: &reader))
-        case .refundPlace, .customerPayment:
+        case .refundPlace, .customerPayment, .disputePlace, .warningPlace:
             self = .place(try AttemptPlace(from: &reader))
+        case .fileDue:
+            self = .due(
+                .file(try reader.read(), isLive: row.owner.isEmpty), at: try reader.readOptional())
+        case .due where row.owner == ExpiringObject.testList:
+            self = .due(.testPayment(try reader.read()), at: try reader.readOptional())
         case .due:
             self = .due(.payment(try reader.read()), at: try reader.readOptional())
         case .setupDue:
             self = .due(.setupIntent(try reader.read()), at: try reader.readOptional())
-        case .account, .customer, .endpoint, .auditLine, .setupIntent:
+        case .account, .customer, .endpoint, .auditLine, .setupIntent, .payout, .plan, .file:
             self = .record(try reader.read())
         case .feed, .feedPage:
             self = .feed(try reader.read())
@@ -335,6 +362,8 @@ extension GatewayAggregate: ShardAggregate {
                     at: try reader.read()))
         case .delivery:
             self = .delivery(try reader.read())
+        case .transaction, .share, .purse, .cursor, .progress, .clearingBreak, .piece, .submission:
+            self = .money(try reader.read())
         default:
             throw .invalid(what: "aggregate kind", offset: 0)
         }
@@ -369,10 +398,7 @@ extension MerchantRecord {
     }
 }
 
-/// Whose events a feed has.
-struct FeedOwner: Hashable, Sendable {
-    let merchant: MerchantID
-    let isLive: Bool
+extension MerchantMode {
 
     var text: String { "\(merchant.stem.text):\(isLive ? "live" : "test")" }
 }

@@ -55,6 +55,12 @@ public enum ShardEvent: Hashable, Sendable {
     case cardsResealed([SealedCard])
     /// These rows lose their personal data.
     case erased([RowName])
+    /// The test clock's lead in milliseconds: second in every entry from version 5 on, which
+    /// brought what follows, and the lists of balance transactions.
+    case testClock(lead: Int64)
+    case stored([MoneyRow])
+    /// `balance.available`.
+    case balanceTold(Balance)
 }
 
 /// A row within its shard.
@@ -116,7 +122,7 @@ public struct ShardEntry: Hashable, Sendable {
             switch event {
             case .keyClaimed(let facts, _), .keyCompleted(let facts, _, _): return facts.requestID
             case .payment, .methodCreated, .clockCorrected, .eventsKept, .recordChanged,
-                .delivered, .cardsResealed, .erased:
+                .delivered, .cardsResealed, .erased, .testClock, .stored, .balanceTold:
                 continue
             }
         }
@@ -255,6 +261,9 @@ extension ShardEvent: BinaryCodable {
         case .erased(let rows):
             writer.write(UInt8(9))
             writer.writeArray(rows)
+        case .testClock(let lead): writer.fields(10, lead)
+        case .stored(let rows): writer.fields(11, rows)
+        case .balanceTold(let balance): writer.fields(12, balance)
         }
     }
 
@@ -275,6 +284,9 @@ extension ShardEvent: BinaryCodable {
         case 7: self = .delivered(try reader.readArray())
         case 8: self = .cardsResealed(try reader.readArray())
         case 9: self = .erased(try reader.readArray())
+        case 10: self = .testClock(lead: try reader.field())
+        case 11: self = .stored(try reader.field())
+        case 12: self = .balanceTold(try reader.field())
         default: throw .invalid(what: "shard event", offset: start)
         }
     }

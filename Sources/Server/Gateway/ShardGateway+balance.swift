@@ -1,6 +1,7 @@
 import Cluster
 import Environment
 import Payments
+import Primitives
 import StateStore
 
 // The largest refund that a merchant's balance allows: the balance, less the proposals in flight,
@@ -35,13 +36,7 @@ extension ShardGateway {
         if case .books(let sums, _)? = replica.aggregate(books) ?? found {
             balance = sums.merchantBalance
         }
-        let taken = tentative.sum(from: books) { payment in
-            let key = AggregateKey.payment(payment, in: group)
-            guard case .payment(let current)? = replica.aggregate(key) else {
-                return nil
-            }
-            return current.payment.version
-        }
+        let taken = reserved(in: books)
         let (least, isBeyond) = balance.subtractingReportingOverflow(taken)
         let decision = decide(
             payment, command, fees: fees, refundMaximum: isBeyond ? 0 : max(0, least + limit))
@@ -51,8 +46,34 @@ extension ShardGateway {
         return decision
     }
 
+    /// The debits of proposals in flight, in minor units.
+    private func reserved(in books: AggregateKey) -> Int64 {
+        let refunds = tentative.sum(from: books) { payment in
+            let key = AggregateKey.payment(payment, in: group)
+            guard case .payment(let current)? = replica.aggregate(key) else { return nil }
+            return current.payment.version
+        }
+        guard let leaving, books == .books(leaving.owner, leaving.amount.currency, in: group) else {
+            return refunds
+        }
+        return refunds + leaving.amount.minorUnits
+    }
+
+    /// Decides a new payout, and reserves its amount. In the treasury's lane.
+    func decidePayout(_ terms: PayoutTerms, _ metadata: Metadata) async -> Result<Payout, Refusal> {
+        let key = AggregateKey.books(terms.owner, terms.amount.currency, in: group)
+        let found = await replica.fetch(key)
+        let books = LedgerBalances(replica.aggregate(key) ?? found)
+        let id = PayoutID(stem: newStem(in: terms.owner.merchant.stem.slot))
+        let decision = Payout.create(
+            id, terms, metadata: metadata, payable: books.payable(reserved: reserved(in: key)))
+        if case .success = decision { leaving = terms }
+        return decision
+    }
+
     /// Releases the reservation: the proposal is in the books now, or was rejected.
     func release(_ facts: [ShardEvent]) {
+        if case .recordChanged(.money(.payout), _)? = facts.first { leaving = nil }
         guard !tentative.isEmpty else { return }
         for case .payment(let scope, _, _) in facts {
             tentative.release(scope.payment, from: .merchantBooks(scope, in: group))

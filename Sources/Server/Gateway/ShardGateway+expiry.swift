@@ -35,28 +35,36 @@ extension ShardGateway {
                 guard !shard.hasEnded else { return }
                 shard.expireVerificationCodes()
                 shard.scheduleExpiry(after: shard.expiryInterval)
-                _ = Task { await shard.expireDue() }
+                if !shard.isExpiring { _ = Task { await shard.expireDue() } }
+                shard.treasury?.onLoop { $0.wake() }
             }
         }
     }
 
     /// Expires the payments that are due. One whose hold is being incremented is due in the next
     /// pass too.
-    private func expireDue() async {
+    func expireDue() async {
+        while isExpiring { await loop.sleep(for: .milliseconds(20)) }
         // Nothing expires by an uncertain clock.
-        guard !isExpiring, host.clusterTime.isKnown else { return }
+        guard host.clusterTime.isKnown else { return }
         isExpiring = true
         defer { isExpiring = false }
         await expireDue(.due)
         await expireDue(.setupDue)
+        guard host.clusterVersion >= .fifth else { return }
+        await expireDue(.due, byTestClock: true)
+        await expireDue(.fileDue)
+        await expireDue(.fileDue, byTestClock: true)
     }
 
-    private func expireDue(_ kind: AggregateKind) async {
+    private func expireDue(_ kind: AggregateKind, byTestClock: Bool = false) async {
         var place = ListPosition(created: AggregateKey.notDue, id: "")
         for _ in 0..<Self.duePageCountMax {
             let query = AggregateQuery(
-                group: host.group, kind: kind, owner: "", cursor: .before(place),
-                createdFrom: AggregateKey.notDue + 1, createdThrough: nextStamp().milliseconds,
+                group: host.group, kind: kind, owner: byTestClock ? ExpiringObject.testList : "",
+                cursor: .before(place),
+                createdFrom: AggregateKey.notDue + 1,
+                createdThrough: now(isLive: !byTestClock).milliseconds,
                 limit: Self.duePageCount)
             let page = await replica.list(query)
             await expireTogether(
@@ -89,7 +97,8 @@ extension ShardGateway {
     private func expire(_ object: ExpiringObject) async {
         guard !hasEnded else { return }
         switch object {
-        case .payment(let id):
+        case .file(let id, _): await treasury?.expire(id)
+        case .payment(let id), .testPayment(let id):
             let actor = transaction(id)
             await actor.expire()
             passivate(actor)

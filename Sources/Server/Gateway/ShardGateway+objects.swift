@@ -29,7 +29,7 @@ extension ShardGateway {
     }
 
     func nextEventNumber(of merchant: MerchantID, isLive: Bool) async -> UInt64 {
-        await replica.feed(FeedOwner(merchant: merchant, isLive: isLive)).next
+        await replica.feed(MerchantMode(merchant: merchant, isLive: isLive)).next
     }
 
     /// The fees of a merchant: its account's, once it has one.
@@ -105,6 +105,8 @@ extension Replica where Machine == GatewayMachine {
             case .accounts: (.account, nil)
             case .auditLines: (.auditLine, nil)
             case .setupIntents: (.setupIntent, nil)
+            case .payouts: (.payout, nil)
+            case .files: (.file, nil)
             }
         let owner =
             page.kind == .accounts
@@ -140,6 +142,8 @@ extension Replica where Machine == GatewayMachine {
             switch page.kind {
             case .charges: (.attempt, nil)
             case .refunds: (.refundPlace, nil)
+            case .disputes: (.disputePlace, nil)
+            case .fraudWarnings: (.warningPlace, nil)
             case .payments(let customer): (.customerPayment, customer)
             }
         let owner = objectOwner(asker.merchant, isLive: asker.isLive, of: customer)
@@ -169,7 +173,9 @@ extension Replica where Machine == GatewayMachine {
 
     private func key(of part: PartID, _ kind: PartPage.Kind) async -> AggregateKey? {
         switch kind {
-        case .refunds: return .refundPlace(part, in: group)
+        case .refunds: return .place(.refundPlace, part, in: group)
+        case .disputes: return .place(.disputePlace, part, in: group)
+        case .fraudWarnings: return .place(.warningPlace, part, in: group)
         case .payments: return .customerPayment(part.payment, in: group)
         case .charges:
             guard let payment = await payment(part.payment),

@@ -24,10 +24,16 @@ extension ShardGateway {
             host.clusterTime, now: loop.now, mayCorrect: host.clusterVersion >= .second)
     }
 
+    /// The time of payments, payouts and events in a mode. Keys never go by the test clock.
+    func now(isLive: Bool) -> Timestamp {
+        nextStamp().advanced(byMilliseconds: isLive ? 0 : testLead)
+    }
+
     /// An entry with these facts, and with a correction if the stamps were set back.
     func entry(_ events: [ShardEvent]) -> ShardEntry {
         let stamp = nextStamp()
-        let kept: [ShardEvent] = host.clusterVersion >= .third ? [.eventsKept] : []
+        var kept: [ShardEvent] = host.clusterVersion >= .third ? [.eventsKept] : []
+        if host.clusterVersion >= .fifth { kept.append(.testClock(lead: testLead)) }
         let corrections: [ShardEvent] = stamps.isCorrected ? [.clockCorrected] : []
         return ShardEntry(stamp: stamp, events: kept + events + corrections)
     }

@@ -24,6 +24,8 @@ public struct GatewayOptions: Sendable {
     public var testHoldSeconds = Hold.lifetimeSeconds
     /// The lowest balances that refunds may lead to; unlimited by default.
     public var balanceLimits = BalanceLimits()
+    /// The acquirers and banks that exchange files.
+    public var sources: [ClearingSource] = []
 
     public init() {}
 
@@ -45,7 +47,7 @@ actor ShardGateway: LoopActor {
     }
 
     private let random: any RandomSource
-    private let metrics: GatewayMetrics
+    nonisolated let metrics: GatewayMetrics
     nonisolated let onNotice: @Sendable (GatewayNotice) -> Void
     nonisolated let term: Term
     private var traces: TraceAllocator
@@ -72,6 +74,13 @@ actor ShardGateway: LoopActor {
     private var orderedFaults = OrderedFaults()
     /// Reserved refunds of merchants with a limit.
     var tentative = TentativeDebits()
+    /// The payout that is being proposed.
+    var leaving: PayoutTerms?
+    /// The test clock's lead, in milliseconds.
+    private(set) var testLead: Int64 = 0
+    /// Nil outside the term.
+    private(set) var treasury: Treasury?
+    private let exchange: ExchangeParts?
     /// True during a pass over due payments.
     var isExpiring = false
     /// Payments of that pass that are not checked yet.
@@ -81,12 +90,14 @@ actor ShardGateway: LoopActor {
 
     init(
         replica: Replica<GatewayMachine>, term: Term, links: LinkDirectory, options: GatewayOptions,
-        webhooks: WebhookParts?, loop: any NodeLoop, random: any RandomSource,
+        webhooks: WebhookParts?, exchange: ExchangeParts?, loop: any NodeLoop,
+        random: any RandomSource,
         metrics: GatewayMetrics,
         onNotice: @escaping @Sendable (GatewayNotice) -> Void
     ) {
         self.replica = replica
         self.webhooks = webhooks
+        self.exchange = exchange
         self.term = term
         begunAt = loop.now
         hasPredecessor = replica.host.hasPeers
@@ -113,6 +124,8 @@ actor ShardGateway: LoopActor {
         if case .shard(let facts)? = await replica.fetch(.shard(group)) {
             traces = TraceAllocator(shard: group.rawValue, next: facts.nextTraceSequence)
             stored = facts.stamp
+            testLead = facts.testLead ?? 0
+            if facts.testLead != nil { host.prove(.fifth) }
         }
         if await replica.isOfThirdVersion { host.prove(.third) }
         await beginStamps(after: stored)
@@ -132,6 +145,7 @@ actor ShardGateway: LoopActor {
             _ = await merchant.conclude(intent.facts.id, .failed(number: begun.number), nil)
             passivate(merchant)
         }
+        if !isOver { treasury = Treasury(self, exchange: exchange) }
         scheduleExpiry()
         guard let webhooks else { return }
         let deliveries = WebhookDeliveries(shard: self, parts: webhooks, loop: loop)
@@ -150,6 +164,10 @@ actor ShardGateway: LoopActor {
             shard.payments.removeAll()
             shard.merchants.removeAll()
             shard.deliveries = nil
+            shard.treasury = nil
+            if !shard.options.sources.isEmpty {
+                shard.metrics.clearing(of: shard.group, breakCount: 0, obstacleCount: 0)
+            }
             for (_, actor) in active { actor.end() }
         }
     }
@@ -193,7 +211,7 @@ actor ShardGateway: LoopActor {
         let link = usableLink(isLive: payment.isLive)
         let currencies = link.flatMap { links?.options(of: $0)?.currencies }
         let context = DecisionContext(
-            now: nextStamp(), link: link, fees: fees,
+            now: now(isLive: payment.isLive), link: link, fees: fees,
             offer: options.offer(isLive: payment.isLive), refundMaximum: refundMaximum,
             currencies: currencies ?? .standard, allowsSecondForms: host.clusterVersion >= .second)
         return payment.decide(command, in: context, traces: &traces)
@@ -258,14 +276,25 @@ actor ShardGateway: LoopActor {
         for event in events {
             switch event {
             case .payment(let scope, _, _):
-                deliveries.onLoop { $0.eventsCommitted(of: FeedOwner(scope)) }
+                deliveries.onLoop { $0.eventsCommitted(of: MerchantMode(scope)) }
             case .recordChanged(let record, _?):
-                deliveries.onLoop { $0.eventsCommitted(of: FeedOwner(record)) }
+                deliveries.onLoop { $0.eventsCommitted(of: MerchantMode(record)) }
+            case .balanceTold(let balance):
+                deliveries.onLoop { $0.eventsCommitted(of: balance.owner) }
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
-                .recordChanged, .delivered, .cardsResealed, .erased:
+                .recordChanged, .delivered, .cardsResealed, .erased, .testClock, .stored:
                 continue
             }
         }
+    }
+
+    /// Moves the test clock forward, and commits that. Every entry has the lead, so that no decision
+    /// by the new time is committed without it.
+    func setTestClock(lead: Int64) async -> Bool {
+        testLead = max(testLead, lead)
+        guard await proposeCertainly([]) else { return false }
+        await deliveries?.clockMoved()
+        return true
     }
 
     func webhookAnswered(_ answer: WebhookAnswer) { metrics.webhookAnswered(answer) }
@@ -334,6 +363,7 @@ actor ShardGateway: LoopActor {
     func passToMerchant(_ request: MerchantRequest) async -> CommandReply {
         guard loop.now < request.deadline else { return .failure(.unavailable) }
         if request.isOfThirdVersion { host.prove(.third) }
+        if case .object(.money) = request.command { host.prove(.fifth) }
         let merchant = merchant(request.merchant)
         let reply = await merchant.reserveKey(for: request)
         passivate(merchant)

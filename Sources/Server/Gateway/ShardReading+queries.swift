@@ -40,10 +40,11 @@ extension Replica where Machine == GatewayMachine {
         case .parts(let page):
             return await answer(page, by: asker)
         case .event(let number):
-            let event = await event(number, of: FeedOwner(asker))
+            let event = await event(number, of: MerchantMode(asker))
             return .events(event.map { [$0] } ?? [], hasMore: false)
         case .events(let page):
             return await answer(page, by: asker)
+        case .money(let query): return await answer(query, of: MerchantMode(asker))
         case .search(let page):
             return await answer(page, by: asker)
         }
@@ -107,7 +108,7 @@ extension Replica where Machine == GatewayMachine {
     }
 
     private func answer(_ page: EventPage, by asker: MerchantAsker) async -> QueryReply {
-        let owner = FeedOwner(asker)
+        let owner = MerchantMode(asker)
         guard let found = await lines(page, of: owner) else { return .failure(.searchTooWide) }
         var events: [MerchantEvent] = []
         for (number, line) in found.prefix(page.limit) {
@@ -119,7 +120,7 @@ extension Replica where Machine == GatewayMachine {
     }
 }
 
-extension FeedOwner {
+extension MerchantMode {
     init(_ asker: MerchantAsker) {
         self.init(merchant: asker.merchant, isLive: asker.isLive)
     }
@@ -128,7 +129,7 @@ extension FeedOwner {
 extension Array {
     /// A page out of rows that have one more than its limit if there are more. The extra row is at
     /// the far end: the oldest, or the newest for a page before its cursor.
-    fileprivate func page(_ limit: Int, isBefore: Bool) -> ([Element], hasMore: Bool) {
+    func page(_ limit: Int, isBefore: Bool) -> ([Element], hasMore: Bool) {
         (Array(isBefore ? suffix(limit) : prefix(limit)), count > limit)
     }
 }

@@ -195,7 +195,8 @@ extension TransactionActor {
         case .answered(let answer, _):
             switch LinkMessages.read(answer, to: effect, isRepeat: isRepeat) {
             case .acknowledged:
-                return .effectAcknowledged(number: effect.number)
+                return .effectAcknowledged(
+                    number: effect.number, isDeferred: LinkMessages.isDeferred(answer))
             case .refused(let code):
                 return .effectRefused(number: effect.number, responseCode: code)
             case .repeatLater:

@@ -342,6 +342,16 @@ actor TransactionActor: LoopActor {
         }
     }
 
+    /// Takes the mailbox for an entry that changes several payments.
+    func hold() async { _ = await enterMailbox(isInternal: true) }
+
+    /// Gives it back. The entry may have brought the outcome that a command waits for.
+    func release() async {
+        leaveMailbox()
+        if !pendingCommands.isEmpty { await advance(nil) }
+        await shard.passivate(self)
+    }
+
     private func leaveMailbox() {
         mailbox.leave()
     }

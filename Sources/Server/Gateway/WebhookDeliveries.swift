@@ -45,11 +45,13 @@ actor WebhookDeliveries: LoopActor {
         var isChanged = false
         var timer: (any LoopTimer)?
 
-        var owner: FeedOwner { FeedOwner(merchant: endpoint.merchant, isLive: endpoint.isLive) }
+        var owner: MerchantMode {
+            MerchantMode(merchant: endpoint.merchant, isLive: endpoint.isLive)
+        }
     }
 
     private var lanes: [EndpointID: Lane] = [:]
-    private var lanesByOwner: [FeedOwner: [EndpointID]] = [:]
+    private var lanesByOwner: [MerchantMode: [EndpointID]] = [:]
     private var isCommitDue = false
 
     /// Messages to one endpoint at a time: with answers after 100 ms, 320 events a second. When
@@ -90,7 +92,7 @@ actor WebhookDeliveries: LoopActor {
     }
 
     private func add(_ endpoint: WebhookEndpoint, skipsOldEvents: Bool) async {
-        let owner = FeedOwner(merchant: endpoint.merchant, isLive: endpoint.isLive)
+        let owner = MerchantMode(merchant: endpoint.merchant, isLive: endpoint.isLive)
         let end = await shard.replica.feed(owner).next
         let key = AggregateKey.delivery(endpoint.id, in: shard.group)
         var progress = DeliveryProgress(endpoint: endpoint.id, next: end)
@@ -103,18 +105,28 @@ actor WebhookDeliveries: LoopActor {
     }
 
     /// Events of a merchant were committed.
-    func eventsCommitted(of owner: FeedOwner) {
+    func eventsCommitted(of owner: MerchantMode) {
         for id in lanesByOwner[owner] ?? [] { advance(id) }
     }
 
     /// Sends an event once more; false without such an endpoint.
     func resend(_ number: UInt64, to id: EndpointID) async -> Bool {
-        let now = await shard.nextStamp()
+        let now = await now(of: id)
         guard lanes[id] != nil else { return false }
         lanes[id]!.progress.resend(number, at: now)
         noteChange(of: id)
         advance(id)
         return true
+    }
+
+    /// Retries of test mode may be due.
+    func clockMoved() {
+        for id in lanes.keys.sorted() { advance(id) }
+    }
+
+    /// Retries go by the clock of their mode; signatures by the real one, as merchants check it.
+    private func now(of id: EndpointID) async -> Timestamp {
+        await shard.now(isLive: lanes[id]?.endpoint.isLive ?? true)
     }
 
     // MARK: Sending
@@ -126,7 +138,7 @@ actor WebhookDeliveries: LoopActor {
 
     private func work(on id: EndpointID) async {
         await read(for: id)
-        let now = await shard.nextStamp()
+        let now = await now(of: id)
         if lanes[id]?.progress.correctTimes(at: now) == true { noteChange(of: id) }
         guard let lane = lanes[id], !shard.hasEnded else { return }
         let open = lane.progress.waiting.filter { !lane.inFlight.contains($0.number) }
@@ -158,7 +170,7 @@ actor WebhookDeliveries: LoopActor {
             let next = lane.progress.next
             guard next < (await shard.replica.feed(lane.owner)).next else { return }
             let page = await shard.replica.page(with: next, of: lane.owner)
-            let now = await shard.nextStamp()
+            let now = await now(of: id)
             guard lanes[id] != nil else { return }
             noteChange(of: id)
             guard let page, let lines = try? page.lines() else {
@@ -181,7 +193,7 @@ actor WebhookDeliveries: LoopActor {
             answer = await send(event, one, to: lane.endpoint)
             await shard.webhookAnswered(answer)
         }
-        let now = await shard.nextStamp()
+        let now = await now(of: id)
         let chance = await shard.chance()
         guard lanes[id] != nil else { return }
         lanes[id]!.inFlight.remove(one.number)

@@ -10,7 +10,7 @@ import struct Environment.SocketAddress
 public struct AdminEndpoint: Sendable {
     /// Counters that live elsewhere, as text in the registry's format.
     public typealias Supplement = @Sendable () async -> String
-    /// All payments in their present state, as lines: the returned function gives the next portion
+    /// All objects in their present state, as lines: the returned function gives the next portion
     /// of them, and nil at the end. Nil when this node does not have the present state.
     public typealias Dump = @Sendable () async -> (@Sendable () async -> [UInt8]?)?
 
@@ -50,7 +50,7 @@ public struct AdminEndpoint: Sendable {
     let supplement: Supplement
     let lagNanoseconds: @Sendable () -> Int64
     let unreadyReasons: @Sendable () async -> [String]
-    let payments: Dump?
+    let dumps: [String: Dump]
     let sections: [String: Section]
 
     /// - Parameters:
@@ -58,25 +58,25 @@ public struct AdminEndpoint: Sendable {
     /// - lagNanoseconds: The loop's delay, without using the loop.
     /// - unreadyReasons: The reasons why the process is not ready, a line each; empty when it is.
     ///   Asks the loop.
-    /// - payments: The answer to `/admin/payments`; nil for a process without payments.
+    /// - dumps: By their paths, such as `/admin/payments`.
     ///   - sections: By their names in the path.
     public init(
         metrics: MetricRegistry, supplement: @escaping Supplement,
         lagNanoseconds: @escaping @Sendable () -> Int64,
-        unreadyReasons: @escaping @Sendable () async -> [String], payments: Dump? = nil,
+        unreadyReasons: @escaping @Sendable () async -> [String], dumps: [String: Dump] = [:],
         sections: [String: Section]
     ) {
         self.metrics = metrics
         self.supplement = supplement
         self.lagNanoseconds = lagNanoseconds
         self.unreadyReasons = unreadyReasons
-        self.payments = payments
+        self.dumps = dumps
         self.sections = sections
     }
 
     /// The available paths, for an answer to an unknown one.
     var paths: [String] {
-        ["/livez", "/readyz", "/metrics"] + (payments == nil ? [] : ["/admin/payments"])
+        ["/livez", "/readyz", "/metrics"] + dumps.keys.sorted()
             + sections.keys.sorted().map { "/admin/\($0)" }
     }
 }
@@ -116,7 +116,7 @@ struct AdminResponder: HTTPResponder {
                 .ok, endpoint.metrics.exposition() + supplement,
                 type: "text/plain; version=0.0.4; charset=utf-8")
         default:
-            guard let section, path.count == 3 else { return try await payments(request.uri.path) }
+            guard let section, path.count == 3 else { return try await dump(request.uri.path) }
             guard !isStuck else { return .text(.serviceUnavailable, "stuck\n") }
             guard let page = await section.page(Self.parameters(of: request)) else {
                 return .text(.serviceUnavailable, "a shard does not answer now: ask again\n")
@@ -160,12 +160,12 @@ struct AdminResponder: HTTPResponder {
         return SocketAddress(authority)?.isLoopback != true
     }
 
-    private func payments(_ path: String) async throws -> Response {
-        guard path == "/admin/payments", let payments = endpoint.payments else {
+    private func dump(_ path: String) async throws -> Response {
+        guard let dump = endpoint.dumps[path] else {
             let paths = endpoint.paths.joined(separator: ", ")
             return .text(.notFound, "no such page: \(paths)\n")
         }
-        guard let next = await payments() else {
+        guard let next = await dump() else {
             return .text(.serviceUnavailable, "not up to date with its peers: ask again\n")
         }
         return Response(

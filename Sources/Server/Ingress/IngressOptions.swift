@@ -25,6 +25,8 @@ public struct IngressOptions: Sendable {
     public var idleTimeout = Duration.seconds(75)
     /// How long the whole body may take to come.
     public var bodyTimeout = Duration.seconds(20)
+    /// The same for a file: 5 MB at half a megabit a second.
+    public var uploadTimeout = Duration.seconds(80)
 
     public init(address: SocketAddress) {
         self.address = address

@@ -11,6 +11,7 @@ public struct MerchantEndpoint: Sendable {
     let now: @Sendable () -> MonotonicInstant
     let duration: MetricRegistry.Histogram
     let refusals: MetricRegistry.Counter
+    let uploads = UploadSlots()
 
     /// - Parameters:
     ///   - now: The boot-time clock of the node's loop, from any thread.
@@ -64,10 +65,16 @@ struct MerchantResponder: HTTPResponder {
                 unread: request.body, on: context)
         } else {
             do {
+                guard !request.isUpload || endpoint.uploads.take() else {
+                    throw RequestRefusal.tooManyUploads
+                }
+                defer { if request.isUpload { endpoint.uploads.release() } }
                 let body = try await body(of: request, since: receivedAt, context.channel)
                 let answer = await endpoint.service.respond(
                     to: APIRequest(
-                        request.head, body: body, receivedAt: receivedAt, channel: context.channel,
+                        request.head, body: body,
+                        receivedAt: request.isUpload ? endpoint.now() : receivedAt,
+                        channel: context.channel,
                         origin: origin(of: request)))
                 // Ordered by a merchant of test mode.
                 if answer.status == 0 { context.channel.close(promise: nil) }
@@ -83,14 +90,18 @@ struct MerchantResponder: HTTPResponder {
     }
 
     /// The answer to a request whose body must not be read here. Uses the loop only where some
-    /// merchant's cards have to stay elsewhere.
+    /// merchant's cards have to stay elsewhere, and for uploads.
     private func misdirection(
         of request: Request, _ receivedAt: MonotonicInstant, _ channel: any Channel
     ) async -> APIResponse? {
-        guard endpoint.service.hasForeignMerchants, request.method == .post else { return nil }
-        return await endpoint.service.misdirection(
-            of: APIRequest(
-                request.head, body: SensitiveBytes(), receivedAt: receivedAt, channel: channel))
+        guard endpoint.service.hasForeignMerchants || request.isUpload, request.method == .post
+        else { return nil }
+        let head = APIRequest(
+            request.head, body: SensitiveBytes(), receivedAt: receivedAt, channel: channel)
+        if request.isUpload, let answer = await endpoint.service.refusal(ofUpload: head) {
+            return answer
+        }
+        return await endpoint.service.misdirection(of: head)
     }
 
     /// Why a request is refused before its body is read; nil when it is not.
@@ -104,7 +115,12 @@ struct MerchantResponder: HTTPResponder {
         guard request.headers.tokens(of: .expect).allSatisfy({ $0 == "100-continue" }) else {
             return .expectationUnknown
         }
-        return announcedByteCount(request) <= options.bodyByteCountMax ? nil : .bodyTooLarge
+        return refusal(of: request, byteCount: announcedByteCount(request))
+    }
+
+    private func refusal(of request: Request, byteCount: Int) -> RequestRefusal? {
+        if request.isUpload { return byteCount <= Upload.bodyByteCountMax ? nil : .fileTooLarge }
+        return byteCount <= options.bodyByteCountMax ? nil : .bodyTooLarge
     }
 
     private func announcedByteCount(_ request: Request) -> Int {
@@ -120,11 +136,14 @@ struct MerchantResponder: HTTPResponder {
         let bytes = SensitiveBytes(capacity: announcedByteCount(request))
         for try await part in request.body {
             defer { part.wipe() }
-            guard bytes.count + part.readableBytes <= options.bodyByteCountMax else {
-                throw RequestRefusal.bodyTooLarge
+            if let refusal = refusal(of: request, byteCount: bytes.count + part.readableBytes) {
+                throw refusal
             }
             // A body that stops coming is ended by the idle timeout, one that trickles here.
-            guard endpoint.now() - start < options.bodyTimeout else {
+            guard
+                endpoint.now() - start
+                    < (request.isUpload ? options.uploadTimeout : options.bodyTimeout)
+            else {
                 throw RequestRefusal.bodyTooSlow
             }
             bytes.append(part.readableBytesView)
@@ -165,6 +184,8 @@ struct MerchantResponder: HTTPResponder {
 /// Reasons to reject a request before the API sees it, in the form of the API's errors.
 enum RequestRefusal: Error {
     case bodyTooLarge
+    case fileTooLarge
+    case tooManyUploads
     case bodyTooSlow
     case bodyEncoded
     case expectationUnknown
@@ -175,7 +196,8 @@ enum RequestRefusal: Error {
 
     var status: HTTPResponse.Status {
         switch self {
-        case .bodyTooLarge: .contentTooLarge
+        case .bodyTooLarge, .fileTooLarge: .contentTooLarge
+        case .tooManyUploads: .tooManyRequests
         case .bodyTooSlow: .requestTimeout
         case .bodyEncoded: .unsupportedMediaType
         case .expectationUnknown: .expectationFailed
@@ -189,6 +211,8 @@ enum RequestRefusal: Error {
         let message =
             switch self {
             case .bodyTooLarge: "The request body is too large."
+            case .fileTooLarge: "A file has up to 5 MB."
+            case .tooManyUploads: "Too many files are being uploaded: try again."
             case .bodyTooSlow: "The request body took too long to arrive."
             case .bodyEncoded:
                 "The request body has a Content-Encoding: send it as it is, without compression."

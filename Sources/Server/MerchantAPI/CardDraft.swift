@@ -202,8 +202,7 @@ extension APIError {
             switch feature {
             case .authentication: "whose cardholder is asked in an unusual way (3D Secure)"
             case .riskChecks: "that is judged by its risk of fraud"
-            case .disputes: "that its cardholder disputes"
-            case .delayedRefunds: "whose refund is decided later"
+            case .disputePrograms: "whose dispute a program of its network decides"
             case .inPersonPayments: "at a terminal"
             }
         return .invalid(

@@ -12,9 +12,11 @@ private struct ChargeFacts {
     var decline: Decline?
     var networkStatus = "approved_by_network"
     var outcomeType = "authorized"
+    var addressChecks: (line: String?, postalCode: String?)
 
     init(_ attempt: Attempt, of payment: Payment) {
         hold = attempt.hold
+        if !payment.isLive { addressChecks = TestCards.addressChecks(of: attempt.method.card) }
         amountCaptured = attempt.captured
         switch attempt.state {
         case .authorized:
@@ -68,7 +70,9 @@ extension JSONWriter {
         null("application_fee")
         null("application_fee_amount")
         member("authorization_code", facts.hold?.approval.code)
-        balanceTransaction(of: .charge(attempt), in: payment, expansion["balance_transaction"])
+        transaction("balance_transaction", of: .payment(payment), expansion) {
+            if case .charge(attempt.number, _) = $0 { true } else { false }
+        }
         billingDetails(attempt.method.billing)
         member(
             "calculated_statement_descriptor",
@@ -145,8 +149,8 @@ extension JSONWriter {
             member("capture_before", hold.expires.seconds)
         }
         object("checks") { writer in
-            writer.null("address_line1_check")
-            writer.null("address_postal_code_check")
+            writer.member("address_line1_check", facts.addressChecks.line)
+            writer.member("address_postal_code_check", facts.addressChecks.postalCode)
             writer.member("cvc_check", facts.verificationCodeCheck(card))
         }
         null("country")

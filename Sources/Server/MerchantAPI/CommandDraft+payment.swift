@@ -142,7 +142,9 @@ extension CommandDraft {
         let mayRedirect = automaticMethods.map { $0.isEnabled && $0.allowsRedirects } ?? false
         if !confirm {
             for name in ["return_url", "off_session", "error_on_requires_action"] {
-                guard try parameters.take(name) == nil else {
+                // Shops send the default too.
+                let value = try parameters.take(name)
+                guard value == nil || name != "return_url" && value?.lowercased() == "false" else {
                     throw .invalid(
                         "The parameter \(name) can only be used with confirm=true.", param: name)
                 }
@@ -150,7 +152,7 @@ extension CommandDraft {
         }
         let hasReturnAddress = parameters.has("return_url")
         let presence = try readPresence(&parameters, in: context)
-        guard !confirm || !mayRedirect || hasReturnAddress else {
+        guard !confirm || !mayRedirect || hasReturnAddress || presence?.isOffSession == true else {
             throw .invalid(
                 "This PaymentIntent is configured to accept payment methods that might redirect "
                     + "your customer off of your page, so you must provide a `return_url`. If you "

@@ -21,6 +21,7 @@ enum CommandDraft: Sendable {
     case createCharge(PaymentTerms, MethodDraft?)
     case updateCharge(PartID, PaymentUpdate)
     case captureCharge(PartID, amount: Int64?)
+    case answerDispute(PartID, DisputeAnswer)
 
     /// The card that has to be sealed before the command can go out.
     var card: CardDraft? {
@@ -34,7 +35,7 @@ enum CommandDraft: Sendable {
         case .object(let draft): draft.card
         case .createPayment, .confirmPayment, .incrementPayment, .capturePayment, .cancelPayment,
             .createRefund, .cancelRefund, .updatePayment, .updateRefund, .createCharge,
-            .updateCharge, .captureCharge:
+            .updateCharge, .captureCharge, .answerDispute:
             nil
         }
     }
@@ -53,7 +54,7 @@ enum CommandDraft: Sendable {
     var isOfFirstVersions: Bool {
         switch self {
         case .updatePayment, .updateRefund, .object, .createToken, .createCharge, .updateCharge,
-            .captureCharge:
+            .captureCharge, .answerDispute:
             false
         case .createPaymentMethod, .createPayment, .confirmPayment, .incrementPayment,
             .capturePayment, .cancelPayment, .createRefund, .cancelRefund:

@@ -3,7 +3,7 @@ import Primitives
 
 extension JSONWriter {
     /// The members of a `customer`, or of what is left of a deleted one.
-    mutating func customer(_ customer: Customer) {
+    mutating func customer(_ customer: Customer, _ expansion: Expansion = .none) {
         member("id", customer.id.description)
         member("object", "customer")
         guard let details = customer.details else { return member("deleted", true) }
@@ -30,6 +30,12 @@ extension JSONWriter {
         member("phone", details.contact.phone)
         array("preferred_locales") { _ in }
         shipping(details.shipping)
+        // Cards are payment methods here, and never sources.
+        if expansion["sources"] != nil {
+            object("sources") {
+                $0.list(url: "/v1/customers/\(customer.id)/sources", hasMore: false) { _ in }
+            }
+        }
         member("tax_exempt", "none")
         null("test_clock")
     }
@@ -65,7 +71,9 @@ extension JSONWriter {
     }
 
     /// The members of an `account`, as far as a merchant's own program needs it.
-    mutating func account(_ id: MerchantID, name: String, created: Timestamp?) {
+    mutating func account(
+        _ id: MerchantID, name: String, created: Timestamp?, plan: PayoutPlan? = nil
+    ) {
         member("id", id.description)
         member("object", "account")
         object("business_profile") { writer in
@@ -78,8 +86,19 @@ extension JSONWriter {
         member("details_submitted", true)
         array("external_accounts") { _ in }
         object("metadata") { _ in }
-        member("payouts_enabled", false)
+        member("payouts_enabled", plan?.accounts.isEmpty == false)
         object("settings") { writer in
+            if let schedule = plan?.schedule {
+                writer.object("payouts") { writer in
+                    writer.member("debit_negative_balances", false)
+                    writer.object("schedule") { writer in
+                        writer.member("delay_days", 1)
+                        writer.member("interval", schedule.rawValue)
+                        if schedule == .monthly { writer.member("monthly_anchor", 1) }
+                        if schedule == .weekly { writer.member("weekly_anchor", "monday") }
+                    }
+                }
+            }
             writer.object("payments") { writer in
                 writer.member("statement_descriptor", name.isEmpty ? nil : name)
             }

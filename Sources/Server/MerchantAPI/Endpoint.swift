@@ -14,6 +14,7 @@ struct Endpoint: Sendable {
     enum Handler: Sendable {
         case command(Command)
         case query(Query)
+        case upload
     }
 
     let method: String
@@ -37,6 +38,8 @@ struct Endpoint: Sendable {
         self.mayCarryCard = mayCarryCard
         self.handler = handler
         segments = address.dropFirst().split(separator: "/").map(String.init)
+        let name = segments[1]
+        resource = APIResource.allCases.first { $0.name == name } ?? .account
     }
 
     static func command(
@@ -52,10 +55,13 @@ struct Endpoint: Sendable {
         Endpoint(method, address, answer, mayCarryCard: false, .query(query))
     }
 
-    /// What a restricted key has to be allowed to use.
-    var resource: APIResource {
-        APIResource.allCases.first { $0.name == segments[1] } ?? .account
+    /// A document may show a card.
+    static func upload(_ method: String, _ address: String) -> Endpoint {
+        Endpoint(method, address, .plain, mayCarryCard: true, .upload)
     }
+
+    /// What a restricted key has to be allowed to use.
+    let resource: APIResource
 
     /// The name of the endpoint in metrics and logs, without ids.
     var template: String { "\(method) \(address)" }

@@ -4,7 +4,7 @@ import Payments
 // parameters (`CommandDraft.swift`), or a query with its answer (`MerchantService+queries.swift`).
 
 extension Endpoint {
-    static let all = [
+    static let all: [Endpoint] = [
         command(
             "POST", "/v1/payment_intents", .paymentIntent, CommandDraft.readPayment,
             mayCarryCard: true),
@@ -22,24 +22,24 @@ extension Endpoint {
         command(
             "POST", "/v1/payment_intents/:id", .paymentIntent, CommandDraft.readPaymentChange,
             mayCarryCard: true),
-        query("GET", "/v1/payment_intents", .paymentIntentList, MerchantService.paymentIntents),
+        query("GET", "/v1/payment_intents", .list(.paymentIntent), MerchantService.paymentIntents),
         query(
-            "GET", "/v1/payment_intents/search", .paymentIntentList,
+            "GET", "/v1/payment_intents/search", .list(.paymentIntent),
             MerchantService.searchPayments),
         query("GET", "/v1/payment_intents/:id", .paymentIntent, MerchantService.paymentIntent),
         command(
             "POST", "/v1/payment_methods", .paymentMethod, CommandDraft.readPaymentMethod,
             mayCarryCard: true),
         query("GET", "/v1/payment_methods/:id", .paymentMethod, MerchantService.paymentMethod),
-        query("GET", "/v1/payment_methods", .paymentMethodList, MerchantService.paymentMethods),
+        query("GET", "/v1/payment_methods", .list(.paymentMethod), MerchantService.paymentMethods),
         command(
             "POST", "/v1/payment_methods/:id", .paymentMethod, CommandDraft.readMethodChange),
         command(
             "POST", "/v1/payment_methods/:id/attach", .paymentMethod, CommandDraft.readAttachment),
         command(
             "POST", "/v1/payment_methods/:id/detach", .paymentMethod, CommandDraft.readDetachment),
-        query("GET", "/v1/charges", .chargeList, MerchantService.charges),
-        query("GET", "/v1/charges/search", .chargeList, MerchantService.searchCharges),
+        query("GET", "/v1/charges", .list(.charge), MerchantService.charges),
+        query("GET", "/v1/charges/search", .list(.charge), MerchantService.searchCharges),
         query("GET", "/v1/charges/:id", .charge, MerchantService.charge),
         command("POST", "/v1/charges", .charge, CommandDraft.readCharge),
         command("POST", "/v1/charges/:id", .charge, CommandDraft.readChargeChange),
@@ -49,7 +49,7 @@ extension Endpoint {
         query("GET", "/v1/tokens/:id", .plain, MerchantService.token),
         command("POST", "/v1/refunds", .refund, CommandDraft.readRefund),
         command("POST", "/v1/refunds/:id/cancel", .refund, CommandDraft.readRefundCancellation),
-        query("GET", "/v1/refunds", .refundList, MerchantService.refunds),
+        query("GET", "/v1/refunds", .list(.refund), MerchantService.refunds),
         query("GET", "/v1/refunds/:id", .refund, MerchantService.refund),
         command("POST", "/v1/refunds/:id", .refund, CommandDraft.readRefundChange),
         command(
@@ -65,13 +65,13 @@ extension Endpoint {
         query("GET", "/v1/setup_intents", .plain, MerchantService.setupIntents),
         query("GET", "/v1/setup_intents/:id", .plain, MerchantService.setupIntent),
         command("POST", "/v1/customers", .customer, CommandDraft.readCustomer),
-        query("GET", "/v1/customers", .plain, MerchantService.customers),
+        query("GET", "/v1/customers", .list(.customer), MerchantService.customers),
         query("GET", "/v1/customers/search", .plain, MerchantService.searchCustomers),
         query("GET", "/v1/customers/:id", .customer, MerchantService.customer),
         command("POST", "/v1/customers/:id", .customer, CommandDraft.readCustomerChange),
         command("DELETE", "/v1/customers/:id", .plain, CommandDraft.readCustomerDeletion),
         query(
-            "GET", "/v1/customers/:id/payment_methods", .paymentMethodList,
+            "GET", "/v1/customers/:id/payment_methods", .list(.paymentMethod),
             MerchantService.customerMethods),
         query("GET", "/v1/events", .plain, MerchantService.events),
         query("GET", "/v1/events/:id", .plain, MerchantService.event),
@@ -84,6 +84,29 @@ extension Endpoint {
             "DELETE", "/v1/webhook_endpoints/:id", .plain, CommandDraft.readEndpointDeletion),
         command(
             "POST", "/v1/webhook_endpoints/:id/roll_secret", .plain, CommandDraft.readSecretChange),
+        query("GET", "/v1/balance", .plain, MerchantService.balance),
+        query(
+            "GET", "/v1/balance_transactions", .list(.balanceTransaction),
+            MerchantService.transactions),
+        query(
+            "GET", "/v1/balance_transactions/:id", .balanceTransaction, MerchantService.transaction),
+        command("POST", "/v1/payouts", .payout, CommandDraft.readPayout),
+        command("POST", "/v1/payouts/:id", .payout, CommandDraft.readPayoutChange),
+        command("POST", "/v1/payouts/:id/cancel", .payout, CommandDraft.readPayoutCancellation),
+        query("GET", "/v1/payouts", .list(.payout), MerchantService.payouts),
+        query("GET", "/v1/payouts/:id", .payout, MerchantService.payout),
+
+        query("GET", "/v1/disputes", .list(.dispute), CaseKind.disputes.listing),
+        query("GET", "/v1/disputes/:id", .dispute, CaseKind.disputes.retrieval),
+        command("POST", "/v1/disputes/:id", .dispute, CommandDraft.readDisputeChange),
+        command("POST", "/v1/disputes/:id/close", .dispute, CommandDraft.readDisputeClosing),
+        query("GET", "/v1/radar/early_fraud_warnings", .list(.dispute), CaseKind.warnings.listing),
+        query("GET", "/v1/radar/early_fraud_warnings/:id", .dispute, CaseKind.warnings.retrieval),
+        upload("POST", "/v1/files"),
+        query("GET", "/v1/files", .plain, MerchantService.files),
+        query("GET", "/v1/files/:id", .plain, MerchantService.file),
+        query("GET", "/v1/files/:id/contents", .plain, MerchantService.fileContents),
+
         query("GET", "/v1/account", .plain, MerchantService.account),
         query("GET", "/v1/accounts/:id", .plain, MerchantService.account),
     ]

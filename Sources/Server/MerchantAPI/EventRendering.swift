@@ -90,6 +90,9 @@ extension JSONWriter {
                 charge(payment.attempts[number], of: payment, .none)
             case (.refund, let number?) where payment.refunds.indices.contains(number):
                 refund(payment.refunds[number], of: payment, .none)
+            case (.dispute, let number?) where payment.disputes.indices.contains(number):
+                dispute(payment.disputes[number], of: payment, .none)
+            case (.fraudWarning, _): fraudWarning(of: payment, .none)
             default: self.payment(payment, .none)
             }
         case .record(let record, let earlier):
@@ -100,16 +103,19 @@ extension JSONWriter {
     }
 
     /// The members of any object that is stored whole.
-    mutating func record(_ record: MerchantRecord) {
+    mutating func record(_ record: MerchantRecord, _ expansion: Expansion = .none) {
         switch record {
         case .account(let account):
             self.account(account.id, name: account.settings.name, created: account.created)
-        case .customer(let customer): self.customer(customer)
+        case .customer(let customer): self.customer(customer, expansion)
         case .method(let method): paymentMethod(method)
         case .endpoint(let endpoint): self.endpoint(endpoint, showsSecret: false)
         case .setupIntent(let intent): setup(intent)
+        case .money(.payout(let payout)): self.payout(payout, expansion)
+        case .money(.file(let file)): self.file(file)
+        case .money(.balance(let balance)): self.balance(balance)
         // Merchants have none.
-        case .auditLine: break
+        case .auditLine, .money(.plan): break
         }
     }
 }
@@ -128,6 +134,9 @@ extension MerchantEvent {
             let payment = before ? earlier ?? payment : payment
             if type.subject == .refund, let part, payment.refunds.indices.contains(part) {
                 return payment.refunds[part].metadata
+            }
+            if type.subject == .dispute, let part, payment.disputes.indices.contains(part) {
+                return payment.disputes[part].metadata
             }
             return payment.terms.metadata
         case .record(let record, let earlier): return (before ? earlier ?? record : record).metadata

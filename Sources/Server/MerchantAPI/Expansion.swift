@@ -82,10 +82,12 @@ struct Expansion: Sendable {
 /// An object of the API, as far as its expandable members go.
 enum ExpandableObject: Sendable {
     case paymentIntent, paymentMethod, charge, refund, balanceTransaction
-    /// The source of a balance transaction: a charge or a refund.
+    /// The source of a balance transaction.
     case balanceSource
-    case paymentIntentList, refundList, chargeList, paymentMethodList
-    case customer
+    indirect case list(ExpandableObject)
+    case customer, payout
+    /// Or a fraud warning.
+    case dispute
     /// One without members that can be shown whole.
     case plain
 
@@ -120,7 +122,7 @@ enum ExpandableObject: Sendable {
             switch name {
             case "payment_intent": .object(.paymentIntent)
             case "balance_transaction": .object(.balanceTransaction)
-            case "refunds": .object(.refundList)
+            case "refunds": .object(.list(.refund))
             case "customer": .object(.customer)
             case "application", "application_fee", "failure_balance_transaction",
                 "invoice", "on_behalf_of", "review", "source_transfer", "transfer":
@@ -131,8 +133,8 @@ enum ExpandableObject: Sendable {
             switch name {
             case "charge": .object(.charge)
             case "payment_intent": .object(.paymentIntent)
-            case "balance_transaction": .object(.balanceTransaction)
-            case "failure_balance_transaction", "source_transfer_reversal", "transfer_reversal":
+            case "balance_transaction", "failure_balance_transaction": .object(.balanceTransaction)
+            case "source_transfer_reversal", "transfer_reversal":
                 .absent
             default: nil
             }
@@ -140,16 +142,28 @@ enum ExpandableObject: Sendable {
             name == "source" ? .object(.balanceSource) : nil
         case .balanceSource:
             ExpandableObject.charge.member(name) ?? ExpandableObject.refund.member(name)
-        case .paymentIntentList:
-            name == "data" ? .object(.paymentIntent) : nil
-        case .refundList:
-            name == "data" ? .object(.refund) : nil
-        case .chargeList:
-            name == "data" ? .object(.charge) : nil
-        case .paymentMethodList:
-            name == "data" ? .object(.paymentMethod) : nil
-        case .customer, .plain:
-            nil
+                ?? ExpandableObject.payout.member(name)
+        case .list(let element): name == "data" ? .object(element) : nil
+        case .payout:
+            switch name {
+            case "balance_transaction", "failure_balance_transaction": .object(.balanceTransaction)
+            case "destination": .object(.plain)
+            case "original_payout", "reversed_by": .absent
+            default: nil
+            }
+        case .dispute:
+            switch name {
+            case "charge": .object(.charge)
+            case "payment_intent": .object(.paymentIntent)
+            default: nil
+            }
+        case .customer:
+            switch name {
+            case "sources": .object(.plain)
+            case "default_source", "test_clock": .absent
+            default: nil
+            }
+        case .plain: nil
         }
     }
 }

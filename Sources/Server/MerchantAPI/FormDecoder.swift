@@ -49,7 +49,9 @@ package enum FormDecoder {
                 continue
             }
             let value = try text(
-                written, of: "value", byteCountMax: valueByteCountMax,
+                written, of: "value",
+                byteCountMax: path[0] == "evidence"
+                    ? Dispute.evidenceTextByteCountMax : valueByteCountMax,
                 param: Parameters.name(of: path))
             entries.append(Parameters.Entry(path: path, value: value))
         }
@@ -126,7 +128,7 @@ package enum FormDecoder {
     }
 
     /// The segments of `a[b][c]`; the last one is empty for `a[]`.
-    private static func path(of name: String) throws(APIError) -> [String] {
+    static func path(of name: String) throws(APIError) -> [String] {
         guard !CardNumber.appears(in: name) else {
             throw .cardNumber(in: "The name of a parameter", param: nil)
         }

@@ -27,14 +27,18 @@ extension MerchantService {
             let caller = try? await caller(of: head, until: head.receivedAt + limits.deadline),
             let error = misdirection(of: route, by: caller, path: head.path)
         else { return nil }
+        return response(error, toHead: head, route.endpoint.template)
+    }
+
+    func response(_ error: APIError, toHead head: APIRequest, _ template: String) -> APIResponse {
         var exchange = Exchange(
             request: head, id: "req_" + Base62.random(14, from: random), deadline: head.receivedAt)
         try? exchange.headers.read(head)
-        count(route.endpoint.template, status: error.status)
+        count(template, status: error.status)
         return exchange.response(Answer(error))
     }
 
-    private func route(of request: APIRequest) throws(APIError) -> Route? {
+    func route(of request: APIRequest) throws(APIError) -> Route? {
         Route(method: request.method, segments: try RequestPath.segments(request.path))
     }
 

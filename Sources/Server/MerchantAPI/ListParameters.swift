@@ -46,19 +46,21 @@ extension Parameters {
     }
 
     /// `created=t`, or its bounds `created[gt|gte|lt|lte]`, in seconds since the Unix epoch.
-    mutating func creationRange() throws(APIError) -> (from: Int64?, through: Int64?) {
-        guard !has("created") else {
-            let moment = try integer("created")
+    mutating func creationRange(_ name: String = "created") throws(APIError) -> (
+        from: Int64?, through: Int64?
+    ) {
+        guard !has(name) else {
+            let moment = try integer(name)
             return (moment, moment)
         }
         // The ends of Int64 stay where they are: nothing was created beyond them.
         func next(_ moment: Int64) -> Int64 { moment == .max ? moment : moment + 1 }
         func previous(_ moment: Int64) -> Int64 { moment == .min ? moment : moment - 1 }
         let lower = [
-            try integer("created[gt]").map(next), try integer("created[gte]"),
+            try integer("\(name)[gt]").map(next), try integer("\(name)[gte]"),
         ].compactMap { $0 }
         let upper = [
-            try integer("created[lt]").map(previous), try integer("created[lte]"),
+            try integer("\(name)[lt]").map(previous), try integer("\(name)[lte]"),
         ].compactMap { $0 }
         return (lower.max(), upper.min())
     }

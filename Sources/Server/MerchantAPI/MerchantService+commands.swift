@@ -201,6 +201,8 @@ extension CommandDraft {
             return .updatePayment(charge.payment, update, method: nil)
         case .captureCharge(let charge, let amount):
             return .capturePayment(charge.payment, amount: amount, isFinal: true)
+        case .answerDispute(let id, let answer):
+            return .answerDispute(id.payment, number: id.number, answer)
         case .object(.createCustomer(let update, let method)):
             return .object(.createCustomer(update, method: method?.source(sealed)))
         case .object(.attachMethod(let method, let customer)):
@@ -236,6 +238,9 @@ extension CommandDraft {
     func answer(_ outcome: Outcome, _ expansion: Expansion) -> Answer {
         switch outcome {
         case .payment(let payment):
+            if case .answerDispute(let id, _) = self, payment.disputes.indices.contains(id.number) {
+                return Answer { $0.dispute(payment.disputes[id.number], of: payment, expansion) }
+            }
             guard let charge = charge(of: payment) else {
                 return Answer { $0.payment(payment, expansion) }
             }
@@ -251,7 +256,7 @@ extension CommandDraft {
         case .record(.method(let method)):
             return Answer { $0.paymentMethod(method, expansion) }
         case .record(let record):
-            return Answer { $0.record(record) }
+            return Answer { $0.record(record, expansion) }
         case .refund(let payment, let number):
             precondition(
                 payment.refunds.indices.contains(number),

@@ -16,37 +16,50 @@ extension MerchantService {
         guard text.isEmpty || text == caller.merchant.description else {
             throw .noSuch("account", text, param: "account", status: 404)
         }
+        var plan: PayoutPlan?
+        if service.gateway.clusterVersion >= .fifth,
+            case .plan(let found)? = try await service.record(.plan, asker)
+        {
+            plan = found
+        }
         if service.gateway.clusterVersion >= .third,
             case .object(.account(let account)?) = try await service.ask(.account, asker)
         {
-            return Answer { $0.record(.account(account)) }
+            return Answer {
+                $0.account(
+                    account.id, name: account.settings.name, created: account.created, plan: plan)
+            }
         }
-        return Answer { $0.account(caller.merchant, name: caller.name, created: nil) }
+        return Answer { $0.account(caller.merchant, name: caller.name, created: nil, plan: plan) }
     }
 
     // MARK: Customers
 
     static func customer(
         _ service: isolated MerchantService, _ text: String, _ parameters: inout Parameters,
-        _: Expansion, _ asker: Asker
+        _ expansion: Expansion, _ asker: Asker
     ) async throws(APIError) -> Answer {
         try parameters.finish()
         let id = try CustomerID.named(text)
         guard case .object(let found?) = try await service.askNew(.customer(id), asker) else {
             throw .noSuch("customer", text, param: "id", status: 404)
         }
-        return Answer { $0.record(found) }
+        return Answer { $0.record(found, expansion) }
     }
 
     static func customers(
         _ service: isolated MerchantService, _: String, _ parameters: inout Parameters,
-        _: Expansion, _ asker: Asker
+        _ expansion: Expansion, _ asker: Asker
     ) async throws(APIError) -> Answer {
         let email = try parameters.text("email", characterCountMax: 512)
         let page = try parameters.objectPage(.customers, "customer", "cus_")
         try parameters.finish(unsupported: ["test_clock"])
-        if let email { return try await service.customers(withEmail: email, page, asker) }
-        return try await service.list(page, url: "/v1/customers", "customer", asker)
+        if let email {
+            return try await service.customers(withEmail: email, page, expansion, asker)
+        }
+        return try await service.list(page, url: "/v1/customers", "customer", asker) {
+            $0.record($1, expansion["data"] ?? .none)
+        }
     }
 
     static func customerMethods(
@@ -304,7 +317,7 @@ extension MerchantService {
 
     /// Searches: as with the public API, the address has to be written as the customer has it.
     private func customers(
-        withEmail email: String, _ page: ObjectPage, _ asker: Asker
+        withEmail email: String, _ page: ObjectPage, _ expansion: Expansion, _ asker: Asker
     ) async throws(APIError) -> Answer {
         guard page.createdFrom == nil, page.createdThrough == nil else {
             throw .invalid("email cannot be combined with created.", param: "created")
@@ -323,10 +336,8 @@ extension MerchantService {
             cursor: cursor)
         guard case .objects(let records, let hasMore) = try await askNew(.search(search), asker)
         else { throw .noSuchCursor("customer", isBefore: false) }
-        return Answer { writer in
-            writer.list(url: "/v1/customers", hasMore: hasMore) { writer in
-                for record in records { writer.object { $0.record(record) } }
-            }
+        return Answer(list: records, url: "/v1/customers", hasMore: hasMore) {
+            $0.record($1, expansion["data"] ?? .none)
         }
     }
 
@@ -366,7 +377,7 @@ extension MerchantService {
         return try await ask(query, asker)
     }
 
-    private func list(
+    func list(
         _ page: ObjectPage, url: String, _ kind: String, _ asker: Asker,
         _ render: (inout JSONWriter, MerchantRecord) -> Void = { $0.record($1) }
     ) async throws(APIError) -> Answer {
@@ -401,7 +412,7 @@ extension PartPage {
         return created >= createdFrom ?? .min && created <= createdThrough ?? .max
     }
 
-    fileprivate var isBefore: Bool { if case .before = cursor { true } else { false } }
+    var isBefore: Bool { if case .before = cursor { true } else { false } }
 }
 
 extension APIError {
@@ -411,7 +422,7 @@ extension APIError {
         message: "This is available once all nodes of this gateway have been updated. Nothing was "
             + "done; please try again later.", shouldRetry: true)
 
-    fileprivate static func noSuchCursor(_ kind: String, isBefore: Bool) -> APIError {
+    static func noSuchCursor(_ kind: String, isBefore: Bool) -> APIError {
         APIError(
             status: 400, kind: .invalidRequest, code: "resource_missing",
             message: "No such \(kind) in this list.",
@@ -420,7 +431,7 @@ extension APIError {
 }
 
 extension Parameters {
-    fileprivate mutating func objectPage(
+    mutating func objectPage(
         _ kind: ObjectPage.Kind, _ name: String, _ prefix: String
     ) throws(APIError) -> ObjectPage {
         let limit = try limit()

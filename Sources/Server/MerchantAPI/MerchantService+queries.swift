@@ -180,7 +180,7 @@ extension MerchantService {
             try parameters.finish()
             return try await service.allRefunds(page, expansion, asker)
         }
-        let filter = try parameters.refundFilter()
+        let filter = try parameters.chargeFilter()
         let limit = try parameters.limit()
         let (after, before) = try parameters.cursor("refund") { PartID(prefix: "re_", $0) }
         let (from, through) = try parameters.creationRange()
@@ -228,8 +228,8 @@ extension Array {
     }
 }
 
-/// Whose refunds a list shows.
-private struct RefundFilter {
+/// The payment or charge whose parts a list shows.
+struct ChargeFilter {
     let payment: PaymentID
     let charge: PartID?
     /// The error when nothing has this id.
@@ -237,7 +237,7 @@ private struct RefundFilter {
 }
 
 extension Parameters {
-    fileprivate mutating func refundFilter() throws(APIError) -> RefundFilter {
+    mutating func chargeFilter() throws(APIError) -> ChargeFilter {
         let charge = try text("charge")
         let payment = try text("payment_intent")
         switch (charge, payment) {
@@ -248,12 +248,12 @@ extension Parameters {
         case (let text?, nil):
             let missing = APIError.noSuch("charge", text, param: "charge", status: 404)
             guard let part = PartID(prefix: "ch_", text) else { throw missing }
-            return RefundFilter(payment: part.payment, charge: part, missing: missing)
+            return ChargeFilter(payment: part.payment, charge: part, missing: missing)
         case (nil, let text?):
             let missing = APIError.noSuch(
                 "payment_intent", text, param: "payment_intent", status: 404)
             guard let id = PaymentID(text) else { throw missing }
-            return RefundFilter(payment: id, charge: nil, missing: missing)
+            return ChargeFilter(payment: id, charge: nil, missing: missing)
         }
     }
 }

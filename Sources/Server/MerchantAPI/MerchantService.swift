@@ -103,11 +103,13 @@ public actor MerchantService {
         try exchange.headers.check(caller)
         try readFault(&exchange, caller)
         if let error = misdirection(of: route, by: caller, path: request.path) { throw error }
+        guard route.endpoint.resource.version <= gateway.clusterVersion else { throw .beingUpdated }
+        let subject = RequestFingerprint.Subject(
+            caller: caller, method: request.method, segments: segments)
+        if case .upload = route.endpoint.handler { return try await upload(exchange, subject) }
         var parameters = try exchange.parameters()
         try parameters.refuseCardNumbers(key: exchange.headers.idempotencyKey)
         let expansion = try Expansion.read(&parameters, root: route.endpoint.answer)
-        let subject = RequestFingerprint.Subject(
-            caller: caller, method: request.method, segments: segments)
         let context = ReadingContext(
             isLive: caller.isLive, merchantName: caller.name,
             now: gateway.agreedTime ?? loop.wallTime,
@@ -117,6 +119,7 @@ public actor MerchantService {
             let draft = try read(route.id, &parameters, context)
             parameters.wipeSecrets()
             return try await send(draft, subject, parameters, expansion, exchange)
+        case .upload: preconditionFailure("an upload has no form")
         case .query(let answer):
             let asker = Asker(caller: caller, deadline: exchange.deadline)
             return try await answer(self, route.id, &parameters, expansion, asker)
@@ -182,7 +185,7 @@ struct Exchange: Sendable {
     /// Puts the headers around an answer that every answer has.
     func response(_ answer: Answer) -> APIResponse {
         var list: [(name: String, value: String)] = [
-            ("Content-Type", "application/json"),
+            ("Content-Type", answer.contentType),
             ("Cache-Control", "no-cache, no-store"),
             ("Request-Id", id),
             ("Stripe-Version", headers.version),
@@ -204,6 +207,7 @@ struct Exchange: Sendable {
 struct Answer: Sendable {
     var status: Int
     var body: [UInt8]
+    var contentType = "application/json"
     var shouldRetry: Bool?
     /// The id of the request that was answered first, when this answer repeats its.
     var replayOf: String?
@@ -214,6 +218,24 @@ struct Answer: Sendable {
     init(_ body: (inout JSONWriter) -> Void) {
         status = 200
         self.body = JSONWriter.object(body)
+    }
+
+    /// 200 with a page of a list.
+    init<Item>(
+        list items: [Item], url: String, hasMore: Bool, _ members: (inout JSONWriter, Item) -> Void
+    ) {
+        self.init { writer in
+            writer.list(url: url, hasMore: hasMore) { writer in
+                for item in items { writer.object { members(&$0, item) } }
+            }
+        }
+    }
+
+    /// 200 with a merchant's bytes, which no browser is to show.
+    init(download bytes: [UInt8]) {
+        status = 200
+        body = bytes
+        contentType = "application/octet-stream"
     }
 
     init(_ error: APIError) {

@@ -18,7 +18,7 @@ extension JSONWriter {
     mutating func customer(_ id: CustomerID?, _ expansion: Expansion) {
         reference("customer", id?.description, expansion["customer"]) { writer, expansion in
             if let whole = id.flatMap(expansion.customer) {
-                writer.customer(whole)
+                writer.customer(whole, expansion)
             } else {
                 writer.member("id", id?.description)
                 writer.member("object", "customer")
@@ -67,15 +67,8 @@ extension Payment {
         PartID(payment: id, number: refund.number).text(prefix: "re_")
     }
 
-    /// `txn_` with the place among the posted entries in base 62: one digit for the first 62.
-    func balanceTransactionID(_ place: Int) -> String {
-        var digits: [UInt8] = []
-        var rest = place
-        repeat {
-            digits.append(Base62.alphabet[rest % 62])
-            rest /= 62
-        } while rest > 0
-        return "txn_" + id.stem.text + String(decoding: digits.reversed(), as: UTF8.self)
+    func disputeID(_ dispute: Dispute) -> String {
+        PartID(payment: id, number: dispute.number).text(prefix: "dp_")
     }
 
     /// The attempt with that number, if it shows as a charge.

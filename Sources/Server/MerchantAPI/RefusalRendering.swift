@@ -6,7 +6,7 @@ extension CommandDraft {
     /// The error for a rejected command. Depends only on the command as it was sent and the
     /// rejection, so that a replay is the same.
     func error(for refusal: Refusal, _ payment: Payment?) -> APIError {
-        if let error = setupError(for: refusal) { return error }
+        if let error = setupError(for: refusal) ?? moneyError(for: refusal) { return error }
         switch refusal {
         case .unexpectedStatus(let operation, let status):
             return .unexpectedStatus(operation, status, payment)
@@ -64,7 +64,7 @@ extension CommandDraft {
         case .currencyMismatch, .noSuchChallenge, .noSuchDispute, .unexpectedDisputeStatus,
             .disputesExhausted, .evidenceTooLarge, .nothingCaptured, .alreadySettled,
             .settlementMismatch, .unexpectedPayoutStatus:
-            // No command of this API leads to them yet.
+            // Worded above, or caused by acquirers alone.
             return .state("The object's state does not allow this operation.", payment)
         }
     }
@@ -178,6 +178,7 @@ extension CommandDraft {
             return .invalid(
                 "The PaymentMethod \(method) belongs to a customer: pass that customer with the "
                     + "PaymentIntent to use it.", param: "customer")
+        case .money(let refusal): return error(for: refusal)
         case .noSuchSetup(let id):
             return .noSuch("setupintent", id.description, param: "intent", status: 404)
         case .endpointsExhausted:
@@ -197,6 +198,7 @@ extension CommandDraft {
                 "payment_intent", id.description, param: "payment_intent", status: 404)
         case .cancelRefund(let id), .updateRefund(let id, _):
             return .noSuch("refund", id.text(prefix: "re_"), param: "id", status: 404)
+        case .answerDispute(let id, _): return CaseKind.disputes.missing(id.text(prefix: "dp_"))
         case .updateCharge(let charge, _), .captureCharge(let charge, _):
             return .noSuch("charge", charge.text(prefix: "ch_"), param: "id", status: 404)
         case .createPaymentMethod, .createPayment, .confirmPayment, .incrementPayment,
@@ -218,7 +220,9 @@ extension CommandDraft {
             id.description
         case .updateCharge(let charge, _), .captureCharge(let charge, _):
             charge.text(prefix: "ch_")
-        case .createPaymentMethod, .createPayment, .object, .createToken, .createCharge: ""
+        case .createPaymentMethod, .createPayment, .object, .createToken, .createCharge,
+            .answerDispute:
+            ""
         }
     }
 
@@ -227,7 +231,7 @@ extension CommandDraft {
         case .capturePayment: "amount_to_capture"
         case .createPaymentMethod, .createPayment, .confirmPayment, .incrementPayment,
             .cancelPayment, .createRefund, .cancelRefund, .updatePayment, .updateRefund, .object,
-            .createToken, .createCharge, .updateCharge, .captureCharge:
+            .createToken, .createCharge, .updateCharge, .captureCharge, .answerDispute:
             "amount"
         }
     }

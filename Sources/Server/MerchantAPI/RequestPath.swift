@@ -28,7 +28,22 @@ enum RequestPath {
         return segments
     }
 
+    /// Products of the public API that are no part of a gateway, by their first segments.
+    private static let foreign: [(name: String, segments: [Substring])] = [
+        ("Subscriptions", ["subscriptions", "subscription_items", "subscription_schedules"]),
+        ("Invoices", ["invoices", "invoiceitems", "credit_notes", "quotes"]),
+        ("Prices and products", ["prices", "plans", "products", "coupons", "tax_rates"]),
+        (
+            "Connect's accounts and transfers",
+            ["accounts", "account_links", "application_fees", "transfers", "topups"]
+        ),
+    ]
+
     static func unrecognized(_ request: APIRequest) -> APIError {
+        let resource = request.path.split(separator: "/").dropFirst().first ?? ""
+        let refusal = foreign.first { $0.segments.contains(resource) }.map {
+            "\($0.name) are not supported by this gateway."
+        }
         let lacksID = request.path.utf8.last == UInt8(ascii: "/") || request.path.contains("//")
         let remedy =
             lacksID
@@ -39,6 +54,6 @@ enum RequestPath {
         return APIError(
             status: 404, kind: .invalidRequest,
             message: "Unrecognized request URL (\(request.shownMethod): "
-                + "\(APIError.shown(request.path))). \(remedy)")
+                + "\(APIError.shown(request.path))). \(refusal ?? remedy)")
     }
 }

@@ -305,6 +305,13 @@ paths:
     get:
       operationId: getCustomer
       parameters:
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema:
+            type: array
+            items: {type: string, enum: [default_source, sources]}
         - $ref: "#/components/parameters/customerId"
       responses:
         "200": {$ref: "#/components/responses/CustomerOrDeleted"}
@@ -1531,6 +1538,569 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         4XX: {$ref: "#/components/responses/Refused"}
 
+  /v1/balance:
+    parameters: *headers
+    get:
+      operationId: getBalance
+      responses:
+        "200": {$ref: "#/components/responses/Balance"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/balance_transactions:
+    parameters: *headers
+    get:
+      operationId: listBalanceTransactions
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - name: currency
+          in: query
+          schema: {$ref: "#/components/schemas/CurrencyParameter"}
+        - name: payout
+          in: query
+          schema: {$ref: "#/components/schemas/PayoutId"}
+        - name: source
+          in: query
+          schema: {type: string}
+        - name: type
+          in: query
+          schema: {type: string}
+        - name: starting_after
+          in: query
+          schema: {$ref: "#/components/schemas/BalanceTransactionId"}
+        - name: ending_before
+          in: query
+          schema: {$ref: "#/components/schemas/BalanceTransactionId"}
+        - name: created
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/TimeRange"}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema:
+            type: array
+            items: {type: string, enum: [data.source]}
+      responses:
+        "200": {$ref: "#/components/responses/BalanceTransactionList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/balance_transactions/{id}:
+    parameters: *headers
+    get:
+      operationId: getBalanceTransaction
+      parameters:
+        - name: id
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/BalanceTransactionId"}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema:
+            type: array
+            items: {type: string, enum: [source]}
+      responses:
+        "200": {$ref: "#/components/responses/BalanceTransaction"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/disputes:
+    parameters: *headers
+    get:
+      operationId: listDisputes
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - name: charge
+          in: query
+          schema: {$ref: "#/components/schemas/ChargeId"}
+        - name: payment_intent
+          in: query
+          schema: {$ref: "#/components/schemas/PaymentIntentId"}
+        - name: starting_after
+          in: query
+          schema: {$ref: "#/components/schemas/DisputeId"}
+        - name: ending_before
+          in: query
+          schema: {$ref: "#/components/schemas/DisputeId"}
+        - name: created
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/TimeRange"}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema:
+            type: array
+            items: {type: string, enum: [data.charge, data.payment_intent]}
+      responses:
+        "200": {$ref: "#/components/responses/DisputeList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/disputes/{id}:
+    parameters: *headers
+    get:
+      operationId: getDispute
+      parameters:
+        - name: id
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/DisputeId"}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema:
+            type: array
+            items: {type: string, enum: [charge, payment_intent]}
+      responses:
+        "200": {$ref: "#/components/responses/Dispute"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+    post:
+      operationId: updateDispute
+      parameters:
+        - name: id
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/DisputeId"}
+        - $ref: "#/components/parameters/Idempotency-Key"
+      requestBody:
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                evidence: {$ref: "#/components/schemas/EvidenceParameter"}
+                submit: {type: boolean}
+                metadata: {$ref: "#/components/schemas/MetadataParameter"}
+                expand:
+                  type: array
+                  items: {type: string, enum: [charge, payment_intent]}
+            encoding:
+              evidence: {style: deepObject, explode: true}
+              metadata: {style: deepObject, explode: true}
+              expand: {style: deepObject, explode: true}
+      responses:
+        "200": {$ref: "#/components/responses/Dispute"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/disputes/{id}/close:
+    parameters: *headers
+    post:
+      operationId: closeDispute
+      parameters:
+        - name: id
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/DisputeId"}
+        - $ref: "#/components/parameters/Idempotency-Key"
+      requestBody:
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                expand:
+                  type: array
+                  items: {type: string, enum: [charge, payment_intent]}
+            encoding:
+              expand: {style: deepObject, explode: true}
+      responses:
+        "200": {$ref: "#/components/responses/Dispute"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/files:
+    parameters: *headers
+    get:
+      operationId: listFiles
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - name: purpose
+          in: query
+          schema: {type: string, enum: [dispute_evidence]}
+        - name: starting_after
+          in: query
+          schema: {$ref: "#/components/schemas/FileId"}
+        - name: ending_before
+          in: query
+          schema: {$ref: "#/components/schemas/FileId"}
+        - name: created
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/TimeRange"}
+      responses:
+        "200": {$ref: "#/components/responses/FileList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+    post:
+      operationId: createFile
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+      requestBody:
+        required: true
+        content:
+          multipart/form-data:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [purpose, file]
+              properties:
+                purpose: {type: string, enum: [dispute_evidence]}
+                file: {description: "PDF, JPEG or PNG, up to 5 MB.", type: string, format: binary}
+      responses:
+        "200": {$ref: "#/components/responses/File"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "421": {$ref: "#/components/responses/Misdirected"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/files/{id}:
+    parameters: *headers
+    get:
+      operationId: getFile
+      parameters:
+        - name: id
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/FileId"}
+      responses:
+        "200": {$ref: "#/components/responses/File"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/files/{id}/contents:
+    parameters: *headers
+    get:
+      operationId: getFileContents
+      parameters:
+        - name: id
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/FileId"}
+      responses:
+        "200":
+          description: The bytes of the file.
+          content: {application/octet-stream: {}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/payouts:
+    parameters: *headers
+    get:
+      operationId: listPayouts
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - name: arrival_date
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/TimeRange"}
+        - name: destination
+          in: query
+          schema: {type: string}
+        - name: status
+          in: query
+          schema: {type: string, enum: [pending, in_transit, paid, failed, canceled]}
+        - name: starting_after
+          in: query
+          schema: {$ref: "#/components/schemas/PayoutId"}
+        - name: ending_before
+          in: query
+          schema: {$ref: "#/components/schemas/PayoutId"}
+        - name: created
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/TimeRange"}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema:
+            type: array
+            items:
+              type: string
+              enum: [data.balance_transaction, data.destination, data.failure_balance_transaction]
+      responses:
+        "200": {$ref: "#/components/responses/PayoutList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+    post:
+      operationId: createPayout
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [amount, currency]
+              properties:
+                amount: {$ref: "#/components/schemas/PositiveAmount"}
+                currency: {$ref: "#/components/schemas/CurrencyParameter"}
+                description: {$ref: "#/components/schemas/ShortText"}
+                method: {type: string, enum: [standard]}
+                source_type: {type: string, enum: [card]}
+                metadata: {$ref: "#/components/schemas/MetadataParameter"}
+                expand:
+                  type: array
+                  items:
+                    type: string
+                    enum: [balance_transaction, destination, failure_balance_transaction]
+            encoding:
+              metadata: {style: deepObject, explode: true}
+              expand: {style: deepObject, explode: true}
+      responses:
+        "200": {$ref: "#/components/responses/Payout"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/payouts/{id}:
+    parameters: *headers
+    get:
+      operationId: getPayout
+      parameters:
+        - name: id
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/PayoutId"}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema:
+            type: array
+            items:
+              type: string
+              enum: [balance_transaction, destination, failure_balance_transaction]
+      responses:
+        "200": {$ref: "#/components/responses/Payout"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+    post:
+      operationId: updatePayout
+      parameters:
+        - name: id
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/PayoutId"}
+        - $ref: "#/components/parameters/Idempotency-Key"
+      requestBody:
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                metadata: {$ref: "#/components/schemas/MetadataParameter"}
+                expand:
+                  type: array
+                  items:
+                    type: string
+                    enum: [balance_transaction, destination, failure_balance_transaction]
+            encoding:
+              metadata: {style: deepObject, explode: true}
+              expand: {style: deepObject, explode: true}
+      responses:
+        "200": {$ref: "#/components/responses/Payout"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/payouts/{id}/cancel:
+    parameters: *headers
+    post:
+      operationId: cancelPayout
+      parameters:
+        - name: id
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/PayoutId"}
+        - $ref: "#/components/parameters/Idempotency-Key"
+      requestBody:
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                expand:
+                  type: array
+                  items:
+                    type: string
+                    enum: [balance_transaction, destination, failure_balance_transaction]
+            encoding:
+              expand: {style: deepObject, explode: true}
+      responses:
+        "200": {$ref: "#/components/responses/Payout"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/radar/early_fraud_warnings:
+    parameters: *headers
+    get:
+      operationId: listFraudWarnings
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - name: charge
+          in: query
+          schema: {$ref: "#/components/schemas/ChargeId"}
+        - name: payment_intent
+          in: query
+          schema: {$ref: "#/components/schemas/PaymentIntentId"}
+        - name: starting_after
+          in: query
+          schema: {$ref: "#/components/schemas/FraudWarningId"}
+        - name: ending_before
+          in: query
+          schema: {$ref: "#/components/schemas/FraudWarningId"}
+        - name: created
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/TimeRange"}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema:
+            type: array
+            items: {type: string, enum: [data.charge, data.payment_intent]}
+      responses:
+        "200": {$ref: "#/components/responses/FraudWarningList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/radar/early_fraud_warnings/{id}:
+    parameters: *headers
+    get:
+      operationId: getFraudWarning
+      parameters:
+        - name: id
+          in: path
+          required: true
+          schema: {$ref: "#/components/schemas/FraudWarningId"}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema:
+            type: array
+            items: {type: string, enum: [charge, payment_intent]}
+      responses:
+        "200": {$ref: "#/components/responses/FraudWarning"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
 components:
   securitySchemes:
     basic:
@@ -1811,6 +2381,72 @@ components:
       content:
         application/json:
           schema: {$ref: "#/components/schemas/WebhookEndpointList"}
+    Balance:
+      description: Balance.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Balance"}
+    BalanceTransaction:
+      description: Balance transaction.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/BalanceTransaction"}
+    Payout:
+      description: Payout.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Payout"}
+    Dispute:
+      description: Dispute.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Dispute"}
+    FraudWarning:
+      description: Fraud warning.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/FraudWarning"}
+    File:
+      description: File.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/File"}
+    BalanceTransactionList:
+      description: Balance transaction list.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/BalanceTransactionList"}
+    PayoutList:
+      description: Payout list.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/PayoutList"}
+    DisputeList:
+      description: Dispute list.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/DisputeList"}
+    FraudWarningList:
+      description: Fraud warning list.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/FraudWarningList"}
+    FileList:
+      description: File list.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/FileList"}
     BadRequest:
       description: Invalid parameters, or the object's state does not allow the request.
       headers: *answerHeaders
@@ -1881,6 +2517,10 @@ components:
     ChargeId: {type: string, pattern: '^ch_[0-9a-v]{3}[0-9A-Za-z]{15}$'}
     CustomerId: {type: string, pattern: '^cus_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
     EventId: {type: string, pattern: '^evt_[0-9a-v]{3}[0-9A-Za-z]{14}[01][0-9A-Za-z]{7}$'}
+    DisputeId: {type: string, pattern: '^dp_[0-9a-v]{3}[0-9A-Za-z]{15}$'}
+    FileId: {type: string, pattern: '^file_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+    FraudWarningId: {type: string, pattern: '^issfr_[0-9a-v]{3}[0-9A-Za-z]{15}$'}
+    PayoutId: {type: string, pattern: '^po_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
     PaymentIntentId: {type: string, pattern: '^pi_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
     PaymentMethodId: {type: string, pattern: '^pm_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
     RefundId: {type: string, pattern: '^re_[0-9a-v]{3}[0-9A-Za-z]{15}$'}
@@ -2204,6 +2844,21 @@ components:
           additionalProperties: false
           required: [payments]
           properties:
+            payouts:
+              type: object
+              additionalProperties: false
+              required: [debit_negative_balances, schedule]
+              properties:
+                debit_negative_balances: {type: boolean}
+                schedule:
+                  type: object
+                  additionalProperties: false
+                  required: [delay_days, interval]
+                  properties:
+                    delay_days: {type: integer}
+                    interval: {type: string, enum: [manual, daily, weekly, monthly]}
+                    monthly_anchor: {type: integer}
+                    weekly_anchor: {type: string, enum: [monday]}
             payments:
               type: object
               additionalProperties: false
@@ -2224,7 +2879,7 @@ components:
         id: {$ref: "#/components/schemas/BalanceTransactionId"}
         object: {type: string, enum: [balance_transaction]}
         amount:
-          description: Negative for a refund.
+          description: Negative where money leaves the balance.
           $ref: "#/components/schemas/Amount"
         available_on: {$ref: "#/components/schemas/Time"}
         balance_type: {type: string, enum: [payments]}
@@ -2247,15 +2902,26 @@ components:
               description: {type: string}
               type: {type: string, enum: [stripe_fee]}
         net: {$ref: "#/components/schemas/Amount"}
-        reporting_category: {type: string, enum: [charge, refund]}
+        reporting_category:
+          type: string
+          enum:
+            [
+              charge, refund, refund_failure, dispute, dispute_reversal, payout, payout_reversal
+            ]
         source:
           anyOf:
+            - {$ref: "#/components/schemas/DisputeId"}
+            - {$ref: "#/components/schemas/PayoutId"}
+            - {$ref: "#/components/schemas/Dispute"}
+            - {$ref: "#/components/schemas/Payout"}
             - {$ref: "#/components/schemas/ChargeId"}
             - {$ref: "#/components/schemas/RefundId"}
             - {$ref: "#/components/schemas/Charge"}
             - {$ref: "#/components/schemas/Refund"}
-        status: {type: string, enum: [pending]}
-        type: {type: string, enum: [charge, refund]}
+        status: {type: string, enum: [pending, available]}
+        type:
+          type: string
+          enum: [charge, refund, refund_failure, adjustment, payout, payout_cancel, payout_failure]
     ExpandableBalanceTransaction:
       description: Null until money has moved.
       anyOf:
@@ -2422,8 +3088,8 @@ components:
       additionalProperties: false
       required: [address_line1_check, address_postal_code_check, cvc_check]
       properties:
-        address_line1_check: {type: "null"}
-        address_postal_code_check: {type: "null"}
+        address_line1_check: {type: [string, "null"], enum: [pass, fail, unavailable, null]}
+        address_postal_code_check: {type: [string, "null"], enum: [pass, fail, unavailable, null]}
         cvc_check: {type: [string, "null"], enum: [pass, fail, unavailable, unchecked, null]}
 
     Customer:
@@ -2472,6 +3138,15 @@ components:
           anyOf:
             - {$ref: "#/components/schemas/Shipping"}
             - {type: "null"}
+        sources:
+          type: object
+          additionalProperties: false
+          required: [object, data, has_more, url]
+          properties:
+            object: {type: string, enum: [list]}
+            data: {type: array, maxItems: 0}
+            has_more: {type: boolean}
+            url: {type: string}
         tax_exempt: {type: string, enum: [none]}
         test_clock: {type: "null"}
     DeletedCustomer:
@@ -2519,6 +3194,12 @@ components:
                 - {$ref: "#/components/schemas/Customer"}
                 - {$ref: "#/components/schemas/PaymentMethod"}
                 - {$ref: "#/components/schemas/SetupIntent"}
+                - {$ref: "#/components/schemas/Balance"}
+                - {$ref: "#/components/schemas/WebhookEndpoint"}
+                - {$ref: "#/components/schemas/Payout"}
+                - {$ref: "#/components/schemas/Dispute"}
+                - {$ref: "#/components/schemas/FraudWarning"}
+                - {$ref: "#/components/schemas/File"}
             previous_attributes:
               description: >-
                 The earlier values of the members that an update has changed; of `metadata`, those
@@ -2537,14 +3218,18 @@ components:
           type: string
           enum:
             [
-              charge.captured, charge.expired, charge.failed, charge.refund.updated,
+              balance.available, charge.captured, charge.dispute.closed, charge.dispute.created,
+              charge.dispute.funds_reinstated, charge.dispute.funds_withdrawn,
+              charge.dispute.updated, charge.expired, charge.failed, charge.refund.updated,
               charge.refunded, charge.succeeded, charge.updated, customer.created, customer.deleted,
-              customer.updated, payment_intent.amount_capturable_updated, payment_intent.canceled,
-              payment_intent.created, payment_intent.payment_failed, payment_intent.requires_action,
-              payment_intent.succeeded, payment_method.attached, payment_method.detached,
-              payment_method.updated, refund.created, refund.failed, refund.updated,
-              setup_intent.canceled, setup_intent.created, setup_intent.requires_action,
-              setup_intent.setup_failed, setup_intent.succeeded, webhook_endpoint.disabled
+              customer.updated, file.created, payment_intent.amount_capturable_updated,
+              payment_intent.canceled, payment_intent.created, payment_intent.payment_failed,
+              payment_intent.requires_action, payment_intent.succeeded, payment_method.attached,
+              payment_method.detached, payment_method.updated, payout.canceled, payout.created,
+              payout.failed, payout.paid, payout.updated, radar.early_fraud_warning.created,
+              refund.created, refund.failed, refund.updated, setup_intent.canceled,
+              setup_intent.created, setup_intent.requires_action, setup_intent.setup_failed,
+              setup_intent.succeeded, webhook_endpoint.disabled
             ]
 
     PaymentIntent:
@@ -2757,6 +3442,7 @@ components:
                 reference_type: {type: string, enum: [retrieval_reference_number]}
                 type: {type: string, enum: [refund]}
             type: {type: string, enum: [card]}
+        failure_balance_transaction: {$ref: "#/components/schemas/ExpandableBalanceTransaction"}
         failure_reason:
           description: Only with the status `failed`.
           type: string
@@ -3034,6 +3720,336 @@ components:
 
     # Errors
 
+    Balance:
+      type: object
+      additionalProperties: false
+      required: [object, available, livemode, pending]
+      properties:
+        object: {type: string, enum: [balance]}
+        available:
+          type: array
+          items: {$ref: "#/components/schemas/Funds"}
+        livemode: {type: boolean}
+        pending:
+          type: array
+          items: {$ref: "#/components/schemas/Funds"}
+
+    Funds:
+      type: object
+      additionalProperties: false
+      required: [amount, currency, source_types]
+      properties:
+        amount: {$ref: "#/components/schemas/Amount"}
+        currency: {$ref: "#/components/schemas/Currency"}
+        source_types:
+          type: object
+          additionalProperties: false
+          required: [card]
+          properties:
+            card: {$ref: "#/components/schemas/Amount"}
+
+    BankAccount:
+      type: object
+      additionalProperties: false
+      required:
+        [
+          id, object, account, account_holder_name, account_holder_type, bank_name, country,
+          currency, fingerprint, last4, metadata, routing_number, status
+        ]
+      properties:
+        id: {type: string}
+        object: {type: string, enum: [bank_account]}
+        account: {$ref: "#/components/schemas/AccountId"}
+        account_holder_name: {type: string}
+        account_holder_type: {type: "null"}
+        bank_name: {type: "null"}
+        country: {type: string}
+        currency: {$ref: "#/components/schemas/Currency"}
+        fingerprint: {type: "null"}
+        last4: {type: string}
+        metadata: {$ref: "#/components/schemas/Empty"}
+        routing_number: {type: [string, "null"]}
+        status: {type: string, enum: [new]}
+
+    Payout:
+      type: object
+      additionalProperties: false
+      required:
+        [
+          id, object, amount, arrival_date, automatic, balance_transaction, created, currency,
+          description, destination, failure_balance_transaction, failure_code, failure_message,
+          livemode, metadata, method, original_payout, reconciliation_status, reversed_by,
+          source_type, statement_descriptor, status, type
+        ]
+      properties:
+        id: {$ref: "#/components/schemas/PayoutId"}
+        object: {type: string, enum: [payout]}
+        amount: {$ref: "#/components/schemas/Amount"}
+        arrival_date: {$ref: "#/components/schemas/Time"}
+        automatic: {type: boolean}
+        balance_transaction: {$ref: "#/components/schemas/ExpandableBalanceTransaction"}
+        created: {$ref: "#/components/schemas/Time"}
+        currency: {$ref: "#/components/schemas/Currency"}
+        description: {type: [string, "null"]}
+        destination:
+          anyOf:
+            - {type: string}
+            - {$ref: "#/components/schemas/BankAccount"}
+        failure_balance_transaction: {$ref: "#/components/schemas/ExpandableBalanceTransaction"}
+        failure_code: {type: [string, "null"]}
+        failure_message: {type: [string, "null"]}
+        livemode: {type: boolean}
+        metadata: {$ref: "#/components/schemas/Metadata"}
+        method: {type: string, enum: [standard]}
+        original_payout: {type: "null"}
+        reconciliation_status: {type: string, enum: [completed, not_applicable]}
+        reversed_by: {type: "null"}
+        source_type: {type: string, enum: [card]}
+        statement_descriptor: {type: "null"}
+        status: {type: string, enum: [pending, in_transit, paid, failed, canceled]}
+        type: {type: string, enum: [bank_account]}
+
+    Dispute:
+      type: object
+      additionalProperties: false
+      required:
+        [
+          id, object, amount, balance_transactions, charge, created, currency,
+          enhanced_eligibility_types, evidence, evidence_details, is_charge_refundable, livemode,
+          metadata, payment_intent, payment_method_details, reason, status
+        ]
+      properties:
+        id: {$ref: "#/components/schemas/DisputeId"}
+        object: {type: string, enum: [dispute]}
+        amount: {$ref: "#/components/schemas/Amount"}
+        balance_transactions:
+          type: array
+          items: {$ref: "#/components/schemas/BalanceTransaction"}
+        charge:
+          anyOf:
+            - {$ref: "#/components/schemas/ChargeId"}
+            - {$ref: "#/components/schemas/Charge"}
+        created: {$ref: "#/components/schemas/Time"}
+        currency: {$ref: "#/components/schemas/Currency"}
+        enhanced_eligibility_types: {type: array, maxItems: 0}
+        evidence:
+          type: object
+          additionalProperties: false
+          required:
+            [
+              enhanced_evidence, access_activity_log, billing_address, cancellation_policy,
+              cancellation_policy_disclosure, cancellation_rebuttal, customer_communication,
+              customer_email_address, customer_name, customer_purchase_ip, customer_signature,
+              duplicate_charge_documentation, duplicate_charge_explanation, duplicate_charge_id,
+              product_description, receipt, refund_policy, refund_policy_disclosure,
+              refund_refusal_explanation, service_date, service_documentation, shipping_address,
+              shipping_carrier, shipping_date, shipping_documentation, shipping_tracking_number,
+              uncategorized_file, uncategorized_text
+            ]
+          properties:
+            enhanced_evidence: {$ref: "#/components/schemas/Empty"}
+            access_activity_log: {type: [string, "null"]}
+            billing_address: {type: [string, "null"]}
+            cancellation_policy: {type: [string, "null"]}
+            cancellation_policy_disclosure: {type: [string, "null"]}
+            cancellation_rebuttal: {type: [string, "null"]}
+            customer_communication: {type: [string, "null"]}
+            customer_email_address: {type: [string, "null"]}
+            customer_name: {type: [string, "null"]}
+            customer_purchase_ip: {type: [string, "null"]}
+            customer_signature: {type: [string, "null"]}
+            duplicate_charge_documentation: {type: [string, "null"]}
+            duplicate_charge_explanation: {type: [string, "null"]}
+            duplicate_charge_id: {type: [string, "null"]}
+            product_description: {type: [string, "null"]}
+            receipt: {type: [string, "null"]}
+            refund_policy: {type: [string, "null"]}
+            refund_policy_disclosure: {type: [string, "null"]}
+            refund_refusal_explanation: {type: [string, "null"]}
+            service_date: {type: [string, "null"]}
+            service_documentation: {type: [string, "null"]}
+            shipping_address: {type: [string, "null"]}
+            shipping_carrier: {type: [string, "null"]}
+            shipping_date: {type: [string, "null"]}
+            shipping_documentation: {type: [string, "null"]}
+            shipping_tracking_number: {type: [string, "null"]}
+            uncategorized_file: {type: [string, "null"]}
+            uncategorized_text: {type: [string, "null"]}
+        evidence_details:
+          type: object
+          additionalProperties: false
+          required: [due_by, enhanced_eligibility, has_evidence, past_due, submission_count]
+          properties:
+            due_by: {$ref: "#/components/schemas/Time"}
+            enhanced_eligibility: {$ref: "#/components/schemas/Empty"}
+            has_evidence: {type: boolean}
+            past_due: {type: boolean}
+            submission_count: {type: integer}
+        is_charge_refundable: {type: boolean}
+        livemode: {type: boolean}
+        metadata: {$ref: "#/components/schemas/Metadata"}
+        payment_intent:
+          anyOf:
+            - {$ref: "#/components/schemas/PaymentIntentId"}
+            - {$ref: "#/components/schemas/PaymentIntent"}
+        payment_method_details:
+          type: object
+          additionalProperties: false
+          required: [card, type]
+          properties:
+            card:
+              type: object
+              additionalProperties: false
+              required: [brand, case_type, network_reason_code]
+              properties:
+                brand: {$ref: "#/components/schemas/CardBrand"}
+                case_type: {type: string, enum: [chargeback, inquiry]}
+                network_reason_code: {type: "null"}
+            type: {type: string, enum: [card]}
+        reason:
+          type: string
+          enum:
+            [
+              credit_not_processed, duplicate, fraudulent, general, product_not_received,
+              product_unacceptable, subscription_canceled, unrecognized
+            ]
+        status:
+          type: string
+          enum:
+            [
+              warning_needs_response, warning_under_review, warning_closed, needs_response,
+              under_review, won, lost
+            ]
+
+    FraudWarning:
+      type: object
+      additionalProperties: false
+      required: [id, object, actionable, charge, created, fraud_type, livemode, payment_intent]
+      properties:
+        id: {$ref: "#/components/schemas/FraudWarningId"}
+        object: {type: string, enum: [radar.early_fraud_warning]}
+        actionable: {type: boolean}
+        charge:
+          anyOf:
+            - {$ref: "#/components/schemas/ChargeId"}
+            - {$ref: "#/components/schemas/Charge"}
+        created: {$ref: "#/components/schemas/Time"}
+        fraud_type: {type: string, enum: [misc]}
+        livemode: {type: boolean}
+        payment_intent:
+          anyOf:
+            - {$ref: "#/components/schemas/PaymentIntentId"}
+            - {$ref: "#/components/schemas/PaymentIntent"}
+
+    File:
+      type: object
+      additionalProperties: false
+      required: [id, object, created, expires_at, filename, links, purpose, size, title, type, url]
+      properties:
+        id: {$ref: "#/components/schemas/FileId"}
+        object: {type: string, enum: [file]}
+        created: {$ref: "#/components/schemas/Time"}
+        expires_at: {type: [integer, "null"]}
+        filename: {type: [string, "null"]}
+        links: {type: "null"}
+        purpose: {type: string, enum: [dispute_evidence]}
+        size: {type: integer}
+        title: {type: "null"}
+        type: {type: string, enum: [pdf, jpg, png]}
+        url: {type: "null"}
+
+    BalanceTransactionList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data:
+          type: array
+          items: {$ref: "#/components/schemas/BalanceTransaction"}
+        has_more: {type: boolean}
+        url: {type: string}
+
+    PayoutList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data:
+          type: array
+          items: {$ref: "#/components/schemas/Payout"}
+        has_more: {type: boolean}
+        url: {type: string}
+
+    DisputeList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data:
+          type: array
+          items: {$ref: "#/components/schemas/Dispute"}
+        has_more: {type: boolean}
+        url: {type: string}
+
+    FraudWarningList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data:
+          type: array
+          items: {$ref: "#/components/schemas/FraudWarning"}
+        has_more: {type: boolean}
+        url: {type: string}
+
+    FileList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data:
+          type: array
+          items: {$ref: "#/components/schemas/File"}
+        has_more: {type: boolean}
+        url: {type: string}
+
+    EvidenceParameter:
+      type: object
+      additionalProperties: false
+      properties:
+        access_activity_log: {type: string, maxLength: 20000}
+        billing_address: {type: string, maxLength: 20000}
+        cancellation_policy_disclosure: {type: string, maxLength: 20000}
+        cancellation_rebuttal: {type: string, maxLength: 20000}
+        customer_email_address: {type: string, maxLength: 20000}
+        customer_name: {type: string, maxLength: 20000}
+        customer_purchase_ip: {type: string, maxLength: 20000}
+        duplicate_charge_explanation: {type: string, maxLength: 20000}
+        duplicate_charge_id: {type: string, maxLength: 20000}
+        product_description: {type: string, maxLength: 20000}
+        refund_policy_disclosure: {type: string, maxLength: 20000}
+        refund_refusal_explanation: {type: string, maxLength: 20000}
+        service_date: {type: string, maxLength: 20000}
+        shipping_address: {type: string, maxLength: 20000}
+        shipping_carrier: {type: string, maxLength: 20000}
+        shipping_date: {type: string, maxLength: 20000}
+        shipping_tracking_number: {type: string, maxLength: 20000}
+        uncategorized_text: {type: string, maxLength: 20000}
+        cancellation_policy: {$ref: "#/components/schemas/FileId"}
+        customer_communication: {$ref: "#/components/schemas/FileId"}
+        customer_signature: {$ref: "#/components/schemas/FileId"}
+        duplicate_charge_documentation: {$ref: "#/components/schemas/FileId"}
+        receipt: {$ref: "#/components/schemas/FileId"}
+        refund_policy: {$ref: "#/components/schemas/FileId"}
+        service_documentation: {$ref: "#/components/schemas/FileId"}
+        shipping_documentation: {$ref: "#/components/schemas/FileId"}
+        uncategorized_file: {$ref: "#/components/schemas/FileId"}
+
     ErrorAnswer:
       type: object
       additionalProperties: false
@@ -3052,7 +4068,7 @@ components:
             [
               amount_too_large, amount_too_small, api_key_expired, authentication_required,
               balance_insufficient, card_decline_rate_limit_exceeded, card_declined,
-              charge_already_refunded, charge_disputed,
+              charge_already_refunded, charge_disputed, payouts_not_allowed, vault_unavailable,
               email_invalid, expired_card, idempotency_key_in_use, incorrect_cvc, incorrect_number,
               invalid_characters, invalid_cvc, invalid_expiry_month, invalid_expiry_year,
               invalid_number, lock_timeout, missing, parameter_invalid_empty,

@@ -20,7 +20,7 @@ public enum AccountReply: Sendable {
 
 extension Node {
     /// An election, a round trip to another region, and a sync.
-    private static let accountDeadline = Duration.seconds(10)
+    static let accountDeadline = Duration.seconds(10)
     /// A round trip and a sync: a repair does not wait for what it repairs.
     private static let logDeadline = Duration.seconds(2)
 
@@ -57,6 +57,15 @@ extension Node {
 
     public func change(_ command: AccountCommand, of merchant: MerchantID) async -> AccountReply {
         if let obstacle = accountObstacle() { return obstacle }
+        switch command {
+        case .addKey(let key), .rollKey(_, let key, _):
+            if case .only(let grants) = key.access,
+                let needed = grants.map(\.resource.version).max(), cluster.version < needed
+            {
+                return .tooOld(heldBackBy: cluster.obstacle(to: needed))
+            }
+        case .create, .update, .revokeKey, .adopt: break
+        }
         switch await perform(.account(command), of: merchant) {
         case .outcome(.record(.account(let account)), _): return .done(account)
         case .outcome(.refused(.object(.account(let refusal)), _), _): return .refused(refusal)
@@ -64,12 +73,13 @@ extension Node {
         }
     }
 
-    private func perform(
-        _ command: ObjectCommand, of merchant: MerchantID, within time: Duration = accountDeadline
+    func perform(
+        _ command: ObjectCommand, of merchant: MerchantID, isLive: Bool = false,
+        within time: Duration = accountDeadline
     ) async -> CommandReply {
         await router.perform(
             MerchantRequest(
-                merchant: merchant, isLive: false,
+                merchant: merchant, isLive: isLive,
                 requestID: "op_" + Base62.random(14, from: random), claim: .minted(from: random),
                 command: .object(command), deadline: loop.now + time))
     }
@@ -148,7 +158,7 @@ extension MerchantRecord {
         switch self {
         case .account(let account): account.id.stem
         case .auditLine(let line): line.stem
-        case .customer, .method, .endpoint, .setupIntent: nil
+        case .customer, .method, .endpoint, .setupIntent, .money: nil
         }
     }
 }

@@ -119,7 +119,8 @@ public actor Node: LoopActor {
             links: configuration.links, options: configuration.gateway, cards: cards,
             webhooks: environment.webhooks.map {
                 WebhookParts(sender: $0, render: EventRendering.body)
-            }, loop: environment.loop, network: environment.network, random: environment.random,
+            }, exchange: environment.exchange, loop: environment.loop, network: environment.network,
+            random: environment.random,
             metrics: GatewayMetrics(metrics),
             home: { [cluster] in cluster.topology.rule(of: $0)?.home },
             onLinksOwned: { onNotice(.linksOwned(region: $0, term: $1)) },

@@ -47,6 +47,8 @@ public struct NodeEnvironment: Sendable {
     public let halt: any NodeHalt
     /// Sends events to merchants; nil where nothing can.
     public let webhooks: (any WebhookSender)?
+    /// The folders of acquirers and banks.
+    public let exchange: ExchangeParts?
     /// Called on the loop.
     public let onNotice: @Sendable (NodeNotice) -> Void
 
@@ -57,7 +59,7 @@ public struct NodeEnvironment: Sendable {
         readWorker: any BlockingWorker, snapshotWorker: any BlockingWorker,
         random: any RandomSource, vault: NodeVault,
         vaultWorker: any BlockingWorker, sealer: any Sealer, store: StateStore, halt: any NodeHalt,
-        webhooks: (any WebhookSender)? = nil,
+        webhooks: (any WebhookSender)? = nil, exchange: ExchangeParts? = nil,
         onNotice: @escaping @Sendable (NodeNotice) -> Void = { _ in }
     ) {
         self.loop = loop
@@ -75,6 +77,7 @@ public struct NodeEnvironment: Sendable {
         self.store = store
         self.halt = halt
         self.webhooks = webhooks
+        self.exchange = exchange
         self.onNotice = onNotice
     }
 }

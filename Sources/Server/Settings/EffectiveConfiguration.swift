@@ -1,3 +1,4 @@
+import Clearing
 public import Cluster
 public import Environment
 import Gateway
@@ -197,7 +198,8 @@ extension NodeFile {
             "listen": effectiveListeners,
             "insecure_listen": .flag(allowsInsecure),
             "vault": vault.tree(node.keyPolicy),
-            "links": .list(node.links.map(Self.effective)),
+            "links": .list(node.links.map { Self.effective($0, node.gateway.sources) }),
+            "banks": .list(node.gateway.sources.filter(\.isBank).map(Self.effective)),
             "merchants": .list(merchants.map(Self.effective)),
             "fees": [
                 "basis_points": .number(Int(node.gateway.fees.basisPoints)),
@@ -329,7 +331,16 @@ extension NodeFile {
         return .mapping(pairs)
     }
 
-    private static func effective(_ link: LinkOptions) -> ConfigurationTree {
+    private static func effective(_ bank: ClearingSource) -> ConfigurationTree {
+        [
+            "name": .text(bank.name), "mode": .text(bank.isLive ? "live" : "test"),
+            "folder": .text(bank.folder.path),
+        ]
+    }
+
+    private static func effective(_ link: LinkOptions, _ sources: [ClearingSource])
+        -> ConfigurationTree
+    {
         let tree: ConfigurationTree = [
             "name": .text(link.name), "address": "\(link.address)",
             "mode": .text(link.isLive ? "live" : "test"),
@@ -340,6 +351,9 @@ extension NodeFile {
             "card_in_advices": .flag(link.wantsCardInAdvices),
         ]
         guard case .mapping(var pairs) = tree else { return tree }
+        if let source = sources.first(where: { $0.name == link.name }) {
+            pairs.append(ConfigurationTree.Pair(key: "folder", value: .text(source.folder.path)))
+        }
         if let id = link.acquirerID {
             pairs.append(ConfigurationTree.Pair(key: "acquirer_id", value: .text("\(id)")))
         }

@@ -1,3 +1,4 @@
+import Clearing
 import Environment
 import Gateway
 import Payments
@@ -5,16 +6,50 @@ import Primitives
 
 /// The part `links` of a node's file: the acquirers that it reaches.
 enum LinkPart {
+    private static let keys = [
+        "name", "address", "mode", "answer_timeout", "quiet_period", "connect_timeout",
+        "echo_interval", "currency_exponents", "acquirer_id", "card_in_advices", "folder",
+    ]
+
+    /// The links with a `folder`, and the part `banks`.
+    static func sources(_ root: ConfigurationSection, folder: String) throws(CommandFailure)
+        -> [ClearingSource]
+    {
+        let links = try root.sections("links", keys: keys)
+        let banks =
+            root.has("banks") ? try root.sections("banks", keys: ["name", "mode", "folder"]) : []
+        var names: Set<String> = []
+        var sources: [ClearingSource] = []
+        for (place, section) in (links + banks).enumerated() {
+            let (name, isBank) = (try section.name("name"), place >= links.count)
+            guard names.insert(name).inserted else {
+                throw section.failure(
+                    "name", "a link or a bank is called \(name) already",
+                    remedy: "name it differently")
+            }
+            guard isBank || section.has("folder") else { continue }
+            let source = ClearingSource(
+                name: name, isBank: isBank,
+                isLive: try section.choice("mode") == NodeFile.Mode.live,
+                folder: ClearingFolder(try section.path("folder", from: folder)))
+            if let other = sources.first(where: { $0.folder == source.folder }) {
+                throw section.failure(
+                    "folder", "\(other.name) has this folder too", remedy: "give each its own")
+            }
+            guard !sources.contains(where: { $0.isBank && $0.isLive == source.isLive }) else {
+                throw section.failure(
+                    "mode", "this mode has a bank already", remedy: "name one bank for each mode")
+            }
+            sources.append(source)
+        }
+        return sources
+    }
+
     static func read(
         _ root: ConfigurationSection
     ) throws(CommandFailure) -> [LinkOptions] {
         var links: [LinkOptions] = []
-        let sections = try root.sections(
-            "links",
-            keys: [
-                "name", "address", "mode", "answer_timeout", "quiet_period", "connect_timeout",
-                "echo_interval", "currency_exponents", "acquirer_id", "card_in_advices",
-            ])
+        let sections = try root.sections("links", keys: keys)
         for section in sections {
             var link = LinkOptions(
                 name: try section.name("name"), address: try section.addressWithPort("address"),

@@ -95,7 +95,7 @@ public struct NodeFile: Sendable {
             file: path, text: text,
             keys: [
                 "cluster", "environment", "node", "listen", "insecure_listen", "vault", "links",
-                "merchants", "fees", "test_mode", "webhooks", "operators",
+                "merchants", "fees", "test_mode", "webhooks", "operators", "banks",
             ])
         let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
         let node = try root.section(
@@ -247,6 +247,7 @@ public struct NodeFile: Sendable {
             plan: plan, dataDirectory: try node.path("data_directory", from: folder),
             shardCount: try readShardCount(node, plan),
             links: try LinkPart.read(root), merchants: merchants)
+        configuration.gateway.sources = try LinkPart.sources(root, folder: folder)
         if root.has("fees") {
             let fees = try root.section("fees", keys: ["basis_points", "fixed_minor_units"])
             configuration.gateway.fees = FeeSchedule(

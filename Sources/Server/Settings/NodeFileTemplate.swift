@@ -49,6 +49,8 @@ public struct NodeFileTemplate: Sendable {
     /// Where the certificate is renewed; nil when only the operator does that.
     public var signer: SocketAddress?
     public var links: [Link]
+    /// Whether each link, and a bank, has the folder `NAME.files` beside the file.
+    public var hasFolders = false
     public var merchant: Merchant
     /// Whether events may be sent to this machine, as of a demo.
     public var allowsPrivateWebhooks = false
@@ -193,12 +195,13 @@ public struct NodeFileTemplate: Sendable {
               - name: \(link.name)
                 address: \(yaml(link.address))
                 mode: test
-            """
+            """ + (hasFolders ? "\n    folder: \(link.name).files" : "")
         }.joined(separator: "\n")
+        let banks = hasFolders ? "\nbanks:\n  - {name: bank, mode: test, folder: bank.files}" : ""
         return """
             # Acquirers, in the order in which they are preferred; the same on every node.
             links:
-            \(links)
+            \(links)\(banks)
 
             # Merchants and the SHA-256 of their secret keys; the same on every node.
             merchants:

@@ -1,3 +1,4 @@
+public import BackOffice
 public import Environment
 import ISO8583
 import Primitives
@@ -20,6 +21,7 @@ public actor AcquirerHost: LoopActor {
     private let journal: AcquirerJournal
     private let worker: any BlockingWorker
     private let halt: any NodeHalt
+    private let office: BackOffice?
 
     private enum Phase {
         case idle
@@ -55,9 +57,10 @@ public actor AcquirerHost: LoopActor {
     ///   it, so that a host in memory can be restarted.
     /// - worker: Writes the journal.
     /// - halt: Called when the journal cannot be written.
+    /// - office: Nil for a host that never settles.
     public init(
         options: Options, journal: AcquirerJournal, loop: any NodeLoop, network: any Network,
-        worker: any BlockingWorker, halt: any NodeHalt
+        worker: any BlockingWorker, halt: any NodeHalt, office: BackOffice.Parts? = nil
     ) {
         self.options = options
         self.journal = journal
@@ -65,6 +68,7 @@ public actor AcquirerHost: LoopActor {
         self.network = network
         self.worker = worker
         self.halt = halt
+        self.office = office.map { BackOffice($0, journal: journal.files, loop: loop) }
         instance = AcquirerInstance()
     }
 
@@ -121,6 +125,10 @@ public actor AcquirerHost: LoopActor {
                 try network.listen(on: options.address) { [self] stream in
                     onLoop { $0.accepted(stream) }
                 })
+            if let office {
+                instance.desk = SettlementDesk(name: options.id, after: records.files)
+                _ = Task { await self.settle(in: office) }
+            }
             return .success(())
         } catch {
             controlPort?.close()
@@ -143,6 +151,7 @@ public actor AcquirerHost: LoopActor {
         phase = .ended
         closeAllSessions()
         controlPort?.close()
+        office?.onLoop { $0.stop() }
         guard isCommitting || !batch.isEmpty else { return completion() }
         waitingForQuiet.append(completion)
     }
@@ -344,6 +353,24 @@ extension AcquirerHost {
             }
         }
         if session.isPaused { pump(session) }
+    }
+}
+
+// MARK: Files
+
+extension AcquirerHost {
+    private func settle(in office: BackOffice) async {
+        await office.run(for: self) { await $0.decide($1, $2) }
+    }
+
+    private func decide(_ mail: [Mail], _ today: CivilDay) async -> Round {
+        let round = instance.onRound(mail, today: today, now: loop.wallTime)
+        // A file has nothing that the journal could lose.
+        let needed = batch.isEmpty ? openBatch - 1 : openBatch
+        while !round.files.isEmpty, committedBatch < needed {
+            await loop.sleep(for: .milliseconds(5))
+        }
+        return round
     }
 }
 

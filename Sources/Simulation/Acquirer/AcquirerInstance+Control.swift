@@ -1,3 +1,5 @@
+import BackOffice
+
 /// The answer of the control port: lines without their ends.
 public struct ControlReply: Hashable, Sendable {
     /// The first begins with `ok` or `error`.
@@ -43,11 +45,25 @@ extension AcquirerInstance {
         case .reset:
             control = ControlState(forgetsUnknownReversals: options.forgetsUnknownReversals)
             return (ControlReply("ok reset"), [])
+        case .dispute(let count):
+            return (reply(desk?.dispute(count, book), "dispute"), [])
+        case .returnRefunds(let count):
+            return (reply(desk?.returnRefunds(count, book), "return"), [])
+        case .resend(let number):
+            guard number <= desk?.series.count ?? 0 else {
+                return (ControlReply("error no such file"), [])
+            }
+            desk?.resent.append(number)
+            return (ControlReply("ok resend \(number)"), [])
         case .status:
             return (ControlReply(block: statusLines), [])
         case .help:
             return (ControlReply(block: ["ok help"] + ControlCommand.helpLines), [])
         }
+    }
+
+    private func reply(_ count: Int?, _ verb: String) -> ControlReply {
+        ControlReply(count.map { "ok \(verb) count \($0)" } ?? "error the host has no folder")
     }
 
     private var statusLines: [String] {

@@ -84,7 +84,8 @@ extension AcquirerInstance {
             }
             switch original.kind {
             case .authorization where remaining < approval.capturedAmount,
-                .sale where remaining < approval.refundedAmount:
+                .sale where remaining < approval.refundedAmount,
+                .sale where desk?.references.contains(original.key.reference) == true:
                 return .failure(Refusal(.invalidTransaction))
             case .sale: approval.capturedAmount = remaining
             case .authorization: break

@@ -1,3 +1,4 @@
+import BackOffice
 public import ISO8583
 public import Primitives
 
@@ -17,7 +18,8 @@ public import Primitives
 /// | code | for |
 /// |---|---|
 /// | 00 | odd but harmless advices too: for an unknown or already reversed original |
-/// | 12 | a request that was reversed before; a reversal of a capture; a wrong currency |
+/// | 12 | a request that was reversed before; a wrong currency; a reversal of a capture, or |
+/// |    | of a sale that a file has |
 /// | 13 | an amount of zero; a refund of more than is captured and not refunded |
 /// | 14 | a card number with a wrong check digit |
 /// | 30 | a missing or malformed element, or a message type that the host does not have |
@@ -60,6 +62,8 @@ public struct AcquirerInstance: Sendable {
         let code: ResponseCode
         var approvalCode = ""
         var verification: CardVerificationResult?
+        /// Of a refund whose result a file will have.
+        var isDeferred = false
 
         init(_ code: ResponseCode) {
             self.code = code
@@ -74,6 +78,8 @@ public struct AcquirerInstance: Sendable {
 
     let options: Options
     var book: TransactionBook
+    /// Nil for a host without a folder, which never settles.
+    var desk: SettlementDesk?
     /// The faults that the host shows.
     public internal(set) var control: ControlState
     /// Connections that signed off and not on again; the shell bounds the connections.
@@ -126,6 +132,10 @@ public struct AcquirerInstance: Sendable {
         return directives
     }
 
+    mutating func onRound(_ mail: [Mail], today: CivilDay, now: Timestamp) -> Round {
+        desk?.onRound(mail, book, today: today, now: now) ?? Round()
+    }
+
     /// The connection has ended.
     public mutating func onSessionEnded(_ session: SessionID) {
         signedOff.remove(session)
@@ -153,7 +163,12 @@ public struct AcquirerInstance: Sendable {
                 message, key, at: now, groups, isSignedOff: signedOff.contains(session),
                 &directives)
         case .financialAdvice:
-            return advise(message, key, at: now, groups, &directives)
+            var answer = advise(message, key, at: now, groups, &directives)
+            if desk != nil, let id = book.advice(key, isReversal: false)?.transactionID {
+                answer.isDeferred =
+                    book[id].kind == .refund && book[id].aftermath == .refundIsPending
+            }
+            return answer
         case .reversalAdvice, .reversalRequest:
             return reverse(message, key, at: now, groups, &directives)
         default:
@@ -207,6 +222,7 @@ public struct AcquirerInstance: Sendable {
         if let verification = answer.verification {
             response.set(.additionalResponseData, text: verification.rawValue)
         }
+        if answer.isDeferred { response.set(.additionalResponseData, text: "PENDING") }
         let sent = Directive.log(MessageLogEntry(.sent, response, at: now))
         func send(keepsOrder: Bool, _ milliseconds: Int64) {
             let how = Directive.Delivery(

@@ -1,3 +1,4 @@
+public import BackOffice
 import GRDB
 import Primitives
 
@@ -10,6 +11,7 @@ import Primitives
 /// that the cost is shared. Every call blocks.
 public final class AcquirerJournal: Sendable {
     private let queue: DatabaseQueue
+    public let files: FileJournal
 
     /// Opens the journal at `path`, which is made when it is not there; nil for one in memory.
     public init(path: String?) throws(AcquirerJournalError) {
@@ -31,6 +33,7 @@ public final class AcquirerJournal: Sendable {
                 queue = try DatabaseQueue(configuration: configuration)
             }
             try queue.writeWithoutTransaction { try AcquirerJournalSchema.prepare($0) }
+            files = try FileJournal(in: queue)
         } catch {
             throw AcquirerJournalError(error, during: "open the journal")
         }
@@ -54,11 +57,13 @@ public final class AcquirerJournal: Sendable {
     /// Everything that the host is rebuilt from.
     public func records() throws(AcquirerJournalError) -> JournalRecords {
         do {
-            return try queue.read { database in
+            var records = try queue.read { database in
                 JournalRecords(
                     transactions: try AcquirerJournalRows.transactions(database),
                     advices: try AcquirerJournalRows.advices(database))
             }
+            records.files = try files.files()
+            return records
         } catch {
             throw AcquirerJournalError(error, during: "read the journal")
         }

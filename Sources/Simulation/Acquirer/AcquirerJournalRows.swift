@@ -1,9 +1,9 @@
-import GRDB
+package import GRDB
 import ISO8583
 import Primitives
 
 /// Writing and reading the rows of the journal.
-enum AcquirerJournalRows {
+package enum AcquirerJournalRows {
     static func write(_ transaction: AcquirerTransaction, _ database: Database) throws {
         let statement = try database.cachedStatement(
             sql: """
@@ -86,7 +86,7 @@ enum AcquirerJournalRows {
         return advices
     }
 
-    private static func transaction(_ row: Row) -> AcquirerTransaction? {
+    package static func transaction(_ row: Row) -> AcquirerTransaction? {
         guard let id: Int64 = row["id"], let key = key(row),
             let kind = (row["kind"] as String?).flatMap(AcquirerTransaction.Kind.init),
             let state = (row["state"] as String?).flatMap(AcquirerTransaction.State.init),

@@ -9,6 +9,11 @@ public enum ControlCommand: Hashable, Sendable {
     case tombstones(Bool)
     /// Takes every fault away and sets the tombstones as the host was started.
     case reset
+    /// Disputes so many of the newest charges, or returns so many refunds.
+    case dispute(count: Int)
+    case returnRefunds(count: Int)
+    /// Writes a file once more.
+    case resend(file: Int)
     case status
     case help
 
@@ -31,6 +36,9 @@ public enum ControlCommand: Hashable, Sendable {
         "refuse advice|reversal|all RC [count N]   refuse with the response code",
         "decline RC [count N]              decline every 0100 and 0200 with the response code",
         "tombstones on|off                 remember reversals of unknown originals, or forget them",
+        "dispute [count N]                 dispute the newest charges",
+        "return [count N]                  return the newest refunds",
+        "resend N                          write file N once more",
         "reset                             take all of it back",
         "status                            what is set and what is in the journal",
         "GROUP is all, authorization (0100, 0200), advice (0220) or reversal (0420).",
@@ -63,6 +71,14 @@ public enum ControlCommand: Hashable, Sendable {
         case "decline":
             return .set(try words.fault(.decline(words.responseCode()), .authorization))
         case "tombstones": return .tombstones(try words.onOrOff())
+        case "dispute": return .dispute(count: try words.count() ?? 1)
+        case "return": return .returnRefunds(count: try words.count() ?? 1)
+        case "resend":
+            let word = try words.required("the number of a file")
+            guard let number = Int(word.text), number > 0 else {
+                throw .invalid(what: "the number of a file", position: word.position)
+            }
+            return .resend(file: number)
         case "reset": return .reset
         case "status": return .status
         case "help": return .help
@@ -171,7 +187,7 @@ private struct Words {
         Fault(effect, group, count: try count())
     }
 
-    private mutating func count() throws(ControlCommandError) -> Int? {
+    mutating func count() throws(ControlCommandError) -> Int? {
         guard let word = next() else { return nil }
         guard word.text == "count" else { throw .invalid(what: "count", position: word.position) }
         let what = "a count of 1 to \(ControlCommand.countMaximum)"

@@ -1,9 +1,12 @@
+public import Clearing
+
 /// The content of a journal, from which the host is rebuilt.
 public struct JournalRecords: Hashable, Sendable {
     /// In the order of their ids, from 1 without a gap.
     public var transactions: [AcquirerTransaction]
     /// In the order of their ids, from 1 without a gap.
     public var advices: [AcquirerAdvice]
+    public var files: [ClearingFile] = []
 
     public init(transactions: [AcquirerTransaction] = [], advices: [AcquirerAdvice] = []) {
         self.transactions = transactions

@@ -25,7 +25,8 @@ struct TransactionBook: Sendable {
 
     /// Transaction n is at index n − 1.
     private(set) var transactions: [AcquirerTransaction] = []
-    private(set) var adviceCount = 0
+    private(set) var adviceList: [AcquirerAdvice] = []
+    var adviceCount: Int { adviceList.count }
     private var advices: [AdviceKey: AcquirerAdvice] = [:]
     /// Authorizations and sales only, as below: nothing is about a refund.
     private var idByKey: [TransactionKey: Int64] = [:]
@@ -68,7 +69,7 @@ struct TransactionBook: Sendable {
 
     mutating func append(_ advice: AcquirerAdvice) {
         precondition(advice.id == nextAdviceID, "advice \(advice.id) follows \(adviceCount)")
-        adviceCount += 1
+        adviceList.append(advice)
         let key = AdviceKey(isReversal: advice.kind == .reversal, key: advice.key)
         if advices[key] == nil { advices[key] = advice }
     }

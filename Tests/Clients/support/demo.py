@@ -91,8 +91,7 @@ class Demo:
         """Of everything that runs."""
         description = self.description
         processes = description["nodes"] + description["acquirers"]
-        if "signer" in description:
-            processes.append(description["signer"])
+        processes += [description[name] for name in ("signer", "bank") if name in description]
         return [process["pid"] for process in processes]
 
     @property

@@ -49,6 +49,8 @@ private enum PlayedWorld: String, CaseIterable {
     case full
     /// Three nodes that rotate their key and destroy the old one, under faults.
     case rotation
+    /// Three nodes that settle, dispute and pay out, under faults.
+    case money
 
     /// The worlds of a seed, where a bug names none.
     static func ofSeed(_ seed: UInt64, hasBug: Bool) -> [PlayedWorld] {
@@ -98,6 +100,7 @@ private enum PlayedWorld: String, CaseIterable {
                 return try VersionScenario.run(seed: seed).first
             case .rotation:
                 return try RotationScenario.run(seed: seed).first
+            case .money: return try MoneyScenario.run(seed: seed).violations.first
             case .full:
                 return try FullDiskScenario.run(seed: seed).first
             }

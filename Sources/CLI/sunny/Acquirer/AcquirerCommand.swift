@@ -1,7 +1,10 @@
 import Acquirer
 import ArgumentParser
+import BackOffice
+import Clearing
 import Environment
 import Glibc
+import Journal
 import Logging
 import Settings
 import Transport
@@ -27,7 +30,15 @@ struct AcquirerCommand: ParsableCommand {
     @Option(help: "The journal, a SQLite file; created if missing.", completion: .file())
     var journal: String
 
-    @Option(help: "The host's name.")
+    @Option(
+        help: "The folder for settlement files and disputes; without one there are none.",
+        completion: .directory)
+    var folder: String?
+
+    @Option(help: "The folder of the bank that gets the settled money.", completion: .directory)
+    var bankFolder: String?
+
+    @Option(help: "The host's name, and that of the link to it.")
     var id = "acquirer"
 
     @Flag(help: "Acknowledge and forget reversals of unknown originals, as some hosts do.")
@@ -39,6 +50,12 @@ struct AcquirerCommand: ParsableCommand {
     @OptionGroup var supervision: SupervisionOptions
 
     func validate() throws {
+        guard folder != nil || bankFolder == nil else {
+            throw ValidationError("--bank-folder needs --folder")
+        }
+        guard folder == nil || id.isToken else {
+            throw ValidationError("--id takes letters, digits, - and _")
+        }
         for text in [listen, control] {
             guard let address = SocketAddress(text), address.isLoopback else {
                 throw ValidationError(
@@ -73,6 +90,9 @@ struct AcquirerCommand: ParsableCommand {
 
 /// An acquirer's host on this machine.
 private struct AcquirerProcess: Sendable {
+    /// Twice the million payments that benchmarks settle: about 3 GB of memory.
+    private static let recordCountMaximum = 2_000_000
+
     let host: AcquirerHost
     let journal: AcquirerJournal
     let supervision: SupervisionOptions
@@ -98,9 +118,16 @@ private struct AcquirerProcess: Sendable {
                     id: command.id, address: SocketAddress(command.listen)!,
                     controlAddress: SocketAddress(command.control)!,
                     forgetsUnknownReversals: command.forgetUnknownReversals,
-                    takesOneSession: command.oneSession),
+                    recordCountMaximum: Self.recordCountMaximum, takesOneSession: command.oneSession
+                ),
                 journal: journal, loop: loop, network: UVNetwork(loop: loop), worker: worker,
-                halt: ProcessHalt())
+                halt: ProcessHalt(),
+                office: command.folder.map {
+                    BackOffice.Parts(
+                        folder: ClearingFolder($0),
+                        bank: command.bankFolder.map(ClearingFolder.init),
+                        exchange: PosixExchange(), worker: worker, halt: ProcessHalt())
+                })
         } catch {
             throw CommandFailure(
                 .unavailable, "the system gives no thread: \(error)",

@@ -84,6 +84,11 @@ struct AdminOption: ParsableArguments {
         guard let answer = try? LocalHTTP.get("/admin/" + name, from: address) else {
             throw noAnswer(address)
         }
+        guard answer.status != 503 else {
+            throw CommandFailure(
+                .unavailable, "a shard does not answer now", at: "\(address)",
+                remedy: "does a majority of the nodes run? sunny cluster status")
+        }
         guard answer.status == 200, let page = JSON.decode(Page.self, answer.body) else {
             throw CommandFailure(
                 .unavailable, "this is not the admin port of a node of this version",

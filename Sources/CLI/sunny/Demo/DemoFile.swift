@@ -33,6 +33,12 @@ struct DemoFile: Codable, Sendable {
         var pid: pid_t
     }
 
+    struct Bank: Codable, Sendable {
+        var id: String
+        var journal: String
+        var pid: pid_t
+    }
+
     /// The signer of the nodes' certificates.
     struct Signer: Codable, Sendable {
         var id: String
@@ -49,9 +55,13 @@ struct DemoFile: Codable, Sendable {
     var acquirers: [Acquirer]
     /// Nil for a node that is alone, which has no certificate.
     var signer: Signer?
+    /// Nil for a demo of an older release.
+    var bank: Bank?
 
     /// The ids of everything that runs.
-    var ids: [String] { nodes.map(\.id) + acquirers.map(\.id) + (signer.map { [$0.id] } ?? []) }
+    var ids: [String] {
+        nodes.map(\.id) + acquirers.map(\.id) + [bank?.id, signer?.id].compactMap { $0 }
+    }
 
     mutating func setPID(_ pid: pid_t, of id: String) {
         for index in nodes.indices where nodes[index].id == id { nodes[index].pid = pid }
@@ -59,6 +69,7 @@ struct DemoFile: Codable, Sendable {
             acquirers[index].pid = pid
         }
         if signer?.id == id { signer?.pid = pid }
+        if bank?.id == id { bank?.pid = pid }
     }
 }
 

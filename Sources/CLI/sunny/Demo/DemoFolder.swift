@@ -30,6 +30,8 @@ struct DemoFolder: Sendable {
     func log(of id: String) -> String { "\(logs)/\(id).log" }
     func portsFile(of id: String) -> String { "\(path)/\(id).ports.json" }
     func configuration(of node: String) -> String { "\(path)/\(node).yaml" }
+    /// The files that an acquirer or the bank exchanges with the nodes.
+    func files(of id: String) -> String { "\(path)/\(id).files" }
     func journal(of acquirer: String) -> String { "\(path)/\(acquirer).sqlite" }
 
     /// The argument that identifies a process of this demo.

@@ -29,7 +29,8 @@ struct DemoLauncher: Sendable {
             settings.id,
             [
                 "acquirer", "--id", settings.id, "--listen", "\(host):\(settings.port)",
-                "--control", "\(host):\(settings.controlPort)", "--journal", journal,
+                "--control", "\(host):\(settings.controlPort)", "--journal", journal, "--folder",
+                folder.files(of: settings.id), "--bank-folder", folder.files(of: Self.bankID),
             ] + supervision(ports), mark: journal, log: folder.log(of: settings.id))
         let addresses = try waitForAddresses(of: process, ports)
         guard let address = addresses["address"], let control = addresses["control"] else {
@@ -39,6 +40,21 @@ struct DemoLauncher: Sendable {
         return DemoFile.Acquirer(
             id: settings.id, address: "\(address)", control: "\(control)", journal: journal,
             pid: process.pid)
+    }
+
+    private static let bankID = "bank"
+
+    func startBank() throws(CommandFailure) -> DemoFile.Bank {
+        let id = Self.bankID
+        let (journal, ports) = (folder.journal(of: id), folder.portsFile(of: id))
+        Files.remove(ports)
+        Console.progress("starting \(id)")
+        let process = try DemoProcess.start(
+            id,
+            ["bank", "--journal", journal, "--folder", folder.files(of: id)] + supervision(ports),
+            mark: journal, log: folder.log(of: id))
+        _ = try waitForAddresses(of: process, ports)
+        return DemoFile.Bank(id: id, journal: journal, pid: process.pid)
     }
 
     /// Starts the signer; nil without one.
@@ -256,6 +272,7 @@ enum DemoConfiguration {
             }, merchant: demo.keys.section(name: "Demo shop"))
         if demo.usesHsm == true { template.vaultFolder = "\(node.id).vault" }
         template.allowsPrivateWebhooks = true
+        template.hasFolders = true
         template.peerListener = node.listenPort.map { local($0, node.host) }
         template.https = (local(node.httpsPort ?? 0, node.host), "https/node.crt", "https/node.key")
         template.operatorAuthorities = "authority/authority.crt"

@@ -78,7 +78,7 @@ struct DemoProcess: Sendable {
     }
 
     private static func names(_ command: String) -> Bool {
-        command == "node" || command == "acquirer" || command == "cluster"
+        command == "node" || command == "bank" || command == "acquirer" || command == "cluster"
     }
 
     func signal(_ number: Int32) {

@@ -63,9 +63,11 @@ struct DemoRestartCommand: ParsableCommand {
             try launcher.folder.changeDemo { $0.setPID(signer.pid, of: id) }
             return nil
         }
-        // Every other id of the demo is an acquirer's.
-        let index = settings.acquirers.firstIndex { $0.id == id }!
-        let pid = try launcher.startAcquirer(&settings.acquirers[index]).pid
+        // Every other id of the demo is an acquirer's, or the bank's.
+        let pid =
+            if let index = settings.acquirers.firstIndex(where: { $0.id == id }) {
+                try launcher.startAcquirer(&settings.acquirers[index]).pid
+            } else { try launcher.startBank().pid }
         try launcher.folder.changeDemo { $0.setPID(pid, of: id) }
         return nil
     }

@@ -161,6 +161,7 @@ struct DemoStartCommand: ParsableCommand {
             acquirers: [])
         do throws(CommandFailure) {
             demo.signer = try launcher.startSigner(&settings)
+            demo.bank = try launcher.startBank()
             for index in settings.acquirers.indices {
                 demo.acquirers.append(try launcher.startAcquirer(&settings.acquirers[index]))
             }
@@ -210,6 +211,8 @@ extension DemoFile {
             + acquirers.map {
                 DemoProcess(id: $0.id, pid: $0.pid, mark: folder.journal(of: $0.id))
             }
+            + (bank.map { [DemoProcess(id: $0.id, pid: $0.pid, mark: folder.journal(of: $0.id))] }
+                ?? [])
             + (signer.map { [DemoProcess(id: $0.id, pid: $0.pid, mark: folder.authority)] } ?? [])
     }
 

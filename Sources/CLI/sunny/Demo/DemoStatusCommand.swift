@@ -31,7 +31,7 @@ struct DemoStatusCommand: ParsableCommand {
                 id: process.id, state: state(of: process, in: demo), pid: process.pid,
                 address: demo.nodes.first { $0.id == process.id }?.http
                     ?? demo.acquirers.first { $0.id == process.id }?.address
-                    ?? demo.signer?.address ?? "")
+                    ?? (process.id == demo.signer?.id ? demo.signer?.address : nil) ?? "-")
         }
         var table = TextTable("ID", "STATE", "PID", "ADDRESS")
         for row in rows { table.add(row.id, row.state, "\(row.pid)", row.address) }

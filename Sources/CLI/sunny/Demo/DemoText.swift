@@ -9,6 +9,7 @@ enum DemoText {
         for acquirer in demo.acquirers {
             table.add(acquirer.id, acquirer.address, "control port \(acquirer.control)")
         }
+        if let bank = demo.bank { table.add(bank.id, "-", "folder \(bank.id).files") }
         if let signer = demo.signer {
             table.add(signer.id, signer.address, signer.admin)
         }
@@ -42,6 +43,11 @@ enum DemoText {
               export CURL_CA_BUNDLE=\(folder.authorityCertificate)
               curl \(node.https ?? "")/v1/payment_intents -u \(demo.apiKey): \\
                 -d amount=1099 -d currency=usd -d payment_method=pm_card_visa -d confirm=true
+
+            Let two days pass: the money is settled, and paid out.
+
+              \(program) clock advance 2d --dir \(folder.path)
+              \(program) settlement list --dir \(folder.path)
 
             Make another merchant, and see who changed what:
 

@@ -255,9 +255,7 @@ extension AdminOption {
     func changeMerchant(
         _ name: String, _ parameters: [(String, String?)]
     ) throws(CommandFailure) -> MerchantsPage.Merchant {
-        let query = parameters.compactMap { name, value in
-            value.map { "\(name)=\(PercentCoding.encoded($0))" }
-        }.joined(separator: "&")
+        let query = PercentCoding.query(parameters)
         let answer = try change(
             "merchants", "\(name)?\(query)", remedy: "sunny merchants list shows what there is")
         let bytes = Array(answer.line.utf8)
@@ -272,6 +270,12 @@ extension AdminOption {
 
 /// Text in a query (RFC 3986).
 enum PercentCoding {
+    /// Leaves out names without a value.
+    static func query(_ parameters: [(String, String?)]) -> String {
+        parameters.compactMap { name, value in value.map { "\(name)=\(encoded($0))" } }.joined(
+            separator: "&")
+    }
+
     static func encoded(_ text: String) -> String {
         let digits = Array("0123456789ABCDEF")
         return text.utf8.reduce(into: "") { encoded, byte in

@@ -1,6 +1,7 @@
 import AdminPages
 import Cluster
 import Environment
+import Gateway
 import Ingress
 import Journal
 import Logging
@@ -65,7 +66,9 @@ struct NodeProcess: Sendable {
             self.loop = loop
             // The journal has everything that the state's writer writes: commits do not wait for
             // it, and the installation of a snapshot, or the end, can.
-            workers = try ["journal", "state writer", "state reader", "vault", "snapshots"].map {
+            workers = try [
+                "journal", "state writer", "state reader", "vault", "snapshots", "folders",
+            ].map {
                 try WorkerThread(name: $0, loop: loop, yields: $0 == "state writer")
             }
             certificateWorker =
@@ -93,6 +96,7 @@ struct NodeProcess: Sendable {
             random: SystemRandom(), vault: vault, vaultWorker: workers[3], sealer: vault.keys,
             store: store,
             halt: ProcessHalt(), webhooks: webhooks,
+            exchange: ExchangeParts(files: PosixExchange(), worker: workers[5], loop: loop),
             onNotice: { notices.tell($0) })
         do throws(NodeStartError) {
             node = try Node(file.configuration, seat, in: environment, metrics: metrics)

@@ -143,11 +143,19 @@ final class NodeService: Sendable {
             unreadyReasons: { [node = process.node] in
                 ReadinessText.lines(await node.unreadyReasons())
             },
-            payments: { [node = process.node] in
-                guard let lines = await node.paymentLines({ JSON.line(PaymentRecord($0)) })
-                else { return nil }
-                return { await lines.next() }
-            },
+            dumps: [
+                "/admin/payments": { [node = process.node] in
+                    guard let lines = await node.paymentLines({ JSON.line(PaymentRecord($0)) })
+                    else { return nil }
+                    return { await lines.next() }
+                },
+                "/admin/payouts": { [node = process.node] in
+                    guard let lines = await node.payoutLines({ JSON.line(PayoutRecord($0)) }) else {
+                        return nil
+                    }
+                    return { await lines.next() }
+                },
+            ],
             sections: [
                 "cluster": .init(
                     page: { _ in Array((JSON.text(await ClusterPage(process.served)) + "\n").utf8)
@@ -199,6 +207,23 @@ final class NodeService: Sendable {
                             return (status, text, nil)
                         }
                     }),
+                "settlement": .init(
+                    page: {
+                        await SettlementPage(process.node, $0).map {
+                            Array((JSON.text($0) + "\n").utf8)
+                        }
+                    },
+                    change: { request in
+                        await desk.change(AdminChange(request), .named) {
+                            await SettlementChange.perform(
+                                request.name, request.parameters, on: process.node)
+                        }
+                    }),
+                "payout-plan": .init(page: {
+                    await PayoutPlanPage(process.node, $0).map {
+                        Array((JSON.text($0) + "\n").utf8)
+                    }
+                }),
                 "payment": .init(page: { [node = process.node] parameters in
                     await PaymentStories(parameters, node).map {
                         Array((JSON.text($0) + "\n").utf8)

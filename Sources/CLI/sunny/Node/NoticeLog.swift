@@ -114,6 +114,17 @@ final class NoticeLog: Sendable {
                 metadata: [
                     "payment": "\(payment)", "link": "\(link)", "response_code": "\(code)",
                 ])
+        case .fileRefused(let source, let number, let reason):
+            logger.warning(
+                "settlement file refused",
+                metadata: ["source": "\(source)", "file": "\(number)", "reason": "\(reason)"])
+        case .fileNotWritten(let source, let reason):
+            guard failures.withLock({ $0.admit("folder \(source)", at: loop.now) }) != nil else {
+                return
+            }
+            logger.error(
+                "outgoing file not written",
+                metadata: ["source": "\(source)", "reason": "\(reason)"])
         case .endpointDisabled(let endpoint, let merchant):
             logger.warning(
                 "webhook endpoint disabled after days of failures",

@@ -10,7 +10,8 @@ import Settings
 
 struct ReconcileCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "reconcile", abstract: "Compare payments with acquirer journals.",
+        commandName: "reconcile",
+        abstract: "Compare the ledger with the journals of acquirers and bank.",
         discussion: """
             EXAMPLE:
               sunny reconcile --dir /tmp/shop
@@ -19,7 +20,7 @@ struct ReconcileCommand: ParsableCommand {
             Of a demo, or of any nodes and acquirers; nodes that hold only some of the shards have \
             to be named all, with an --admin each. Changes nothing.
 
-            Exit code 0 when both sides say the same; 1 when they contradict each other anywhere \
+            Exit code 0 when all sides say the same; 1 when they contradict each other anywhere \
             (a break); 75 when they do not, and payments are still in flight after --wait; 69 when \
             a node does not answer.
             """)
@@ -34,6 +35,13 @@ struct ReconcileCommand: ParsableCommand {
         parsing: .singleValue,
         help: "An acquirer's journal: LINK=FILE.")
     var journal: [JournalArgument] = []
+
+    @Option(parsing: .singleValue, help: "A bank's journal: NAME=FILE.")
+    var bank: [JournalArgument] = []
+
+    @Option(
+        help: "Where to write the result for Prometheus' textfile collector.", completion: .file())
+    var metricsFile: String?
 
     @OptionGroup var output: OutputOption
 
@@ -60,11 +68,20 @@ struct ReconcileCommand: ParsableCommand {
         while report.verdict != .balanced, CivilClock.now < end {
             usleep(Self.pauseMicroseconds)
             report = try compare(sides, until: end)
-            if report.verdict == .broken, report.inFlight.isEmpty { break }
+            if report.verdict == .broken,
+                report.inFlight.isEmpty || report.breaks.contains(where: { $0.kind == .file })
+            {
+                break
+            }
+        }
+        if let metricsFile {
+            try Files.write(ReconcileText.metrics(report, at: CivilClock.now), to: metricsFile)
+            // The collector has a user of its own.
+            chmod(metricsFile, 0o644)
         }
         switch output.format {
         case .json: Console.print(ReconcileText.json(report))
-        case .text: Console.print(ReconcileText.table(report))
+        case .text: Console.print(ReconcileText.table(report, hasBank: !sides.banks.isEmpty))
         }
         switch report.verdict {
         case .balanced: return
@@ -79,6 +96,7 @@ struct ReconcileCommand: ParsableCommand {
     private struct Sides {
         let nodes: [(name: String, address: SocketAddress)]
         let journals: [(name: String, path: String)]
+        let banks: [(name: String, path: String)]
         /// The remedy when no node answers.
         let remedy: String
     }
@@ -88,6 +106,7 @@ struct ReconcileCommand: ParsableCommand {
             return Sides(
                 nodes: admin.map { ("\($0.address)", $0.address) },
                 journals: journal.map { ($0.name, $0.path) },
+                banks: bank.map { ($0.name, $0.path) },
                 remedy: "are these the admin ports of running nodes?")
         }
         let folder = DemoFolder(path: Files.absolute(dir))
@@ -95,6 +114,7 @@ struct ReconcileCommand: ParsableCommand {
         return Sides(
             nodes: demo.nodes.compactMap { node in node.adminAddress.map { (node.id, $0) } },
             journals: demo.acquirers.map { ($0.id, $0.journal) },
+            banks: demo.bank.map { [($0.id, $0.journal)] } ?? [],
             remedy: "start them: sunny demo restart "
                 + demo.nodes.map(\.id).joined(separator: " ") + " --dir \(folder.path)")
     }
@@ -115,12 +135,59 @@ struct ReconcileCommand: ParsableCommand {
     }
 
     private func compare(_ sides: Sides) throws(CommandFailure) -> ReconciliationReport {
-        var comparison = Reconciliation(journals: sides.journals.map(\.name))
-        try forEachPayment(of: sides) { comparison.noteBefore($0) }
-        for (place, journal) in sides.journals.enumerated() {
-            do throws(AcquirerJournalError) {
-                let reader = try AcquirerJournalReader(path: journal.path)
-                try reader.forEachTransaction { comparison.add($0, toJournal: place) }
+        let page = try settlement(sides)
+        let readThrough = Dictionary((page?.sources ?? []).map { ($0.name, $0.readThrough) }) { $1 }
+        do {
+            var report = try Spool.run(readThrough: readThrough) { spool in
+                try fill(spool, sides, hasPayouts: page != nil && !sides.banks.isEmpty)
+                Console.progress("comparing")
+                return try spool.compare()
+            }
+            for found in page?.breaks ?? [] {
+                report.add(
+                    .init(rawValue: found.kind) ?? .state, found.source, reference: found.id,
+                    payment: PaymentID(found.subject)?.description, found.detail)
+            }
+            return report
+        } catch let failure as CommandFailure {
+            throw failure
+        } catch {
+            throw CommandFailure(
+                .unavailable, "\(error)",
+                remedy: "is a journal damaged? $TMPDIR needs room for a kilobyte a payment")
+        }
+    }
+
+    /// Nil where the nodes run a release without settlement, or none answers.
+    private func settlement(_ sides: Sides) throws(CommandFailure) -> SettlementPage? {
+        for (name, address) in sides.nodes {
+            guard let answer = try? LocalHTTP.get("/admin/settlement?breaks=open", from: address)
+            else { continue }
+            guard answer.status != 503 else {
+                throw CommandFailure(
+                    .tryAgain, "a shard does not answer \(name)",
+                    remedy: "does a majority of the nodes run? sunny cluster status")
+            }
+            return JSON.decode(SettlementPage.self, answer.body)
+        }
+        return nil
+    }
+
+    private func fill(_ spool: Spool, _ sides: Sides, hasPayouts: Bool) throws {
+        Console.progress("reading the ledger")
+        for page in hasPayouts ? ["payments", "payouts"] : ["payments"] {
+            try spool.together {
+                try forEach(Version.self, in: page, of: sides) { found, _ in
+                    try spool.noteBefore(found.id, version: found.version)
+                }
+            }
+        }
+        for (place, journal) in (sides.banks + sides.journals).enumerated() {
+            Console.progress("reading the journal of \(journal.name)")
+            do {
+                let isBank = place < sides.banks.count
+                if !isBank { _ = try AcquirerJournalReader(path: journal.path) }
+                try spool.copyJournal(of: journal.name, at: journal.path, isBank: isBank)
             } catch {
                 let missing = Permissions.missing(.read, journal.path)
                 throw CommandFailure(
@@ -129,20 +196,23 @@ struct ReconcileCommand: ParsableCommand {
                         ?? "the journal of \(journal.name) should be there, running or not")
             }
         }
-        try forEachPayment(of: sides) { comparison.check($0) }
-        guard let missing = comparison.missingJournals.sorted().first else {
-            return comparison.finish()
+        Console.progress("reading the ledger again")
+        try spool.together {
+            try forEach(PaymentRecord.self, in: "payments", of: sides, spool.add)
+            if hasPayouts { try forEach(PayoutRecord.self, in: "payouts", of: sides, spool.add) }
         }
+        guard let missing = spool.missingJournals.min() else { return }
         throw CommandFailure(
             .usage, "payments went to the acquirer \(missing), and no journal is its",
             remedy: "name it, by the link's name: --journal \(missing)=FILE")
     }
 
-    /// Passes every payment once. An up-to-date node has all of its shards; as many nodes are asked
+    /// Passes every object once. An up-to-date node has all of its shards; as many nodes are asked
     /// as it takes for all shards.
-    private func forEachPayment(
-        of sides: Sides, _ body: (PaymentRecord) -> Void
-    ) throws(CommandFailure) {
+    private func forEach<Record: LedgerRecord>(
+        _: Record.Type, in name: String, of sides: Sides, _ body: (Record, [UInt8]) throws -> Void
+    ) throws {
+        let path = "/admin/\(name)"
         let names = sides.nodes.map(\.name).joined(separator: ", ")
         var told: Set<UInt32> = []
         var shardCount: Int?
@@ -154,7 +224,7 @@ struct ReconcileCommand: ParsableCommand {
             let held = page.shards.filter { $0.role != .elsewhere }.map(\.shard)
             let new = Set(held).subtracting(told)
             guard !new.isEmpty else { continue }
-            if try tell(new, of: page.shards.count, by: name, at: address, body) {
+            if try tell(path, new, of: page.shards.count, by: name, at: address, body) {
                 told.formUnion(new)
             }
         }
@@ -172,28 +242,32 @@ struct ReconcileCommand: ParsableCommand {
 
     /// Passes the payments of some shards from a node; false when it does not have their present
     /// state.
-    private func tell(
-        _ shards: Set<UInt32>, of shardCount: Int, by name: String, at address: SocketAddress,
-        _ body: (PaymentRecord) -> Void
-    ) throws(CommandFailure) -> Bool {
+    private func tell<Record: LedgerRecord>(
+        _ path: String, _ shards: Set<UInt32>, of shardCount: Int, by name: String,
+        at address: SocketAddress, _ body: (Record, [UInt8]) throws -> Void
+    ) throws -> Bool {
+        var result = Result<Void, any Error>.success(())
         var isReadable = true
         let status: Int
         do throws(LocalHTTP.Failure) {
-            status = try LocalHTTP.getLines("/admin/payments", from: address) { line in
-                guard isReadable else { return }
-                guard let record = JSON.decode(PaymentRecord.self, line),
-                    let id = PaymentID(record.id)
+            status = try LocalHTTP.getLines(path, from: address) { line in
+                guard isReadable, case .success = result else { return }
+                guard let record = JSON.decode(Record.self, line),
+                    let stem = IdentifierStem(record.id.dropFirst(3))
                 else {
                     isReadable = false
                     return
                 }
-                if shards.contains(UInt32(id.stem.slot.shard(of: shardCount))) { body(record) }
+                if shards.contains(UInt32(stem.slot.shard(of: shardCount))) {
+                    result = Result { try body(record, line) }
+                }
             }
         } catch {
             throw CommandFailure(
                 .tryAgain, "\(name) broke off", at: "\(address)",
                 remedy: "is it running? sunny cluster status")
         }
+        try result.get()
         guard isReadable || status != 200 else {
             throw CommandFailure(
                 .unavailable, "\(name) tells payments in another form", at: "\(address)",
@@ -201,6 +275,19 @@ struct ReconcileCommand: ParsableCommand {
         }
         return status == 200
     }
+}
+
+/// A line of a node's payments or payouts.
+private protocol LedgerRecord: Decodable {
+    var id: String { get }
+}
+
+extension PaymentRecord: LedgerRecord {}
+extension PayoutRecord: LedgerRecord {}
+
+private struct Version: LedgerRecord {
+    let id: String
+    let version: UInt64
 }
 
 /// `HOST:PORT`, also as the demo prints it: `http://HOST:PORT`.

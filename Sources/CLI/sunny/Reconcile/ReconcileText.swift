@@ -1,4 +1,5 @@
 import AdminPages
+import Primitives
 import Reconciliation
 import Settings
 
@@ -12,6 +13,10 @@ enum ReconcileText {
         let breaks: [ReconciliationReport.Break]
         let inFlight: [ReconciliationReport.InFlight]
         let totals: [ReconciliationReport.Totals]
+        let payouts: Int
+        let flows: [ReconciliationReport.Flows]
+        let breakCount: Int
+        let inFlightCount: Int
     }
 
     static func json(_ report: ReconciliationReport) -> String {
@@ -19,24 +24,41 @@ enum ReconcileText {
             Document(
                 status: report.verdict, payments: report.paymentCount,
                 attempts: report.attemptCount, transactions: report.transactionCount,
-                breaks: report.breaks, inFlight: report.inFlight, totals: report.totals))
+                breaks: report.breaks, inFlight: report.inFlight, totals: report.totals,
+                payouts: report.payoutCount, flows: report.flows, breakCount: report.breakCount,
+                inFlightCount: report.inFlightCount))
     }
 
-    static func table(_ report: ReconciliationReport) -> String {
+    static func metrics(_ report: ReconciliationReport, at now: Timestamp) -> String {
+        let gauges = [
+            ("breaks", "Contradictions of ledger, acquirers and bank.", report.breakCount),
+            ("in_flight", "Movements whose outcome is open.", report.inFlightCount),
+            ("payments", "Payments that were compared.", report.paymentCount),
+            ("completed_seconds", "The end of the comparison, since 1970.", Int(now.seconds)),
+        ]
+        return gauges.map { part, help, value in
+            let name = "sunny_reconcile_\(part)"
+            return "# HELP \(name) \(help)\n# TYPE \(name) gauge\n\(name) \(value)\n"
+        }.joined()
+    }
+
+    static func table(_ report: ReconciliationReport, hasBank: Bool) -> String {
         var parts = [
             "\(report.paymentCount) payments with \(report.attemptCount) attempts, "
                 + "\(report.transactionCount) transactions of the acquirers"
         ]
         if !report.totals.isEmpty { parts.append(totals(report)) }
+        if !report.flows.isEmpty { parts.append(flows(report, hasBank: hasBank)) }
         if !report.breaks.isEmpty { parts.append(breaks(report)) }
         if !report.inFlight.isEmpty {
             let lines = report.inFlight.map { "  \($0.payment)  \($0.detail)" }
             parts.append("In flight, \(lines.count):\n" + lines.joined(separator: "\n"))
         }
         switch report.verdict {
-        case .balanced: parts.append("Both sides say the same.")
-        case .inFlight: parts.append("No break; \(report.inFlight.count) in flight.")
-        case .broken: parts.append("BREAKS: \(report.breaks.count)")
+        case .balanced:
+            parts.append("Both sides say the same." + (hasBank ? " So does the bank." : ""))
+        case .inFlight: parts.append("No break; \(report.inFlightCount) in flight.")
+        case .broken: parts.append("BREAKS: \(report.breakCount)")
         }
         return parts.joined(separator: "\n\n")
     }
@@ -47,6 +69,20 @@ enum ReconcileText {
             for (side, sums) in [("ours", total.ours), ("theirs", total.theirs)] {
                 table.add(
                     total.currency, side, "\(sums.held)", "\(sums.captured)", "\(sums.refunded)")
+            }
+        }
+        return table.text
+    }
+
+    private static func flows(_ report: ReconciliationReport, hasBank: Bool) -> String {
+        var table = TextTable("CURRENCY", "SIDE", "SETTLED", "PAID OUT")
+        for flow in report.flows {
+            table.add(
+                flow.currency, "ledger", "\(flow.settledInLedger)",
+                hasBank ? "\(flow.paidOutInLedger)" : "-")
+            table.add(flow.currency, "acquirers", "\(flow.settledByAcquirers)", "-")
+            if hasBank {
+                table.add(flow.currency, "bank", "\(flow.receivedByBank)", "\(flow.paidOutByBank)")
             }
         }
         return table.text

@@ -35,7 +35,9 @@ final class GatewayWorld {
     let links: LinkWatch
     /// The merchant's server for events.
     let hooks: SimulatedHooks
-    private let acquirerJournal: AcquirerJournal
+    /// Set before the start, in a world with settlement.
+    var folders: SimulatedFolders?
+    let acquirerJournal: AcquirerJournal
     private(set) var host: AcquirerHost?
 
     /// How long nodes may be away before they need snapshots: in half of the worlds not at all.
@@ -149,7 +151,8 @@ final class GatewayWorld {
                     id: "acquirer", address: Self.acquirerAddress, controlAddress: nil,
                     forgetsUnknownReversals: hostForgets, takesOneSession: true),
                 journal: acquirerJournal, loop: incarnation.loop, network: incarnation.network,
-                worker: incarnation.makeWorker(), halt: incarnation.halt)
+                worker: incarnation.makeWorker(), halt: incarnation.halt,
+                office: folders?.office(of: incarnation, isBank: false))
             self.host = host
             incarnation.loop.start(host) { host in
                 do throws(AcquirerHostError) {
@@ -172,7 +175,8 @@ final class GatewayWorld {
         SimulatedNode.Settings(
             link: link(), merchant: merchant, secretKey: secretKey, otherMerchants: otherMerchants,
             holdSeconds: holdSeconds,
-            balanceLimit: balanceLimit, links: links, keepsLogFor: keepsLogFor, hooks: hooks)
+            balanceLimit: balanceLimit, links: links, keepsLogFor: keepsLogFor, hooks: hooks,
+            folders: folders)
     }
 
     /// Starts a second process of a node, on a machine of its own and with an empty folder.

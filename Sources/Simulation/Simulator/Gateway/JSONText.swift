@@ -30,6 +30,7 @@ enum JSONText: Hashable {
     }
 
     var text: String? { if case .string(let text) = self { text } else { nil } }
+    var elements: [JSONText] { if case .array(let elements) = self { elements } else { [] } }
     var integer: Int64? { if case .number(let number) = self { number } else { nil } }
 
     private struct Reader {

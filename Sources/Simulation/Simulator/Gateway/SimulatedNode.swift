@@ -32,6 +32,8 @@ final class SimulatedNode: @unchecked Sendable {
         let keepsLogFor: Duration
         /// The merchant's server for events.
         let hooks: SimulatedHooks
+        /// Nil where nothing is settled.
+        let folders: SimulatedFolders?
     }
 
     let process: SimulatedProcess
@@ -67,6 +69,7 @@ final class SimulatedNode: @unchecked Sendable {
     /// Watches its writes to the acquirer, once it was started.
     private var watch: LinkWatch?
     private var hooks: SimulatedHooks?
+    private var folders: SimulatedFolders?
     /// Starts that found a snapshot of which the journal had no mark.
     private(set) var unmarkedStartCount = 0
     /// The data that it has sealed since its first start.
@@ -117,6 +120,7 @@ final class SimulatedNode: @unchecked Sendable {
     func start(_ settings: Settings) {
         watch = settings.links
         hooks = settings.hooks
+        folders = settings.folders
         process.start { [unowned self] incarnation in boot(incarnation, settings) }
     }
 
@@ -190,6 +194,10 @@ final class SimulatedNode: @unchecked Sendable {
                 sealer: WatchedSealer(sealer: keys, watch: sealed),
                 store: state.store, halt: incarnation.halt,
                 webhooks: hooks.map { SimulatedHookSender(hooks: $0, loop: incarnation.loop) },
+                exchange: folders.map {
+                    ExchangeParts(
+                        files: $0, worker: incarnation.makeWorker(), loop: incarnation.loop)
+                },
                 onNotice: { [unowned self] notice in
                     switch notice {
                     case .linksOwned(let region, let term?):
@@ -269,6 +277,10 @@ final class SimulatedNode: @unchecked Sendable {
         configuration.gateway.testHoldSeconds = settings.holdSeconds
         configuration.gateway.balanceLimits[settings.merchant, isLive: false] =
             settings.balanceLimit
+        if settings.folders != nil {
+            configuration.gateway.sources = SimulatedFolders.sources
+            configuration.gateway.fees = MoneyChecks.fees
+        }
         configuration.keyPolicy = keyPolicy
         configuration.versions = versions
         configuration.keepsLogFor = settings.keepsLogFor

@@ -1,0 +1,222 @@
+import Acquirer
+package import AdminPages
+import Clearing
+import Foundation
+import GRDB
+import Primitives
+
+/// All sides of a reconciliation in a temporary SQLite file, which sorts them by reference: memory
+/// is that of one range of references, however many payments there are.
+///
+/// Fill it in this order: ours before, banks, acquirers, ours after.
+package final class Spool {
+    private let database: Database
+    /// By source, the last file that the gateway had read at the start.
+    private let readThrough: [String: Int]
+    private var acquirers: [String] = []
+    private var banks: [String] = []
+    private var report = ReconciliationReport(
+        paymentCount: 0, attemptCount: 0, transactionCount: 0, breaks: [], inFlight: [], totals: [])
+    /// Acquirers that payments name, and that have no journal here.
+    package private(set) var missingJournals: Set<String> = []
+
+    private static let rangeCount = 2000
+
+    package static func run<Value>(readThrough: [String: Int], _ body: (Spool) throws -> Value)
+        throws -> Value
+    {
+        // SQLite removes a database without a name, after a kill too.
+        try DatabaseQueue(path: "").inDatabase { database in
+            try database.execute(
+                sql: """
+                    PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; PRAGMA cache_size = -32768;
+                    PRAGMA busy_timeout = 5000;
+                    CREATE TABLE before (id TEXT, version INTEGER);
+                    CREATE TABLE attempts (reference TEXT, number INTEGER, moved INTEGER, json BLOB);
+                    CREATE TABLE payouts (source TEXT, reference TEXT, moved INTEGER, json BLOB);
+                    CREATE TABLE issued (source TEXT, reference TEXT, file INTEGER, text TEXT);
+                    CREATE TABLE sums (
+                        source TEXT, file TEXT, currency TEXT, sent INTEGER, received INTEGER);
+                    """)
+            return try body(Spool(database, readThrough))
+        }
+    }
+
+    private init(_ database: Database, _ readThrough: [String: Int]) {
+        self.database = database
+        self.readThrough = readThrough
+    }
+
+    private func run(_ sql: String, _ arguments: StatementArguments = []) throws {
+        try database.cachedStatement(sql: sql).execute(arguments: arguments)
+    }
+
+    private func rows(_ sql: String, _ arguments: StatementArguments = []) throws -> RowCursor {
+        try Row.fetchCursor(database.cachedStatement(sql: sql), arguments: arguments)
+    }
+
+    /// Runs many insertions as one transaction.
+    package func together(_ body: () throws -> Void) throws {
+        try database.inTransaction {
+            try body()
+            return .commit
+        }
+    }
+
+    package func noteBefore(_ id: String, version: UInt64) throws {
+        try run("INSERT INTO before VALUES (?, ?)", [id, Int64(clamping: version)])
+    }
+
+    /// Copies a journal, as of one moment.
+    package func copyJournal(of name: String, at path: String, isBank: Bool) throws {
+        let encoded = path.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? path
+        try run("CREATE INDEX IF NOT EXISTS before_by_id ON before (id, version)")
+        try run("ATTACH ? AS journal", ["file:\(encoded)?mode=ro"])
+        try together {
+            if !isBank {
+                try database.execute(
+                    sql: """
+                        CREATE TABLE IF NOT EXISTS theirs AS
+                            SELECT 0 AS place, * FROM journal.transactions LIMIT 0;
+                        INSERT INTO theirs SELECT ?, * FROM journal.transactions;
+                        """, arguments: [acquirers.count])
+            }
+            // The journal of an older release has no files.
+            guard try isBank || database.tableExists("lines", in: "journal") else { return }
+            try run("INSERT INTO issued SELECT ?, reference, file, text FROM journal.lines", [name])
+        }
+        try run("DETACH journal")
+        if isBank { banks.append(name) } else { acquirers.append(name) }
+    }
+
+    private static let moved = "NOT EXISTS (SELECT 1 FROM before WHERE id = ? AND version = ?)"
+
+    package func add(_ payment: PaymentRecord, json: [UInt8]) throws {
+        report.paymentCount += 1
+        for attempt in payment.attempts {
+            if !acquirers.contains(attempt.trace.link) {
+                missingJournals.insert(attempt.trace.link)
+            }
+            try run(
+                "INSERT INTO attempts VALUES (?, ?, \(Self.moved), ?)",
+                [
+                    attempt.trace.reference, attempt.number, payment.id,
+                    Int64(clamping: payment.version), Data(json),
+                ])
+        }
+    }
+
+    package func add(_ payout: PayoutRecord, json: [UInt8]) throws {
+        try run(
+            "INSERT INTO payouts VALUES (?, ?, \(Self.moved), ?)",
+            [payout.bank, payout.id, payout.id, Int64(clamping: payout.version), Data(json)])
+    }
+
+    package func compare() throws -> ReconciliationReport {
+        try database.execute(
+            sql: """
+                CREATE INDEX attempts_by_reference ON attempts (reference);
+                CREATE INDEX theirs_by_reference ON theirs (rrn);
+                CREATE INDEX issued_by_reference ON issued (source, reference);
+                """)
+        let next = """
+            SELECT reference FROM attempts WHERE reference >= ?1
+            UNION SELECT rrn FROM theirs WHERE rrn >= ?1 ORDER BY 1 LIMIT 1 OFFSET \(Self.rangeCount)
+            """
+        var start = ""
+        while let end = try String.fetchOne(database, sql: next, arguments: [start]) {
+            try compare(from: start, to: end)
+            start = end
+        }
+        try compare(from: start, to: "\u{10FFFF}")
+        for bank in banks { try comparePayouts(of: bank) }
+        try together { try compareTransfers() }
+        return report
+    }
+
+    private func compare(from start: String, to end: String) throws {
+        var comparison = Reconciliation(journals: acquirers)
+        try rows(
+            "SELECT * FROM theirs WHERE rrn >= ? AND rrn < ? ORDER BY rrn, rowid", [start, end]
+        ).forEach { row in
+            guard let transaction = AcquirerJournalRows.transaction(row) else {
+                throw AcquirerJournalError.corrupt(table: "transactions", id: row["id"] ?? 0)
+            }
+            comparison.add(transaction, toJournal: row["place"])
+        }
+        try rows("SELECT * FROM attempts WHERE reference >= ? AND reference < ?", [start, end])
+            .forEach { row in
+                let payment = JSON.decode(PaymentRecord.self, Array(row["json"] as Data))!.only(
+                    attempt: row["number"])
+                comparison.check(payment, hasMoved: row["moved"])
+                let trace = payment.attempts[0].trace
+                guard readThrough[trace.link] != nil else { return }
+                report.check(
+                    payment, hasMoved: row["moved"], try issued(by: trace.link, trace.reference))
+            }
+        report.add(comparison.finish())
+    }
+
+    private func issued(by source: String, _ reference: String) throws -> IssuedLines {
+        var issued = IssuedLines()
+        try rows(
+            "SELECT file, text FROM issued WHERE source = ? AND reference = ? ORDER BY rowid",
+            [source, reference]
+        ).forEach { row in
+            issued.lines.append(try ClearingLine(text: row[1]))
+            if row[0] as Int > readThrough[source] ?? 0 { issued.isUnread = true }
+        }
+        return issued
+    }
+
+    private func comparePayouts(of bank: String) throws {
+        let sql = """
+            SELECT reference, max(moved), max(json) FROM (
+                SELECT reference, moved, json FROM payouts WHERE source = ?1
+                UNION ALL SELECT reference, 0, NULL FROM issued WHERE source = ?1 AND text LIKE 'payout%'
+            ) GROUP BY reference
+            """
+        try rows(sql, [bank]).forEach { row in
+            let payout = (row[2] as Data?).flatMap { JSON.decode(PayoutRecord.self, Array($0)) }
+            report.check(payout, hasMoved: row[1], try issued(by: bank, row[0]), bank: bank)
+        }
+    }
+
+    /// Each file's sum against the money that a bank has received for it.
+    private func compareTransfers() throws {
+        try rows("SELECT source, file, text FROM issued").forEach { row in
+            let line = try ClearingLine(text: row[2])
+            let values: StatementArguments =
+                line.kind == .transfer
+                ? [line.reference, line.item, line.currency, 0, line.amount]
+                : [row[0] as String, row[1] as Int, line.currency, line.settledAmount, 0]
+            try run("INSERT INTO sums VALUES (?, ?, ?, ?, ?)", values)
+        }
+        try rows(
+            "SELECT source, file, currency, sum(sent), sum(received) FROM sums GROUP BY 1, 2, 3"
+        ).forEach { row in
+            let (source, file, currency): (String, String, String) = (row[0], row[1], row[2])
+            let (sent, received): (Int64, Int64) = (row[3], row[4])
+            report.add(sent, currency, to: \.settledByAcquirers)
+            report.add(received, currency, to: \.receivedByBank)
+            guard sent != received, !banks.isEmpty else { return }
+            guard received != 0 else {
+                return report.note("\(source):\(file)", "its money has not reached the bank")
+            }
+            report.add(
+                .amount, source, reference: "\(source):\(file)", payment: nil,
+                "the file has \(sent) \(currency), the bank received \(received)")
+        }
+    }
+}
+
+extension PaymentRecord {
+    /// The part under one reference. Only the last attempt can have money.
+    fileprivate func only(attempt number: Int) -> PaymentRecord {
+        var part = self
+        part.attempts = attempts.filter { $0.number == number }
+        part.refunds = refunds.filter { $0.attempt == number }
+        if number != attempts.last?.number { (part.settledAmount, part.cases) = (nil, nil) }
+        return part
+    }
+}

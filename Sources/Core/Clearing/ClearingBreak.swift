@@ -1,0 +1,66 @@
+public import Primitives
+
+/// A disagreement with an acquirer or a bank, for people to look at. It moves no money.
+public struct ClearingBreak: Hashable, Sendable {
+    public enum Kind: String, Hashable, Sendable, CaseIterable, BinaryCodable {
+        case missingWithUs = "missing_with_us"
+        case missingWithThem = "missing_with_them"
+        case otherAcquirer = "other_acquirer"
+        case amount, currency, duplicate, late, state
+    }
+
+    /// `SOURCE:FILE:LINE`, or the id of the overdue transaction or payout.
+    public let id: String
+    public var kind: Kind
+    public let source: String
+    /// The payment, the payout, or the reference that names none.
+    public let subject: String
+    public let detail: String
+    /// By the clock of the source's mode.
+    public let since: Timestamp
+    /// How it ended; nil while it is open.
+    public var resolution: String?
+
+    public init(
+        id: String, kind: Kind, source: String, subject: String, detail: String, since: Timestamp
+    ) {
+        self.id = id
+        self.kind = kind
+        self.source = source
+        self.subject = subject
+        self.detail = detail
+        self.since = since
+    }
+
+    /// The party that has to act next.
+    public var owner: String {
+        switch kind {
+        case .missingWithUs, .state: "operator"
+        case .missingWithThem, .otherAcquirer, .amount, .currency, .duplicate, .late: source
+        }
+    }
+}
+
+/// The reason why a line is not applied.
+public enum LineFault: Error, Hashable, Sendable {
+    case broken(ClearingBreak.Kind, String)
+    /// The answer to its request is in flight, and has more facts than the line.
+    case tooEarly
+}
+
+extension ClearingBreak: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(id, kind, source, subject)
+        writer.fields(detail, since, resolution)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        id = try reader.field()
+        kind = try reader.field()
+        source = try reader.field()
+        subject = try reader.field()
+        detail = try reader.field()
+        since = try reader.field()
+        resolution = try reader.field()
+    }
+}

@@ -1,0 +1,29 @@
+/// The folder that the gateway shares with one acquirer or bank.
+///
+///     in/00000001.csv   its files, numbered
+///     out/              evidence and payout orders, which it removes
+///     clock             the test clock's lead, in milliseconds
+public struct ClearingFolder: Hashable, Sendable {
+    public let path: String
+
+    public init(_ path: String) {
+        self.path = path
+    }
+
+    public var incoming: String { path + "/in" }
+    public var outgoing: String { path + "/out" }
+    public var clock: String { path + "/clock" }
+
+    public func file(_ number: Int) -> String {
+        let digits = "\(number)"
+        return "\(incoming)/\(String(repeating: "0", count: max(0, 8 - digits.count)))\(digits).csv"
+    }
+
+    /// The number in a file's name; nil for other names.
+    public static func number(ofFile name: String) -> Int? {
+        name.utf8.count == 12 && name.hasSuffix(".csv") ? Int(name.dropLast(4)) : nil
+    }
+
+    /// The largest lead of the test clock: each of its days has a file.
+    public static let clockLeadMax: Int64 = 3660 * 86_400_000
+}

@@ -1,0 +1,195 @@
+public import Primitives
+
+/// A merchant's posted money, in each currency that it has ever had.
+public struct Balance: Hashable, Sendable {
+    public struct Funds: Hashable, Sendable {
+        public let currency: Currency
+        /// In minor units; negative for a debt.
+        public let pending: Int64
+        public let available: Int64
+
+        public init(_ books: LedgerBalances, in currency: Currency) {
+            self.currency = currency
+            pending = -books[.merchantPending]
+            available = -books[.merchantAvailable]
+        }
+    }
+
+    public let owner: MerchantMode
+    public let funds: [Funds]
+
+    public init(owner: MerchantMode, funds: [Funds]) {
+        self.owner = owner
+        self.funds = funds
+    }
+}
+
+/// `txn_`, the stem of a payment or payout, and the place among its posted entries in base 62.
+public struct BalanceTransactionID: Hashable, Sendable, CustomStringConvertible {
+    public let stem: IdentifierStem
+    public let place: Int
+
+    public init(stem: IdentifierStem, place: Int) {
+        self.stem = stem
+        self.place = place
+    }
+
+    /// Nil for any other text.
+    public init?(_ text: String) {
+        let bytes = text.utf8.dropFirst(4)
+        let digits = bytes.dropFirst(IdentifierStem.characterCount).prefix(2)
+        guard let stem = IdentifierStem(utf8: bytes.prefix(IdentifierStem.characterCount)) else {
+            return nil
+        }
+        self.init(stem: stem, place: digits.reduce(0) { $0 * 62 + (Base62.value(of: $1) ?? 0) })
+        guard description == text else { return nil }
+    }
+
+    public var description: String {
+        let digits = (place < 62 ? [place] : [place / 62, place]).map { Base62.alphabet[$0 % 62] }
+        return "txn_" + stem.text + String(decoding: digits, as: UTF8.self)
+    }
+}
+
+/// A posted ledger entry that changes a merchant's balance. The balance is the sum of these.
+public struct BalanceTransaction: Hashable, Sendable {
+    public enum Source: Hashable, Sendable {
+        indirect case payment(Payment)
+        indirect case payout(Payout)
+    }
+
+    public let id: BalanceTransactionID
+    public let entry: LedgerEntry
+    public let source: Source
+
+    /// The time at which it became available; nil while it is pending.
+    public var availableSince: Timestamp? {
+        guard let item = entry.cause.settledBy, case .payment(let payment) = source else {
+            return entry.at
+        }
+        return payment.ledger.first { $0.cause == .settlement(item) }?.at
+    }
+}
+
+extension BalanceTransaction.Source {
+    public var owner: MerchantMode {
+        switch self {
+        case .payment(let payment): MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
+        case .payout(let payout): payout.terms.owner
+        }
+    }
+
+    public var currency: Currency {
+        switch self {
+        case .payment(let payment): payment.terms.amount.currency
+        case .payout(let payout): payout.terms.amount.currency
+        }
+    }
+
+    /// The oldest first.
+    public var transactions: [BalanceTransaction] {
+        switch self {
+        case .payment(let payment): transactions(in: payment.ledger, payment.id.stem)
+        case .payout(let payout): transactions(in: payout.ledger, payout.id.stem)
+        }
+    }
+
+    private func transactions(in ledger: some Sequence<LedgerEntry>, _ stem: IdentifierStem)
+        -> [BalanceTransaction]
+    {
+        var found: [BalanceTransaction] = []
+        var place = 0
+        for entry in ledger where entry.isPosted {
+            defer { place += 1 }
+            guard entry.cause.changesBalance else { continue }
+            let id = BalanceTransactionID(stem: stem, place: place)
+            found.append(BalanceTransaction(id: id, entry: entry, source: self))
+        }
+        return found
+    }
+}
+
+extension LedgerEntry.Cause {
+    fileprivate var changesBalance: Bool {
+        switch self {
+        case .disputeLost, .settlement, .payout(.arrived): false
+        case .charge, .refund, .refundReturned, .dispute, .disputeWon, .payout: true
+        }
+    }
+
+    /// The item whose settlement makes the money available; nil where it is available at once.
+    public var settledBy: SettlementItem? {
+        switch self {
+        case .charge(let attempt, let number): .capture(attempt: attempt, number: number)
+        case .refund(let number): .refund(number: number)
+        case .refundReturned(let number): .returnedRefund(number: number)
+        case .dispute, .disputeWon, .disputeLost, .settlement, .payout: nil
+        }
+    }
+}
+
+extension BalanceTransaction: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) { writer.fields(source, id.place) }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        let source: Source = try reader.read()
+        let place = try reader.readIndex()
+        guard let found = source.transactions.first(where: { $0.id.place == place }) else {
+            throw .invalid(what: "balance transaction", offset: start)
+        }
+        self = found
+    }
+}
+
+extension BalanceTransaction.Source: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .payment(let payment): writer.fields(0, payment)
+        case .payout(let payout): writer.fields(1, payout)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .payment(try reader.field())
+        case 1: self = .payout(try reader.field())
+        default: throw .invalid(what: "source of a transaction", offset: start)
+        }
+    }
+}
+
+extension BalanceTransactionID: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(stem, place)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        stem = try reader.field()
+        place = try reader.field()
+    }
+}
+
+extension Balance.Funds: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(currency, pending, available)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        currency = try reader.field()
+        pending = try reader.field()
+        available = try reader.field()
+    }
+}
+
+extension Balance: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(owner, funds)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        owner = try reader.field()
+        funds = try reader.field()
+    }
+}

@@ -1,0 +1,93 @@
+public import Primitives
+
+/// A merchant in one mode: the owner of a balance, of payouts, and of a feed of events.
+public struct MerchantMode: Hashable, Sendable {
+    public let merchant: MerchantID
+    public let isLive: Bool
+
+    public init(merchant: MerchantID, isLive: Bool) {
+        self.merchant = merchant
+        self.isLive = isLive
+    }
+}
+
+/// A merchant's object of the time after a sale.
+public enum MoneyRecord: Hashable, Sendable {
+    case payout(Payout)
+    case plan(PayoutPlan)
+    case file(EvidenceFile)
+    /// Stored only as the object of an event.
+    case balance(Balance)
+
+    public var owner: MerchantMode {
+        switch self {
+        case .payout(let payout): payout.terms.owner
+        case .plan(let plan): plan.owner
+        case .file(let file): file.owner
+        case .balance(let balance): balance.owner
+        }
+    }
+
+    var created: Timestamp {
+        switch self {
+        case .payout(let payout): payout.terms.created
+        case .file(let file): file.created
+        case .plan, .balance: Timestamp(milliseconds: 0)
+        }
+    }
+
+    var version: UInt64 {
+        switch self {
+        case .payout(let payout): payout.version
+        case .plan(let plan): plan.version
+        case .file(let file): file.version
+        case .balance: 1
+        }
+    }
+}
+
+/// Reasons to reject a command about a payout, a file or evidence.
+public enum MoneyRefusal: String, Hashable, Sendable, CaseIterable, BinaryCodable {
+    case noSuchPayout
+    /// The nodes' files name no bank for the mode.
+    case noBank
+    case noBankAccount
+    case noSuchFile
+    /// The file is evidence of too many open disputes.
+    case fileIsBusy
+    case filesExhausted
+    case evidenceOverdue
+}
+
+extension MerchantMode: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(merchant, isLive)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        merchant = try reader.field()
+        isLive = try reader.field()
+    }
+}
+
+extension MoneyRecord: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .payout(let payout): writer.fields(0, payout)
+        case .plan(let plan): writer.fields(1, plan)
+        case .file(let file): writer.fields(2, file)
+        case .balance(let balance): writer.fields(3, balance)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .payout(try reader.field())
+        case 1: self = .plan(try reader.field())
+        case 2: self = .file(try reader.field())
+        case 3: self = .balance(try reader.field())
+        default: throw .invalid(what: "record about money", offset: start)
+        }
+    }
+}

@@ -1,0 +1,66 @@
+public import Primitives
+
+/// A fact from an acquirer's files that moves no money by itself.
+public enum ClearingEvent: Hashable, Sendable {
+    /// A sale that is being reversed was settled: its reversal is withdrawn, and its approval
+    /// follows in the same entry.
+    case sold(attempt: Int, at: Timestamp)
+    /// A sale that is being reversed is not in the file of its day. Its reversal is still sent.
+    case unsold(attempt: Int)
+    case fraudWarned(at: Timestamp)
+    /// An escalated inquiry has a new deadline.
+    case evidenceDue(dispute: Int, Timestamp)
+}
+
+extension Payment {
+    /// The sale whose outcome is unknown, and which a settlement file can decide.
+    public var unknownSale: Attempt? {
+        guard let attempt = attempts.last, attempt.capture == .automatic,
+            case .reversing = attempt.state
+        else { return nil }
+        return attempt
+    }
+
+    mutating func clear(_ event: ClearingEvent) throws(Misfit) {
+        switch event {
+        case .sold(let number, let at):
+            guard unknownSale?.number == number else { throw .unexpectedState }
+            for effect in effects
+            where effect.isOpen && effect.kind == .reversal(.authorization(attempt: number)) {
+                effects[effect.number].state = .withdrawn(at: at)
+            }
+            attempts[number].state = .pending
+        case .unsold(let number):
+            guard unknownSale?.number == number else { throw .unexpectedState }
+            concludeReversal(of: .authorization(attempt: number))
+        case .fraudWarned(let at):
+            guard fraudWarning == nil, posted > 0 else { throw .unexpectedState }
+            fraudWarning = at
+        case .evidenceDue(let number, let due):
+            guard disputes.indices.contains(number) else { throw .unexpectedNumber }
+            disputes[number].evidenceDue = due
+        }
+    }
+}
+
+extension ClearingEvent: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .sold(let attempt, let at): writer.fields(0, attempt, at)
+        case .unsold(let attempt): writer.fields(1, attempt)
+        case .fraudWarned(let at): writer.fields(2, at)
+        case .evidenceDue(let dispute, let due): writer.fields(3, dispute, due)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .sold(attempt: try reader.field(), at: try reader.field())
+        case 1: self = .unsold(attempt: try reader.field())
+        case 2: self = .fraudWarned(at: try reader.field())
+        case 3: self = .evidenceDue(dispute: try reader.field(), try reader.field())
+        default: throw .invalid(what: "clearing event", offset: start)
+        }
+    }
+}

@@ -1,0 +1,106 @@
+/// A field of a binary form: a `BinaryCodable`, or a plain value.
+///
+/// Plain values are not `BinaryCodable`, so that `write(0)` stays one byte.
+public protocol BinaryField {
+    func encode(to writer: inout ByteWriter)
+    init(from reader: inout ByteReader) throws(DecodingError)
+}
+
+extension ByteWriter {
+    @inlinable public mutating func fields(_ first: some BinaryField) { first.encode(to: &self) }
+
+    @inlinable public mutating func fields(_ first: some BinaryField, _ second: some BinaryField) {
+        fields(first)
+        fields(second)
+    }
+
+    @inlinable public mutating func fields(
+        _ first: some BinaryField, _ second: some BinaryField, _ third: some BinaryField
+    ) {
+        fields(first, second)
+        fields(third)
+    }
+
+    @inlinable public mutating func fields(
+        _ first: some BinaryField, _ second: some BinaryField, _ third: some BinaryField,
+        _ fourth: some BinaryField
+    ) {
+        fields(first, second)
+        fields(third, fourth)
+    }
+}
+
+extension ByteReader {
+    @inlinable public mutating func field<Value: BinaryField>() throws(DecodingError) -> Value {
+        try Value(from: &self)
+    }
+}
+
+/// Counts, places and tags: not negative, and small enough to be added and multiplied.
+extension Int: BinaryField {
+    public func encode(to writer: inout ByteWriter) { writer.writeVarint(UInt64(self)) }
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        self = Int(try reader.readInteger(Int32.self))
+    }
+}
+
+extension Int64: BinaryField {
+    public func encode(to writer: inout ByteWriter) { writer.writeSigned(self) }
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        self = try reader.readSigned()
+    }
+}
+
+extension UInt64: BinaryField {
+    public func encode(to writer: inout ByteWriter) { writer.writeVarint(self) }
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        self = try reader.readVarint()
+    }
+}
+
+extension Bool: BinaryField {
+    public func encode(to writer: inout ByteWriter) { writer.write(self) }
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        self = try reader.readBool()
+    }
+}
+
+extension String: BinaryField {
+    public func encode(to writer: inout ByteWriter) { writer.write(self) }
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        self = try reader.readString()
+    }
+}
+
+extension Optional: BinaryField where Wrapped: BinaryField {
+    @inlinable public func encode(to writer: inout ByteWriter) {
+        writer.write(self != nil)
+        self?.encode(to: &writer)
+    }
+
+    @inlinable public init(from reader: inout ByteReader) throws(DecodingError) {
+        self = try reader.readBool() ? try Wrapped(from: &reader) : nil
+    }
+}
+
+extension Array: BinaryField where Element: BinaryField {
+    @inlinable public func encode(to writer: inout ByteWriter) {
+        writer.writeArray(self) { $1.encode(to: &$0) }
+    }
+
+    @inlinable public init(from reader: inout ByteReader) throws(DecodingError) {
+        self = try reader.readArray { (reader) throws(DecodingError) in try Element(from: &reader) }
+    }
+}
+
+extension BinaryField where Self: RawRepresentable, RawValue == String {
+    public func encode(to writer: inout ByteWriter) { writer.write(rawValue) }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        guard let value = Self(rawValue: try reader.readString()) else {
+            throw .invalid(what: "enumeration", offset: start)
+        }
+        self = value
+    }
+}

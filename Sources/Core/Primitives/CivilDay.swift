@@ -1,0 +1,54 @@
+/// A day at UTC. Business days are these: acquirers and banks cut over at midnight.
+public struct CivilDay: Hashable, Comparable, Sendable {
+    /// Days since 1970-01-01.
+    public let number: Int64
+
+    public static let milliseconds: Int64 = 86_400_000
+
+    private init(number: Int64) { self.number = number }
+
+    public init(_ time: Timestamp) {
+        number = time.milliseconds.quotientRoundedDown(by: Self.milliseconds)
+    }
+
+    /// Reads `2026-12-24`; nil for other texts, and for days that no calendar has.
+    public init?(_ text: String) {
+        let parts = text.utf8.split(separator: UInt8(ascii: "-"))
+        guard text.utf8.count == 10, parts.count == 3 else { return nil }
+        let numbers = parts.map { $0.reduce(0) { $0 * 10 + Int64($1 & 15) } }
+        // Hinnant, "chrono-Compatible Low-Level Date Algorithms": years begin in March.
+        let year = numbers[0] - (numbers[1] <= 2 ? 1 : 0)
+        let leapDays = year / 4 - year / 100 + year / 400
+        let month = (numbers[1] + 9) % 12
+        let dayOfYear = (153 * month + 2) / 5 + numbers[2] - 1
+        number = year * 365 + leapDays + dayOfYear - 719_468
+        guard number >= 0, description == text else { return nil }
+    }
+
+    public var start: Timestamp { Timestamp(milliseconds: number &* Self.milliseconds) }
+
+    /// 1970 began on a Thursday.
+    public var isMonday: Bool { number % 7 == 4 }
+
+    public func advanced(by days: Int64) -> CivilDay { CivilDay(number: number + days) }
+
+    public static func < (left: CivilDay, right: CivilDay) -> Bool { left.number < right.number }
+}
+
+extension CivilDay: CustomStringConvertible {
+    public var description: String {
+        let time = CivilTime(start)
+        func padded(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
+        return "\(time.year)-\(padded(time.month))-\(padded(time.day))"
+    }
+}
+
+extension CivilDay: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) { writer.writeSigned(number) }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        number = try reader.readSigned()
+        guard number.magnitude < 1 << 32 else { throw .invalid(what: "day", offset: start) }
+    }
+}

@@ -1,0 +1,126 @@
+import Clearing
+import Gateway
+package import Node
+import Payments
+import Primitives
+
+/// `/admin/payout-plan?merchant=ID&mode=test`: when and where a merchant is paid.
+package struct PayoutPlanPage: Codable, Sendable {
+    package struct Account: Codable, Sendable {
+        package let endsIn: String
+        package let holder: String
+        /// Nil for all other currencies.
+        package let currency: String?
+        package let usableFrom: String
+    }
+
+    package let schedule: String
+    package let accounts: [Account]
+
+    fileprivate init(_ plan: PayoutPlan) {
+        schedule = plan.schedule.rawValue
+        accounts = plan.accounts.map {
+            Account(
+                endsIn: String($0.number.suffix(4)), holder: $0.holder, currency: $0.currency?.code,
+                usableFrom: "\($0.usableFrom)")
+        }
+    }
+
+    package init?(_ node: Node, _ parameters: [String: String]) async {
+        guard let owner = MerchantMode(parameters), let plan = try? await node.plan(of: owner)
+        else { return nil }
+        self.init(plan)
+    }
+}
+
+/// The request of a POST below `/admin/settlement`.
+package enum SettlementChange {
+    package typealias Result = MerchantChange.Result
+
+    package static func perform(_ name: String, _ parameters: [String: String], on node: Node) async
+        -> Result
+    {
+        do throws(MoneyObstacle) {
+            return switch name {
+            case "clock": try await setClock(parameters, node)
+            case "resolve": try await resolve(parameters, node)
+            case "plan": try await plan(parameters, node)
+            default: wrong("no such change")
+            }
+        } catch {
+            return switch error {
+            case .tooOld(let name): (409, OperatorDesk.tooOld(name), nil)
+            case .noLeader: (503, "the leader of a shard did not answer\n", nil)
+            case .noSuchMerchant: (404, "there is no such merchant\n", nil)
+            case .folder(let reason): (503, "\(reason)\n", nil)
+            }
+        }
+    }
+
+    private static func wrong(_ text: String) -> Result { (400, text + "\n", nil) }
+
+    private static func setClock(_ parameters: [String: String], _ node: Node)
+        async throws(MoneyObstacle) -> Result
+    {
+        guard let lead = parameters["lead"].flatMap({ Int64($0) }),
+            (0...ClearingFolder.clockLeadMax).contains(lead)
+        else { return wrong("the test clock is at most ten years ahead") }
+        try await node.setTestClock(lead: lead)
+        return (200, "the test clock is \(lead / 1000) s ahead\n", nil)
+    }
+
+    private static func resolve(_ parameters: [String: String], _ node: Node)
+        async throws(MoneyObstacle) -> Result
+    {
+        guard let id = parameters["id"], let note = parameters["note"], !note.isEmpty,
+            note.isShortLine
+        else { return wrong("a note is one line of up to 100 characters") }
+        for case .breaks(let found) in try await node.ask(.resolve(id: id, note: note)) {
+            if let resolution = found.first?.resolution {
+                return (200, "\(id) is resolved: \(resolution)\n", nil)
+            }
+        }
+        return (404, "there is no such break; that of a file ends once it is read\n", nil)
+    }
+
+    private static func plan(_ parameters: [String: String], _ node: Node)
+        async throws(MoneyObstacle) -> Result
+    {
+        guard let owner = MerchantMode(parameters) else { throw .noSuchMerchant }
+        let schedule = parameters["schedule"].flatMap { PayoutPlan.Schedule(rawValue: $0) }
+        guard schedule != nil || parameters["schedule"] == nil else {
+            return wrong("a schedule is manual, daily, weekly or monthly")
+        }
+        let currency = parameters["currency"].flatMap { Currency(code: $0) }
+        guard currency != nil || parameters["currency"] == nil else {
+            return wrong("there is no such currency")
+        }
+        let number = parameters["account"]?.filter { !$0.isWhitespace }.uppercased()
+        let holder = parameters["holder"] ?? ""
+        if let number {
+            guard BankAccount.isNumber(number) else {
+                return wrong("an account is an IBAN with right check digits, or ROUTING/ACCOUNT")
+            }
+            // A spreadsheet would take another beginning for a formula.
+            guard holder.isShortLine, holder.utf8.count <= 280,
+                holder.first.map({ $0.isLetter || $0.isNumber }) == true
+            else {
+                return wrong("a holder's name is one short line that begins with a letter or digit")
+            }
+        }
+        let before = try await node.plan(of: owner)
+        let after = try await node.change(
+            before, schedule: schedule, account: number.map { ($0, holder, currency) })
+        let texts = [before, after].map {
+            String(decoding: JSON.line(PayoutPlanPage($0)), as: UTF8.self)
+        }
+        return (200, texts[1] + "\n", texts.joined(separator: " -> "))
+    }
+}
+
+extension MerchantMode {
+    fileprivate init?(_ parameters: [String: String]) {
+        guard let merchant = parameters["merchant"].flatMap({ MerchantID($0) }) else { return nil }
+        self.init(merchant: merchant, isLive: parameters["mode"] == "live")
+    }
+}

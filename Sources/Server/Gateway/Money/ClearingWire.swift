@@ -1,0 +1,115 @@
+package import Clearing
+package import Primitives
+
+/// A request to a shard's leader, from the reader of a folder or from an operator.
+package enum ClearingAsk: Hashable, Sendable {
+    case cursor(source: String)
+    case batch(ClearingBatch)
+    case obstruct(source: String, file: Int, reason: String)
+    /// Moves the test clock, unless it is further ahead.
+    case setClock(lead: Int64)
+    case standing
+    /// A source's newest files up to a number.
+    case files(source: String, through: Int, count: Int)
+    case breaks(areOpen: Bool)
+    case resolve(id: String, note: String)
+
+    /// Its first byte, which no other ask of a merchant shard has.
+    private static let mark: UInt8 = 0xC1
+
+    var message: [UInt8] { [Self.mark] + encoded }
+
+    /// Nil for other messages.
+    init?(message: [UInt8]) {
+        guard message.first == Self.mark, let ask = try? Self(encoded: Array(message.dropFirst()))
+        else { return nil }
+        self = ask
+    }
+}
+
+package enum ClearingAnswer: Hashable, Sendable {
+    /// After the request's effect, if it had one.
+    case cursor(ClearingCursor)
+    case standing(ShardStanding)
+    case files([FileProgress])
+    case breaks([ClearingBreak])
+}
+
+/// How far a shard is with its sources.
+package struct ShardStanding: Hashable, Sendable {
+    package let testLead: Int64
+    package let cursors: [ClearingCursor]
+    /// Whether everything that is due by the clocks and the files so far has been done.
+    package let isAtRest: Bool
+
+    /// The breaks that one shard lists: more have one cause.
+    package static let breakCountMax = 1000
+}
+
+extension ClearingAsk: BinaryCodable {
+    package func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .cursor(let source): writer.fields(0, source)
+        case .batch(let batch): writer.fields(1, batch)
+        case .obstruct(let source, let file, let reason): writer.fields(2, source, file, reason)
+        case .setClock(let lead): writer.fields(3, lead)
+        case .standing: writer.fields(4)
+        case .files(let source, let number, let count): writer.fields(5, source, number, count)
+        case .breaks(let areOpen): writer.fields(6, areOpen)
+        case .resolve(let id, let note): writer.fields(7, id, note)
+        }
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .cursor(source: try reader.field())
+        case 1: self = .batch(try reader.field())
+        case 2:
+            self = .obstruct(
+                source: try reader.field(), file: try reader.field(), reason: try reader.field())
+        case 3: self = .setClock(lead: try reader.field())
+        case 4: self = .standing
+        case 5:
+            self = .files(
+                source: try reader.field(), through: try reader.field(), count: try reader.field())
+        case 6: self = .breaks(areOpen: try reader.field())
+        case 7: self = .resolve(id: try reader.field(), note: try reader.field())
+        default: throw .invalid(what: "ask about clearing", offset: start)
+        }
+    }
+}
+
+extension ClearingAnswer: BinaryCodable {
+    package func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .cursor(let cursor): writer.fields(0, cursor)
+        case .standing(let standing): writer.fields(1, standing)
+        case .files(let files): writer.fields(2, files)
+        case .breaks(let breaks): writer.fields(3, breaks)
+        }
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .cursor(try reader.field())
+        case 1: self = .standing(try reader.field())
+        case 2: self = .files(try reader.field())
+        case 3: self = .breaks(try reader.field())
+        default: throw .invalid(what: "answer about clearing", offset: start)
+        }
+    }
+}
+
+extension ShardStanding: BinaryCodable {
+    package func encode(to writer: inout ByteWriter) {
+        writer.fields(testLead, cursors, isAtRest)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodingError) {
+        testLead = try reader.field()
+        cursors = try reader.field()
+        isAtRest = try reader.field()
+    }
+}

@@ -1,0 +1,218 @@
+import Clearing
+import Cluster
+import Environment
+import Payments
+import Primitives
+
+// Reads the files of one source for the shards whose links this node owns.
+//
+//   the shards' cursors ─▶ next file ─┬─ absent, and later ones are there ─▶ obstacle
+//                                     ├─ not whole, or another's ──────────▶ obstacle
+//                                     └─ read again: each shard's lines in batches ─▶ cursors
+//
+// Nothing here is stored: any node may take over at any line, or read beside this one.
+actor FolderReader: LoopActor {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+    private let source: ClearingSource
+    private let exchange: ExchangeParts
+    private let shards: [MerchantShard]
+    /// The places of the shards that are this node's to feed now. Loop only.
+    private let served: @Sendable () -> [Int]
+    private let onNotice: @Sendable (GatewayNotice) -> Void
+    private var cursors: [Int: ClearingCursor] = [:]
+    /// The verdicts on files that shards wait for, which hold until a file changes.
+    private var verdicts:
+        [Int: (revision: [Int64], result: Result<ClearingSummary, ClearingError>)] = [:]
+    /// The highest number in the folder, and the time of that look.
+    private var listing: (newest: Int, at: MonotonicInstant)?
+    private var isStopped = false
+
+    /// An election and a commit: the other shards wait for so long.
+    private static let patience = Duration.seconds(3)
+    /// A folder may hold years of files.
+    private static let listingInterval = Duration.seconds(2)
+
+    init(
+        _ source: ClearingSource, _ exchange: ExchangeParts, shards: [MerchantShard],
+        loop: any NodeLoop, served: @escaping @Sendable () -> [Int],
+        onNotice: @escaping @Sendable (GatewayNotice) -> Void
+    ) {
+        self.source = source
+        self.exchange = exchange
+        self.shards = shards
+        self.loop = loop
+        self.served = served
+        self.onNotice = onNotice
+    }
+
+    func start() {
+        _ = Task {
+            while !isStopped {
+                // Tests wait for their disputes and days.
+                if await !self.readNext() {
+                    await loop.sleep(for: .milliseconds(source.isLive ? 5000 : 100))
+                }
+            }
+        }
+    }
+
+    func stop() { isStopped = true }
+
+    /// False when there was nothing to read.
+    private func readNext() async -> Bool {
+        let places = served()
+        let wanted = Set(places)
+        cursors = cursors.filter { wanted.contains($0.key) }
+        for place in places where cursors[place] == nil {
+            await ask(.cursor(source: source.name), of: place)
+        }
+        let numbers = Set(cursors.values.map { $0.next.file })
+        verdicts = verdicts.filter { numbers.contains($0.key) }
+        var hasRead = false
+        for number in numbers.sorted() {
+            let waiting = places.filter { cursors[$0]?.next.file == number }
+            do throws(ClearingError) {
+                guard let (file, revision) = try await verify(number) else { continue }
+                try await feed(file, revision, to: waiting)
+                hasRead = hasRead || waiting.contains { cursors[$0]?.next.file ?? 0 > number }
+            } catch {
+                await obstruct(waiting, at: number, "\(error)")
+            }
+        }
+        return hasRead
+    }
+
+    /// A shard that does not answer has no cursor, and is left out until the next file.
+    private func ask(_ ask: ClearingAsk, of place: Int) async {
+        let answer =
+            isStopped ? nil : await shards[place].ask(ask, deadline: loop.now + Self.patience)
+        cursors[place] = if case .cursor(let cursor)? = answer { cursor } else { nil }
+    }
+
+    private func obstruct(_ places: [Int], at number: Int, _ reason: String) async {
+        let untold = places.filter { cursors[$0]?.obstacle?.text != reason }
+        for place in untold {
+            await ask(.obstruct(source: source.name, file: number, reason: reason), of: place)
+        }
+        guard untold.contains(where: { cursors[$0]?.obstacle?.text == reason }) else { return }
+        onNotice(.fileRefused(source: source.name, number: number, reason: reason))
+    }
+
+    /// The file, once it was read to its end; nil while it is not due.
+    private func verify(_ number: Int) async throws(ClearingError) -> (ClearingSummary, [Int64])? {
+        let (folder, path) = (source.folder, source.folder.file(number))
+        // Listed first: a file that arrives in between is no gap.
+        if listing.map({ loop.now - $0.at > Self.listingInterval }) ?? true {
+            let newest = await exchange.run {
+                try $0.list(folder.incoming).compactMap(ClearingFolder.number).max()
+            }
+            listing = (try newest.get() ?? 0, loop.now)
+        }
+        guard let revision = try await exchange.run({ try $0.revision(of: path) }).get() else {
+            guard listing?.newest ?? 0 > number else { return nil }
+            throw ClearingError("missing, and later files are there")
+        }
+        if verdicts[number]?.revision != revision {
+            var portions = FilePortions(path: path, revision: revision)
+            do throws(ClearingError) {
+                while !portions.hasEnded, !isStopped { _ = try await portions.next(exchange) }
+                verdicts[number] = (revision, .success(try portions.parser.summary()))
+            } catch {
+                // A disk may recover; a text stays as it is.
+                guard portions.isMalformed || portions.hasEnded else { throw error }
+                verdicts[number] = (revision, .failure(error))
+            }
+        }
+        let file = try verdicts[number]!.result.get()
+        guard file.header.source == source.name else {
+            throw ClearingError("its header names another source than \(source.name)")
+        }
+        guard file.header.number == number else {
+            throw ClearingError("it is a copy of file \(file.header.number), of \(file.header.day)")
+        }
+        return (file, revision)
+    }
+
+    private func feed(_ file: ClearingSummary, _ revision: [Int64], to places: [Int])
+        async throws(ClearingError)
+    {
+        guard places.allSatisfy({ cursors[$0]?.wants(file) ?? true }) else {
+            throw ClearingError("it has changed since it was begun: put the first one back")
+        }
+        var gathered = Dictionary(
+            uniqueKeysWithValues: places.map { ($0, [ClearingBatch.Entry]()) })
+        var portions = FilePortions(
+            path: source.folder.file(file.header.number), revision: revision)
+        var count = 0
+        while !portions.hasEnded, !gathered.isEmpty {
+            for line in try await portions.next(exchange) {
+                let place = shard(of: line)
+                gathered[place]?.append(ClearingBatch.Entry(place: count, line: line))
+                count += 1
+                guard let entries = gathered[place], entries.count == ClearingBatch.entryCountMax
+                else { continue }
+                gathered[place] = await give(entries, of: file, upTo: count, to: place) ? [] : nil
+            }
+            let wanted = Set(served())
+            gathered = gathered.filter { wanted.contains($0.key) }
+        }
+        for place in places {
+            if let entries = gathered[place] {
+                _ = await give(entries, of: file, upTo: count, to: place)
+            }
+        }
+    }
+
+    /// True once the shard is behind `end`.
+    private func give(
+        _ entries: [ClearingBatch.Entry], of file: ClearingSummary, upTo end: Int, to place: Int
+    ) async -> Bool {
+        while let cursor = cursors[place], cursor.wants(file) {
+            let start = cursor.next.place
+            if start >= end, file.lineCount > 0 { return true }
+            await ask(
+                .batch(ClearingBatch(file: file, start: start, end: end, entries: entries)),
+                of: place)
+            // The shard is busy, or waits for the answer to a request.
+            if cursors[place] == cursor { await loop.sleep(for: .milliseconds(20)) }
+        }
+        return false
+    }
+
+    /// The first shard keeps the breaks of lines that name none.
+    private func shard(of line: ClearingLine) -> Int {
+        let place =
+            source.isBank
+            ? PayoutID(line.reference)?.stem.slot.shard(of: shards.count)
+            : AcquirerTrace.shard(ofReference: line.reference).map { Int($0) }
+        return place.flatMap { shards.indices.contains($0) ? $0 : nil } ?? 0
+    }
+}
+
+/// One pass over a file, about a thousand lines at a time.
+private struct FilePortions: Sendable {
+    let path: String
+    let revision: [Int64]
+    var parser = ClearingParser()
+    var offset = 0
+    var hasEnded = false
+    var isMalformed = false
+
+    mutating func next(_ exchange: ExchangeParts) async throws(ClearingError) -> [ClearingLine] {
+        let (after, lines) = try await exchange.run { [self] files in
+            let bytes = try files.read(path, at: offset, count: 64 << 10)
+            guard try files.revision(of: path) == revision else {
+                throw ClearingError("it is still being written")
+            }
+            var after = self
+            after.offset += bytes.count
+            after.hasEnded = bytes.isEmpty
+            let lines = Result { () throws(ClearingError) in try after.parser.feed(bytes) }
+            if case .failure = lines { after.isMalformed = true }
+            return (after, lines)
+        }.get()
+        self = after
+        return try lines.get()
+    }
+}

@@ -1,0 +1,140 @@
+import Cluster
+import Payments
+import Primitives
+import StateStore
+
+// The books, and the lists that follow from their entries.
+extension GatewayMachine {
+    typealias Table = AggregateTable<GatewayAggregate>
+
+    static func store(_ row: MoneyRow, _ group: GroupID, _ table: inout Table) {
+        table.set(row.key(in: group), .money(row))
+    }
+
+    static func keys(of payout: PayoutTerms, _ group: GroupID) -> [AggregateKey] {
+        let (owner, currency) = (payout.owner, payout.amount.currency)
+        return [
+            .books(owner, currency, in: group),
+            .books(owner, currency, with: payout.bank, in: group),
+            .purse(owner, currency, in: group),
+        ]
+    }
+
+    /// Posts entries to the merchant's books and to those with the link or bank.
+    static func post(
+        _ entries: [LedgerEntry], of source: BalanceTransaction.Source, with link: String?,
+        _ context: EntryContext, _ table: inout Table
+    ) {
+        let (owner, currency) = (source.owner, source.currency)
+        guard let link else { preconditionFailure("\(owner.merchant) has an entry and no link") }
+        let merchantKey = AggregateKey.books(owner, currency, in: context.group)
+        let linkKey = AggregateKey.books(owner, currency, with: link, in: context.group)
+        var (merchant, own) = (LedgerBalances(table[merchantKey]), LedgerBalances(table[linkKey]))
+        let totals = (merchant.total + own.total, merchant.pendingTotal + own.pendingTotal)
+        for entry in entries {
+            merchant.post(entry) { $0.belongsToMerchant }
+            own.post(entry) { !$0.belongsToMerchant }
+        }
+        precondition(
+            totals == (merchant.total + own.total, merchant.pendingTotal + own.pendingTotal),
+            "\(context.group): debits and credits in \(currency.code) differ")
+        table.set(merchantKey, .books(merchant, owner: "\(owner.merchant)"))
+        table.set(linkKey, .books(own, owner: "link:\(link)"))
+        guard context.testLead != nil else { return }
+        for transaction in source.transactions where transaction.isChanged(by: entries) {
+            let isPending = transaction.availableSince == nil
+            let line = transaction.line(
+                in: owner.listText, awaiting: isPending ? link : nil, context)
+            store(.transaction(line), context.group, &table)
+            if !isPending { makeAvailable(transaction, merchant, context, &table) }
+        }
+    }
+
+    private static func makeAvailable(
+        _ transaction: BalanceTransaction, _ books: LedgerBalances, _ context: EntryContext,
+        _ table: inout Table
+    ) {
+        let (owner, currency) = (transaction.source.owner, transaction.source.currency)
+        var purse = Purse(owner: owner, currency: currency)
+        if case .money(.purse(let found)) = table[.purse(owner, currency, in: context.group)] {
+            purse = found
+        }
+        if case .payout(let payout) = transaction.source, payout.version == 1,
+            payout.terms.period != nil
+        {
+            purse.period += 1
+            purse.paidOn = CivilDay(payout.terms.created)
+        } else {
+            let line = transaction.line(in: purse.list, awaiting: nil, context)
+            store(.share(line), context.group, &table)
+        }
+        purse.hasFunds = books[.merchantAvailable] < 0
+        if transaction.entry.merchantNet > 0 { purse.isUntold = true }
+        store(.purse(purse), context.group, &table)
+    }
+
+    /// Changes the rows that depend on a record.
+    static func follow(
+        _ record: MoneyRecord, _ before: MerchantRecord?, _ context: EntryContext,
+        _ table: inout Table
+    ) {
+        switch record {
+        case .payout(let payout):
+            let count = if case .money(.payout(let old))? = before { old.ledger.count } else { 0 }
+            post(
+                Array(payout.ledger[count...]), of: .payout(payout), with: payout.terms.bank,
+                context, &table)
+        case .file(let file):
+            let object = ExpiringObject.file(file.id, isLive: file.owner.isLive)
+            table.set(.due(object, in: context.group), .due(object, at: file.expires))
+            guard file.state == .removed else { return }
+            for number in 0..<file.pieceCount {
+                store(.piece(file.id, number, []), context.group, &table)
+            }
+        case .plan, .balance: break
+        }
+    }
+
+    static func tell(_ balance: Balance, _ context: EntryContext, _ table: inout Table) {
+        for funds in balance.funds {
+            let key = AggregateKey.purse(balance.owner, funds.currency, in: context.group)
+            guard case .money(.purse(var purse)) = table[key] else { continue }
+            purse.isUntold = false
+            store(.purse(purse), context.group, &table)
+        }
+        tell(.balanceAvailable, of: .money(.balance(balance)), nil, context, &table)
+    }
+}
+
+extension LedgerBalances {
+    /// Empty without a row.
+    init(_ aggregate: GatewayAggregate?) {
+        if case .books(let sums, _)? = aggregate { self = sums } else { self.init() }
+    }
+}
+
+extension BalanceTransaction {
+    /// Whether the entries post it, or settle it.
+    fileprivate func isChanged(by entries: [LedgerEntry]) -> Bool {
+        let settlement = entry.cause.settledBy.map { LedgerEntry.Cause.settlement($0) }
+        return entries.contains {
+            $0.isPosted && ($0.cause == entry.cause || $0.cause == settlement)
+        }
+    }
+
+    fileprivate func line(in list: String, awaiting link: String?, _ context: EntryContext)
+        -> TransactionLine
+    {
+        TransactionLine(
+            id: id, list: list, created: entry.at, awaitedLink: link, stamp: context.stamp)
+    }
+}
+
+extension PaymentEvent {
+    var mayChangeAvailable: Bool {
+        switch self {
+        case .settled, .disputeOpened, .disputeEscalated, .disputeClosed: true
+        default: false
+        }
+    }
+}

@@ -1,0 +1,152 @@
+import Clearing
+import Cluster
+import Payments
+import Primitives
+import StateStore
+
+// Reads balances, payouts and files from a replica.
+extension Replica where Machine == GatewayMachine {
+    private func fetch(_ kind: AggregateKind, _ id: String) async -> GatewayAggregate? {
+        await fetch(AggregateKey(group: group, kind: kind, id: id))
+    }
+
+    func payout(_ id: PayoutID) async -> Payout? {
+        guard case .record(.money(.payout(let payout)))? = await fetch(.payout, id.stem.text) else {
+            return nil
+        }
+        return payout
+    }
+
+    func file(_ id: FileID) async -> EvidenceFile? {
+        guard case .record(.money(.file(let file)))? = await fetch(.file, id.stem.text) else {
+            return nil
+        }
+        return file
+    }
+
+    func plan(of owner: MerchantMode) async -> PayoutPlan {
+        guard case .record(.money(.plan(let plan)))? = await fetch(.plan, owner.text) else {
+            return PayoutPlan(owner: owner)
+        }
+        return plan
+    }
+
+    func cursor(of source: String) async -> ClearingCursor {
+        guard case .money(.cursor(let cursor))? = await fetch(.cursor, source) else {
+            return ClearingCursor(source: source)
+        }
+        return cursor
+    }
+
+    func clearingBreak(_ id: String) async -> ClearingBreak? {
+        guard case .money(.break(let found))? = await fetch(.clearingBreak, id) else { return nil }
+        return found
+    }
+
+    /// The oldest open breaks, or the newest resolved ones.
+    func breaks(areOpen: Bool) async -> [ClearingBreak] {
+        let query = AggregateQuery(
+            group: group, kind: .clearingBreak, owner: MoneyRow.breakList(isOpen: areOpen),
+            cursor: areOpen ? .before(ListPosition(created: .min, id: "")) : nil,
+            limit: ShardStanding.breakCountMax)
+        return await list(query).compactMap {
+            if case .money(.break(let found)) = $0 { found } else { nil }
+        }
+    }
+
+    func balance(of owner: MerchantMode) async -> Balance {
+        let keys = Currency.all.map { AggregateKey.books(owner, $0, in: group) }
+        await prefetch(keys)
+        var funds: [Balance.Funds] = []
+        for (currency, key) in zip(Currency.all, keys) {
+            if let books = await fetch(key) {
+                funds.append(Balance.Funds(LedgerBalances(books), in: currency))
+            }
+        }
+        return Balance(owner: owner, funds: funds)
+    }
+
+    /// Up to `count` pieces of a file; nil when one is missing.
+    func contents(of file: EvidenceFile, from first: Int, count: Int) async -> [UInt8]? {
+        let keys = (0..<file.pieceCount).dropFirst(first).prefix(count).map {
+            AggregateKey.piece($0, of: file.id, in: group)
+        }
+        await prefetch(keys)
+        var bytes: [UInt8] = []
+        for key in keys {
+            guard case .money(.piece(_, _, let piece))? = await fetch(key), !piece.isEmpty else {
+                return nil
+            }
+            bytes += piece
+        }
+        return bytes
+    }
+
+    func transaction(_ id: BalanceTransactionID) async -> BalanceTransaction? {
+        var source = await payment(PaymentID(stem: id.stem)).map(BalanceTransaction.Source.payment)
+        if source == nil { source = await payout(PayoutID(stem: id.stem)).map { .payout($0) } }
+        return source?.transactions.first { $0.id == id }
+    }
+
+    func answer(_ query: MoneyQuery, of owner: MerchantMode) async -> QueryReply {
+        func own(_ record: MoneyRecord?) -> QueryReply {
+            .object(record.flatMap { $0.owner == owner ? .money($0) : nil })
+        }
+        switch query {
+        case .balance: return own(.balance(await balance(of: owner)))
+        case .plan: return own(.plan(await plan(of: owner)))
+        case .payout(let id): return own(await payout(id).map { .payout($0) })
+        case .file(let id): return own(await file(id).map { .file($0) })
+        case .contents(let id, let piece):
+            guard let file = await file(id), file.owner == owner,
+                let bytes = await contents(of: file, from: piece, count: MoneyCommand.pieceCountMax)
+            else { return .noSuchObject }
+            return .contents(bytes)
+        case .transaction(let id):
+            guard let found = await transaction(id), found.source.owner == owner else {
+                return .noSuchObject
+            }
+            return .transactions([found], hasMore: false)
+        case .transactions(let page): return await answer(page, of: owner)
+        }
+    }
+
+    private func answer(_ page: TransactionPage, of owner: MerchantMode) async -> QueryReply {
+        var (kind, name) = (AggregateKind.transaction, owner.listText)
+        if let id = page.payout {
+            guard let terms = await payout(id)?.terms, terms.owner == owner,
+                let period = terms.period
+            else { return .noSuchObject }
+            (kind, name) = (
+                .share, Purse(owner: owner, currency: terms.amount.currency, period: period).list
+            )
+        }
+        var cursor: ListCursor?
+        if let id = page.cursor {
+            guard let found = await transaction(id), found.source.owner == owner else {
+                return .noSuchObject
+            }
+            let place = ListPosition(created: found.entry.at.milliseconds, id: id.description)
+            cursor = page.isBefore ? .before(place) : .after(place)
+        }
+        let query = AggregateQuery(
+            group: group, kind: kind, owner: name, cursor: cursor,
+            createdFrom: page.createdFrom.map { $0.multipliedOrSaturated(by: 1000) },
+            createdThrough: page.createdThrough.map {
+                $0.multipliedOrSaturated(by: 1000, plus: 999)
+            }, limit: page.limit + 1)
+        let (rows, hasMore) = await list(query).page(page.limit, isBefore: page.isBefore)
+        let ids: [BalanceTransactionID] = rows.compactMap { row in
+            switch row {
+            case .money(.transaction(let line)), .money(.share(let line)): line.id
+            default: nil
+            }
+        }
+        await prefetch(ids.map { .payment(PaymentID(stem: $0.stem), in: group) })
+        var found: [BalanceTransaction] = []
+        for id in ids {
+            if let transaction = await transaction(id) { found.append(transaction) }
+        }
+        return .transactions(found, hasMore: hasMore)
+    }
+}

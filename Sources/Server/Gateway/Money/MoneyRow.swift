@@ -1,0 +1,213 @@
+public import Clearing
+public import Payments
+public import Primitives
+import StateStore
+
+/// A row of settlement, payouts or evidence. From version 5 of the cluster on.
+public enum MoneyRow: Hashable, Sendable {
+    /// A line of a merchant's balance transactions.
+    case transaction(TransactionLine)
+    /// The same in the list of a payout.
+    case share(TransactionLine)
+    case purse(Purse)
+    case cursor(ClearingCursor)
+    /// A file that was read.
+    case progress(FileProgress)
+    case `break`(ClearingBreak)
+    /// Empty once its file is removed, which means the same as no row.
+    case piece(FileID, Int, [UInt8])
+    case submission(Submission)
+}
+
+public struct TransactionLine: Hashable, Sendable {
+    let id: BalanceTransactionID
+    /// The owner column of its list.
+    let list: String
+    let created: Timestamp
+    /// The link whose file is to settle it; nil once it is available.
+    let awaitedLink: String?
+    /// The real time of the line's entry.
+    let stamp: Timestamp
+}
+
+/// A merchant's available money in one currency, beside its sum in the books.
+///
+/// Each transaction joins the period in which it becomes available. A scheduled payout takes the
+/// whole balance and ends the period, and so is the sum of the period's transactions. A negative
+/// balance stays in the period until later sales cover it.
+public struct Purse: Hashable, Sendable {
+    let owner: MerchantMode
+    let currency: Currency
+    var period = 0
+    /// The day of the last scheduled payout.
+    var paidOn: CivilDay?
+    var hasFunds = false
+    /// Whether `balance.available` is due.
+    var isUntold = false
+
+    static let untoldList = "untold"
+
+    /// The owner column of the period's transactions.
+    var list: String { "\(owner.text):\(currency.code):\(period)" }
+}
+
+/// Evidence on its way to an acquirer.
+public struct Submission: Hashable, Sendable {
+    let payment: PaymentID
+    let dispute: Int
+    /// Counts the dispute's submissions from 1.
+    let number: Int
+    var isSent = false
+}
+
+extension AggregateKind {
+    static let transaction = AggregateKind(rawValue: 21)
+    static let share = AggregateKind(rawValue: 22)
+    static let purse = AggregateKind(rawValue: 23)
+    static let cursor = AggregateKind(rawValue: 24)
+    static let progress = AggregateKind(rawValue: 25)
+    static let clearingBreak = AggregateKind(rawValue: 26)
+    static let piece = AggregateKind(rawValue: 27)
+    static let submission = AggregateKind(rawValue: 28)
+    static let payout = AggregateKind(rawValue: 29)
+    static let plan = AggregateKind(rawValue: 30)
+    static let file = AggregateKind(rawValue: 31)
+    static let fileDue = AggregateKind(rawValue: 32)
+    static let disputePlace = AggregateKind(rawValue: 33)
+    static let warningPlace = AggregateKind(rawValue: 34)
+}
+
+extension AggregateKey {
+    static func purse(_ owner: MerchantMode, _ currency: Currency, in group: GroupID)
+        -> AggregateKey
+    {
+        AggregateKey(group: group, kind: .purse, id: "\(owner.text):\(currency.code)")
+    }
+
+    static func piece(_ number: Int, of file: FileID, in group: GroupID) -> AggregateKey {
+        AggregateKey(group: group, kind: .piece, id: "\(file.stem.text):\(number)")
+    }
+}
+
+extension MoneyRecord {
+    func key(in group: GroupID) -> AggregateKey {
+        switch self {
+        case .payout(let payout): AggregateKey(group: group, kind: .payout, id: payout.id.stem.text)
+        case .plan(let plan): AggregateKey(group: group, kind: .plan, id: plan.owner.text)
+        case .file(let file): AggregateKey(group: group, kind: .file, id: file.id.stem.text)
+        case .balance: preconditionFailure("a balance has no row")
+        }
+    }
+}
+
+extension MoneyRow {
+    func key(in group: GroupID) -> AggregateKey {
+        func key(_ kind: AggregateKind, _ id: String) -> AggregateKey {
+            AggregateKey(group: group, kind: kind, id: id)
+        }
+        return switch self {
+        case .transaction(let line): key(.transaction, line.id.description)
+        case .share(let line): key(.share, line.id.description)
+        case .purse(let purse): .purse(purse.owner, purse.currency, in: group)
+        case .cursor(let cursor): key(.cursor, cursor.source)
+        case .progress(let done):
+            key(.progress, "\(done.file.header.source):\(done.file.header.number)")
+        case .break(let found): key(.clearingBreak, found.id)
+        case .piece(let file, let number, _): .piece(number, of: file, in: group)
+        case .submission(let one): key(.submission, "\(one.payment):\(one.dispute):\(one.number)")
+        }
+    }
+
+    /// The columns of queries.
+    var columns: (owner: String, created: Int64, isOpen: Bool) {
+        switch self {
+        case .transaction(let line), .share(let line):
+            (line.list, line.created.milliseconds, line.awaitedLink != nil)
+        case .purse(let purse): (purse.isUntold ? Purse.untoldList : "", 0, purse.hasFunds)
+        case .cursor: ("", 0, false)
+        case .progress(let done): (done.file.header.source, Int64(done.file.header.number), false)
+        case .break(let found):
+            (Self.breakList(isOpen: found.resolution == nil), found.since.milliseconds, false)
+        case .piece(_, _, let bytes): ("", bytes.isEmpty ? AggregateKey.notDue : .max, false)
+        case .submission(let one): ("", 0, !one.isSent)
+        }
+    }
+
+    static func breakList(isOpen: Bool) -> String { isOpen ? "open" : "resolved" }
+}
+
+extension MoneyRow: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .transaction(let line): writer.fields(0, line)
+        case .share(let line): writer.fields(1, line)
+        case .purse(let purse): writer.fields(2, purse)
+        case .cursor(let cursor): writer.fields(3, cursor)
+        case .progress(let progress): writer.fields(4, progress)
+        case .break(let found): writer.fields(5, found)
+        case .piece(let file, let number, let bytes):
+            writer.fields(6, file, number)
+            writer.write(bytes)
+        case .submission(let submission): writer.fields(7, submission)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .transaction(try reader.field())
+        case 1: self = .share(try reader.field())
+        case 2: self = .purse(try reader.field())
+        case 3: self = .cursor(try reader.field())
+        case 4: self = .progress(try reader.field())
+        case 5: self = .break(try reader.field())
+        case 6: self = .piece(try reader.field(), try reader.field(), try reader.readBytes())
+        case 7: self = .submission(try reader.field())
+        default: throw .invalid(what: "row about money", offset: start)
+        }
+    }
+}
+
+extension TransactionLine: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(id, list, created, awaitedLink)
+        writer.fields(stamp)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        id = try reader.field()
+        list = try reader.field()
+        created = try reader.field()
+        awaitedLink = try reader.field()
+        stamp = try reader.field()
+    }
+}
+
+extension Purse: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(owner, currency, period, paidOn)
+        writer.fields(hasFunds, isUntold)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        owner = try reader.field()
+        currency = try reader.field()
+        period = try reader.field()
+        paidOn = try reader.field()
+        hasFunds = try reader.field()
+        isUntold = try reader.field()
+    }
+}
+
+extension Submission: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(payment, dispute, number, isSent)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        payment = try reader.field()
+        dispute = try reader.field()
+        number = try reader.field()
+        isSent = try reader.field()
+    }
+}

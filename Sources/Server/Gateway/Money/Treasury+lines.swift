@@ -1,0 +1,241 @@
+import Clearing
+import Cluster
+import Environment
+import Payments
+import Primitives
+import StateStore
+
+/// The effects of a batch's lines, before they are committed together.
+private struct Intake {
+    let source: ClearingSource
+    let header: ClearingHeader
+    let now: Timestamp
+    /// Their mailboxes are held.
+    var payments: [(actor: TransactionActor, clearing: PaymentClearing)] = []
+    var payouts: Set<PayoutID> = []
+    var facts: [ShardEvent] = []
+    /// The payment or payout of the present line, or its reference.
+    var subject = ""
+}
+
+// Takes the lines of acquirers and banks, and finds what their files leave out.
+extension Treasury {
+    /// A file comes faster than the store writes: it waits above so many rows, 16 MiB.
+    private static let unwrittenCountMax = 4096
+
+    /// Commits as much of the batch as can be decided now; nil for an unknown source.
+    func take(_ batch: ClearingBatch) async -> ClearingCursor? {
+        guard let source = sources.first(where: { $0.name == batch.file.header.source }) else {
+            return nil
+        }
+        if replica.unwrittenCount < Self.unwrittenCountMax {
+            if !source.isBank { await prefetch(batch) }
+            await inLane { await $0.commit(batch, of: source) }
+        }
+        return await replica.cursor(of: source.name)
+    }
+
+    private func prefetch(_ batch: ClearingBatch) async {
+        let link = batch.file.header.source
+        let keys = batch.entries.map {
+            AggregateKey.attempt(link: link, reference: $0.line.reference, in: group)
+        }
+        await replica.prefetch(keys)
+        await replica.prefetch(
+            keys.compactMap { key in
+                if case .attempt(let place)? = replica.aggregate(key) {
+                    .payment(place.payment, in: group)
+                } else {
+                    nil
+                }
+            })
+    }
+
+    private func commit(_ batch: ClearingBatch, of source: ClearingSource) async {
+        var cursor = await replica.cursor(of: source.name)
+        guard let entries = cursor.rest(of: batch) else { return }
+        var intake = Intake(
+            source: source, header: batch.file.header, now: await shard.now(isLive: source.isLive))
+        var (end, appliedCount) = (batch.end, 0)
+        var breaks: [MoneyRow] = []
+        for entry in entries {
+            do throws(LineFault) {
+                let reference = entry.line.reference
+                intake.subject = CardNumber.appears(in: reference) ? "(hidden)" : reference
+                if source.isBank {
+                    try await take(ofBank: entry.line, &intake)
+                } else {
+                    try await take(ofAcquirer: entry.line, &intake)
+                }
+                appliedCount += 1
+            } catch {
+                guard case .broken(let kind, let detail) = error else {
+                    end = entry.place
+                    break
+                }
+                // An editor counts the header as line 1.
+                let id = "\(source.name):\(intake.header.number):\(entry.place + 2)"
+                breaks.append(
+                    .break(
+                        ClearingBreak(
+                            id: id, kind: kind, source: source.name, subject: intake.subject,
+                            detail: detail, since: intake.now)))
+            }
+        }
+        let before = cursor
+        cursor.advance(in: batch.file, to: end, applied: appliedCount, broken: breaks.count)
+        if cursor != before, let progress = cursor.progress {
+            var facts = intake.facts + intake.payments.compactMap { $0.clearing.fact }
+            facts.append(
+                .stored(
+                    await lateArrivals(in: intake) + breaks + [
+                        .cursor(cursor), .progress(progress),
+                    ]))
+            if await shard.propose(facts), progress.isDone { wake() }
+        }
+        for (actor, _) in intake.payments { await actor.release() }
+    }
+
+    private func take(ofAcquirer line: ClearingLine, _ intake: inout Intake) async throws(LineFault)
+    {
+        guard let place = await attempt(line.reference, at: intake.source.name) else {
+            for other in sources where await attempt(line.reference, at: other.name) != nil {
+                throw .broken(.otherAcquirer, "it was sent to \(other.name)")
+            }
+            throw .broken(
+                .missingWithUs, "a \(line.kind.rawValue) of \(line.amount) \(line.currency)")
+        }
+        intake.subject = place.payment.description
+        let index =
+            intake.payments.firstIndex { $0.actor.id == place.payment } ?? intake.payments.count
+        if index == intake.payments.count { intake.payments.append(await hold(place.payment)) }
+        try intake.payments[index].clearing.take(line, attempt: place.number)
+    }
+
+    private func take(ofBank line: ClearingLine, _ intake: inout Intake) async throws(LineFault) {
+        // Acquirers' transfers are booked by their own files; `sunny reconcile` compares the two.
+        guard line.kind != .transfer else { return }
+        guard let id = PayoutID(line.reference), let payout = await replica.payout(id),
+            payout.terms.bank == intake.source.name
+        else {
+            throw .broken(
+                .missingWithUs, "a \(line.kind.rawValue) of \(line.amount) \(line.currency)")
+        }
+        // An entry has one version of a payout.
+        guard !intake.payouts.contains(id) else { throw .tooEarly }
+        let next = try payout.taking(line, at: intake.now)
+        guard next != payout else { return }
+        intake.payouts.insert(id)
+        intake.facts.append(next.fact(after: payout))
+    }
+
+    private func attempt(_ reference: String, at link: String) async -> AttemptPlace? {
+        let key = AggregateKey.attempt(link: link, reference: reference, in: group)
+        return if case .attempt(let place)? = await replica.fetch(key) { place } else { nil }
+    }
+
+    private func hold(_ id: PaymentID) async -> (TransactionActor, PaymentClearing) {
+        let actor = await shard.transaction(id)
+        await actor.hold()
+        guard let payment = await replica.payment(id) else {
+            preconditionFailure("\(id) is in an index and does not exist")
+        }
+        let context = DecisionContext(
+            now: await shard.now(isLive: payment.isLive), link: nil,
+            fees: await shard.fees(of: payment.merchant))
+        return (actor, PaymentClearing(payment, in: context))
+    }
+
+    // MARK: Overdue items
+
+    /// Resolves the breaks of items that were overdue, and have come now.
+    private func lateArrivals(in intake: Intake) async -> [MoneyRow] {
+        var ids: [String] = []
+        for case .recordChanged(.money(.payout(let payout)), _) in intake.facts where !payout.isOpen
+        { ids.append(payout.id.description) }
+        for (_, clearing) in intake.payments {
+            for transaction in BalanceTransaction.Source.payment(clearing.payment).transactions
+            where transaction.availableSince != nil
+                && Self.isOverdue(transaction.entry.at, on: CivilDay(intake.now).advanced(by: -1))
+            {
+                ids.append(transaction.id.description)
+            }
+        }
+        await replica.prefetch(ids.map { AggregateKey(group: group, kind: .clearingBreak, id: $0) })
+        var rows: [MoneyRow] = []
+        for id in ids {
+            guard var found = await replica.clearingBreak(id), found.resolution == nil else {
+                continue
+            }
+            (found.kind, found.resolution) = (.late, "it came in file \(intake.header.number)")
+            rows.append(.break(found))
+        }
+        return rows
+    }
+
+    /// The file of the next day may have an item of just before midnight.
+    private static func isOverdue(_ created: Timestamp, on closed: CivilDay) -> Bool {
+        CivilDay(created) < closed
+    }
+
+    /// The time that a request may spend in an acquirer's queues, and clocks may differ by.
+    private static let cutOverMargin: Int64 = 600_000
+
+    /// Once for each closing file: fails the unknown sales that it lacks, and reports the
+    /// transactions.
+    func sweep(_ source: ClearingSource) async {
+        let cursor = await replica.cursor(of: source.name)
+        guard let closing = cursor.closing, let cutOver = closing.cutOver,
+            swept[source.name] != closing, cursor.next.place == 0
+        else { return }
+        swept[source.name] = closing
+        await forEachOpen(.payment) { treasury, aggregate in
+            guard case .payment(let recorded) = aggregate,
+                recorded.payment.unknownSale?.trace.link == source.name,
+                let changed = recorded.changed,
+                changed.advanced(byMilliseconds: Self.cutOverMargin) < cutOver
+            else { return }
+            var (actor, clearing) = await treasury.hold(recorded.payment.id)
+            if clearing.payment.version == recorded.payment.version { clearing.failUnknownSale() }
+            if let fact = clearing.fact { _ = await treasury.shard.proposeCertainly([fact]) }
+            await actor.release()
+        }
+        await forEachOpen(.transaction) { treasury, aggregate in
+            guard case .money(.transaction(let line)) = aggregate, line.awaitedLink == source.name,
+                line.stamp < cutOver, Self.isOverdue(line.created, on: closing.day)
+            else { return }
+            await treasury.inLane { treasury in
+                guard await treasury.replica.transaction(line.id)?.availableSince == nil else {
+                    return
+                }
+                await treasury.report(
+                    "\(line.id)", .missingWithThem, source,
+                    subject: "\(PaymentID(stem: line.id.stem))",
+                    "of \(CivilDay(line.created)), and in no file through \(closing.day)")
+            }
+        }
+    }
+
+    /// Records an overdue item, once. In the lane.
+    func report(
+        _ id: String, _ kind: ClearingBreak.Kind, _ source: ClearingSource, subject: String,
+        _ detail: String
+    ) async {
+        guard await replica.clearingBreak(id) == nil else { return }
+        let now = await shard.now(isLive: source.isLive)
+        await store([
+            .break(
+                ClearingBreak(
+                    id: id, kind: kind, source: source.name, subject: subject, detail: detail,
+                    since: now))
+        ])
+    }
+}
+
+extension PaymentClearing {
+    fileprivate var fact: ShardEvent? {
+        guard !events.isEmpty else { return nil }
+        return .payment(
+            PaymentScope(payment), base: payment.version - UInt64(events.count), events: events)
+    }
+}

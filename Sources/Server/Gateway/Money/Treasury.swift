@@ -1,0 +1,179 @@
+import Clearing
+import Cluster
+import Environment
+import Payments
+import Primitives
+import StateStore
+
+// A shard's money after the sale, for one term.
+//
+//   a batch of lines ─▶ lane ─▶ its payments' mailboxes ─▶ one entry: events, breaks, cursor
+//   a payout ─────────▶ lane ─▶ balance ─▶ entry
+//   a file ends, the clock moves, 30 s pass ─▶ chores: overdue items, payouts, evidence
+//
+// Only lines and payouts change an available balance, and the lane admits one of them at a time:
+// a payout is decided on the balance that it will meet.
+actor Treasury: LoopActor {
+    let shard: ShardGateway
+    nonisolated let replica: Replica<GatewayMachine>
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+    nonisolated let sources: [ClearingSource]
+    private let exchange: ExchangeParts?
+    private var lane = Mailbox()
+    private var isWorking = false
+    private var hasChores = false
+    private var hasClockMoved = false
+    /// By source, the closing file behind which overdue items were looked for.
+    var swept: [String: ClearingHeader] = [:]
+    /// By bank, the day whose payouts wait for the acquirers' files, and since when.
+    var waitingDays: [String: (day: CivilDay, since: MonotonicInstant)] = [:]
+    /// The last orders of payouts that are unknown.
+    var ordered: [PayoutID: MonotonicInstant] = [:]
+
+    init(_ shard: ShardGateway, exchange: ExchangeParts?) {
+        self.shard = shard
+        replica = shard.replica
+        loop = shard.loop
+        sources = shard.options.sources
+        self.exchange = exchange
+    }
+
+    nonisolated var group: GroupID { replica.group }
+
+    /// Callers are bounded: by a merchant's mailbox, and by the asks of a node.
+    func inLane<Value: Sendable>(_ work: (isolated Treasury) async -> Value) async -> Value {
+        if lane.tryEnter() != .entered { await loop.suspend { lane.wait($0) } }
+        defer { lane.leave() }
+        return await work(self)
+    }
+
+    /// Nil when a change was not committed.
+    func answer(_ ask: ClearingAsk) async -> ClearingAnswer? {
+        switch ask {
+        case .cursor(let source): return .cursor(await replica.cursor(of: source))
+        case .batch(let batch): return await take(batch).map { .cursor($0) }
+        case .obstruct(let source, let file, let reason):
+            return .cursor(await inLane { await $0.obstruct(source, at: file, reason) })
+        case .setClock(let lead):
+            guard await shard.setTestClock(lead: min(lead, ClearingFolder.clockLeadMax)) else {
+                return nil
+            }
+            hasClockMoved = true
+            wake()
+            return .standing(await standing())
+        case .standing: return .standing(await standing())
+        case .files(let source, let number, let count):
+            let query = AggregateQuery(
+                group: group, kind: .progress, owner: source, createdThrough: Int64(number),
+                limit: count)
+            return .files(
+                await replica.list(query).compactMap {
+                    if case .money(.progress(let file)) = $0 { file } else { nil }
+                })
+        case .breaks(let areOpen): return .breaks(await replica.breaks(areOpen: areOpen))
+        case .resolve(let id, let note):
+            return await inLane { treasury in
+                guard var found = await treasury.replica.clearingBreak(id) else {
+                    return .breaks([])
+                }
+                found.resolution = found.resolution ?? note
+                treasury.wake()
+                return await treasury.store([.break(found)]) ? .breaks([found]) : nil
+            }
+        }
+    }
+
+    private func standing() async -> ShardStanding {
+        var cursors: [ClearingCursor] = []
+        for source in sources { cursors.append(await replica.cursor(of: source.name)) }
+        return ShardStanding(
+            testLead: await shard.testLead, cursors: cursors, isAtRest: !isWorking && lane.isIdle)
+    }
+
+    private func obstruct(_ name: String, at file: Int, _ reason: String) async -> ClearingCursor {
+        var cursor = await replica.cursor(of: name)
+        guard let source = sources.first(where: { $0.name == name }), cursor.next.file == file,
+            cursor.obstacle?.text != reason
+        else { return cursor }
+        let now = await shard.now(isLive: source.isLive)
+        cursor.obstacle = ClearingCursor.Obstacle(
+            text: reason, since: cursor.obstacle?.since ?? now)
+        await store([.cursor(cursor)])
+        wake()
+        return await replica.cursor(of: name)
+    }
+
+    @discardableResult
+    func store(_ rows: [MoneyRow]) async -> Bool { await shard.proposeCertainly([.stored(rows)]) }
+
+    /// Writes a file for a source; false, and a line in the log, when it cannot.
+    func send(_ bytes: [UInt8], named name: String, to source: ClearingSource) async -> Bool {
+        let path = "\(source.folder.outgoing)/\(name)"
+        guard let result = await exchange?.run({ try $0.write(bytes, to: path) }) else {
+            return false
+        }
+        guard case .failure(let error) = result else { return true }
+        shard.onNotice(.fileNotWritten(source: source.name, reason: "\(error)"))
+        return false
+    }
+
+    // MARK: Chores
+
+    /// Starts the chores, or repeats them after the present pass.
+    func wake() {
+        hasChores = true
+        guard !isWorking else { return }
+        isWorking = true
+        _ = Task {
+            while hasChores, !shard.hasEnded {
+                hasChores = false
+                // Nothing is due by an uncertain clock.
+                if shard.host.clusterTime.isKnown { await self.doChores() }
+            }
+            isWorking = false
+        }
+    }
+
+    private func doChores() async {
+        if hasClockMoved {
+            hasClockMoved = false
+            await shard.expireDue()
+        }
+        guard !sources.isEmpty, shard.host.clusterVersion >= .fifth else { return }
+        await sendEvidence()
+        for source in sources where !source.isBank { await sweep(source) }
+        await tellBalances()
+        for bank in sources where bank.isBank { await schedulePayouts(by: bank) }
+        await sendPayouts()
+        let obstacleCount = await standing().cursors.count { $0.obstacle != nil }
+        let breakCount = await replica.breaks(areOpen: true).count
+        guard !shard.hasEnded else { return }
+        shard.metrics.clearing(of: group, breakCount: breakCount, obstacleCount: obstacleCount)
+    }
+
+    /// Visits the open aggregates of a kind, a page in memory at a time.
+    func forEachOpen(
+        _ kind: AggregateKind, _ visit: (isolated Treasury, GatewayAggregate) async -> Void
+    ) async {
+        var last: String?
+        repeat {
+            let page = await replica.openPage(kind, after: last)
+            for aggregate in page.aggregates where !shard.hasEnded { await visit(self, aggregate) }
+            last = page.next
+        } while last != nil && !shard.hasEnded
+    }
+
+    private func tellBalances() async {
+        // One event for a file, and not one for each of its batches.
+        guard await standing().cursors.allSatisfy({ $0.next.place == 0 || $0.obstacle != nil })
+        else { return }
+        let query = AggregateQuery(group: group, kind: .purse, owner: Purse.untoldList, limit: 1)
+        while case .money(.purse(let purse))? = await replica.list(query).first {
+            let isTold = await inLane {
+                await $0.shard.proposeCertainly([.balanceTold($0.replica.balance(of: purse.owner))])
+            }
+            guard isTold else { return }
+        }
+    }
+}

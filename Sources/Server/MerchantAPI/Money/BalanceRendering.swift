@@ -1,0 +1,193 @@
+import Payments
+import Primitives
+
+extension JSONWriter {
+    /// The members of a `balance`. A merchant without any money has no dollars, as programs expect
+    /// an entry.
+    mutating func balance(_ balance: Balance) {
+        let funds =
+            balance.funds.isEmpty
+            ? [Balance.Funds(LedgerBalances(), in: Currency(code: "usd")!)] : balance.funds
+        func amounts(_ name: String, _ amount: (Balance.Funds) -> Int64) {
+            array(name) { writer in
+                for one in funds {
+                    writer.object { writer in
+                        writer.member("amount", amount(one))
+                        writer.member("currency", one.currency.code)
+                        writer.object("source_types") { $0.member("card", amount(one)) }
+                    }
+                }
+            }
+        }
+        member("object", "balance")
+        amounts("available", \.available)
+        member("livemode", balance.owner.isLive)
+        amounts("pending", \.pending)
+    }
+
+    /// The reference to the latest transaction with such a cause: null until one is posted.
+    mutating func transaction(
+        _ name: String, of source: BalanceTransaction.Source, _ expansion: Expansion,
+        where isCause: (LedgerEntry.Cause) -> Bool
+    ) {
+        guard let found = source.transactions.last(where: { isCause($0.entry.cause) }) else {
+            return null(name)
+        }
+        reference(name, found.id.description, expansion[name]) { $0.transaction(found, $1) }
+    }
+
+    /// The members of a `balance_transaction`.
+    mutating func transaction(_ transaction: BalanceTransaction, _ expansion: Expansion) {
+        let (entry, currency) = (transaction.entry, transaction.source.currency.code)
+        member("id", transaction.id.description)
+        member("object", "balance_transaction")
+        member("amount", entry.merchantNet + entry.fee)
+        // The acquirer settles within a day.
+        member("available_on", transaction.availableSince?.seconds ?? entry.at.seconds + 86_400)
+        member("balance_type", "payments")
+        member("created", entry.at.seconds)
+        member("currency", currency)
+        switch transaction.source {
+        case .payment(let payment): member("description", payment.terms.description)
+        case .payout(let payout): member("description", payout.terms.description)
+        }
+        null("exchange_rate")
+        member("fee", entry.fee)
+        array("fee_details") { writer in
+            guard entry.fee != 0 else { return }
+            writer.object { writer in
+                writer.member("amount", entry.fee)
+                writer.null("application")
+                writer.member("currency", currency)
+                writer.member(
+                    "description",
+                    entry.cause.dispute == nil ? "Payment processing fees" : "Dispute fee")
+                writer.member("type", "stripe_fee")
+            }
+        }
+        member("net", entry.merchantNet)
+        member("reporting_category", transaction.words.category)
+        reference("source", transaction.sourceID, expansion["source"]) { writer, expansion in
+            switch transaction.subject {
+            case .charge(let attempt, let payment): writer.charge(attempt, of: payment, expansion)
+            case .refund(let refund, let payment): writer.refund(refund, of: payment, expansion)
+            case .dispute(let dispute, let payment): writer.dispute(dispute, of: payment, expansion)
+            case .payout(let payout): writer.payout(payout, expansion)
+            }
+        }
+        member("status", transaction.availableSince == nil ? "pending" : "available")
+        member("type", transaction.words.type)
+    }
+
+    /// The members of a `payout`.
+    mutating func payout(_ payout: Payout, _ expansion: Expansion) {
+        let terms = payout.terms
+        let failure: String? = if case .failed(let code) = payout.state { code } else { nil }
+        member("id", payout.id.description)
+        member("object", "payout")
+        member("amount", terms.amount.minorUnits)
+        member("arrival_date", terms.arrival.start.seconds)
+        member("automatic", terms.period != nil)
+        transaction("balance_transaction", of: .payout(payout), expansion) { $0 == .payout(.left) }
+        member("created", terms.created.seconds)
+        member("currency", terms.amount.currency.code)
+        member("description", terms.description)
+        reference("destination", terms.destination.id, expansion["destination"]) { writer, _ in
+            writer.destination(of: terms)
+        }
+        transaction("failure_balance_transaction", of: .payout(payout), expansion) {
+            $0 == .payout(.returned)
+        }
+        member("failure_code", failure)
+        member("failure_message", failure.map { "The bank returned this payout: \($0)." })
+        member("livemode", terms.owner.isLive)
+        metadata(payout.metadata)
+        member("method", "standard")
+        null("original_payout")
+        member("reconciliation_status", terms.period == nil ? "not_applicable" : "completed")
+        null("reversed_by")
+        member("source_type", "card")
+        null("statement_descriptor")
+        member("status", payout.status.name)
+        member("type", "bank_account")
+    }
+
+    /// The members of a `bank_account`.
+    private mutating func destination(of payout: PayoutTerms) {
+        let account = payout.destination
+        let parts = account.number.split(separator: "/")
+        member("id", account.id)
+        member("object", "bank_account")
+        member("account", payout.owner.merchant.description)
+        member("account_holder_name", account.holder)
+        null("account_holder_type")
+        null("bank_name")
+        member("country", parts.count == 2 ? "US" : String(account.number.prefix(2)))
+        member("currency", payout.amount.currency.code)
+        null("fingerprint")
+        member("last4", String(account.number.suffix(4)))
+        metadata([])
+        member("routing_number", parts.count == 2 ? String(parts[0]) : nil)
+        member("status", "new")
+    }
+}
+
+extension BankAccount {
+    var id: String { "ba_\(stem.text)" }
+}
+
+extension LedgerEntry.Cause {
+    /// The number of the dispute that takes or returns the money.
+    var dispute: Int? {
+        switch self {
+        case .dispute(let number), .disputeWon(let number): number
+        default: nil
+        }
+    }
+}
+
+extension BalanceTransaction {
+    fileprivate enum Subject {
+        case charge(Attempt, Payment)
+        case refund(Refund, Payment)
+        case dispute(Dispute, Payment)
+        case payout(Payout)
+    }
+
+    fileprivate var subject: Subject {
+        switch source {
+        case .payout(let payout): return .payout(payout)
+        case .payment(let payment):
+            switch entry.cause {
+            case .charge(let number, _): return .charge(payment.attempts[number], payment)
+            case .refund(let number), .refundReturned(let number):
+                return .refund(payment.refunds[number], payment)
+            case .dispute(let number), .disputeWon(let number):
+                return .dispute(payment.disputes[number], payment)
+            case .disputeLost, .settlement, .payout: preconditionFailure("\(id) changes no balance")
+            }
+        }
+    }
+
+    var sourceID: String {
+        switch subject {
+        case .charge(let attempt, let payment): payment.chargeID(attempt)
+        case .refund(let refund, let payment): payment.refundID(refund)
+        case .dispute(let dispute, let payment): payment.disputeID(dispute)
+        case .payout(let payout): payout.id.description
+        }
+    }
+
+    var words: (type: String, category: String) {
+        switch (subject, entry.cause) {
+        case (.charge, _): ("charge", "charge")
+        case (.refund, .refund): ("refund", "refund")
+        case (.refund, _): ("refund_failure", "refund_failure")
+        case (.dispute, .dispute): ("adjustment", "dispute")
+        case (.dispute, _): ("adjustment", "dispute_reversal")
+        case (.payout, .payout(.left)): ("payout", "payout")
+        case (.payout(let payout), _):
+            (payout.state == .canceled ? "payout_cancel" : "payout_failure", "payout_reversal")
+        }
+    }
+}

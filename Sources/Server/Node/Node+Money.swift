@@ -1,0 +1,79 @@
+import Clearing
+import Cluster
+import Environment
+package import Gateway
+package import Payments
+import Primitives
+
+/// Reasons why an operator's request about settlement or payouts was not done.
+package enum MoneyObstacle: Error, Sendable {
+    /// Names a node that runs an older release.
+    case tooOld(heldBackBy: String?)
+    case noLeader
+    case noSuchMerchant
+    case folder(String)
+}
+
+extension Node {
+    package nonisolated var sources: [ClearingSource] { router.sources }
+
+    private func checkVersion() throws(MoneyObstacle) {
+        guard cluster.version >= .fifth else {
+            throw .tooOld(heldBackBy: cluster.obstacle(to: .fifth))
+        }
+    }
+
+    /// The answers of all shards.
+    package func ask(_ ask: ClearingAsk) async throws(MoneyObstacle) -> [ClearingAnswer] {
+        try checkVersion()
+        guard let answers = await router.askAll(ask) else { throw .noLeader }
+        return answers
+    }
+
+    /// Moves the test clock of every shard, and then that of acquirers and bank. It may be repeated.
+    package func setTestClock(lead: Int64) async throws(MoneyObstacle) {
+        var highest = lead
+        for case .standing(let shard) in try await ask(.setClock(lead: lead)) {
+            highest = max(highest, shard.testLead)
+        }
+        do throws(ClearingError) {
+            try await router.tellTestClock(lead: highest)
+        } catch {
+            throw .folder("\(error)")
+        }
+    }
+
+    package func plan(of owner: MerchantMode) async throws(MoneyObstacle) -> PayoutPlan {
+        try checkVersion()
+        guard case .success(let account) = await account(owner.merchant) else { throw .noLeader }
+        guard account != nil || fileAccounts.contains(where: { $0.merchant == owner.merchant })
+        else { throw .noSuchMerchant }
+        let asker = MerchantAsker(merchant: owner.merchant, isLive: owner.isLive)
+        let reply = await router.answer(
+            .money(.plan), by: asker, deadline: loop.now + Self.accountDeadline)
+        guard case .object(.money(.plan(let plan))?) = reply else { throw .noLeader }
+        return plan
+    }
+
+    package func change(
+        _ plan: PayoutPlan, schedule: PayoutPlan.Schedule?,
+        account: (number: String, holder: String, currency: Currency?)?
+    ) async throws(MoneyObstacle) -> PayoutPlan {
+        let merchant = plan.owner.merchant
+        let new = account.map {
+            BankAccount(
+                stem: IdentifierStem(slot: merchant.stem.slot, random: random), number: $0.number,
+                holder: $0.holder, currency: $0.currency, usableFrom: CivilDay(now))
+        }
+        let reply = await perform(
+            .money(.plan(schedule, new)), of: merchant, isLive: plan.owner.isLive)
+        guard case .outcome(.record(.money(.plan(let changed))), _) = reply else { throw .noLeader }
+        return changed
+    }
+
+    /// As `paymentLines`.
+    package func payoutLines(_ line: @escaping @Sendable (Payout) -> [UInt8]) async -> PaymentLines?
+    {
+        await catchUp() ? PaymentLines(router.payoutPortions(line)) : nil
+    }
+}

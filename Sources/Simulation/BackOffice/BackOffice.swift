@@ -1,0 +1,161 @@
+public import Clearing
+public import Environment
+public import Primitives
+
+/// A file that waits in the folder `out`.
+public struct Mail: Hashable, Sendable {
+    public let name: String
+    public let lines: [ClearingLine]
+    /// Of evidence: its `uncategorized_text`.
+    public let text: String
+
+    public init(name: String, lines: [ClearingLine], text: String = "") {
+        self.name = name
+        self.lines = lines
+        self.text = text
+    }
+}
+
+/// The work of one round.
+public struct Round: Sendable {
+    public var files: [ClearingFile] = []
+    /// Mail that is removed once the files are committed; the rest comes again.
+    public var done: [Mail] = []
+    /// Earlier files to write once more.
+    public var resent: [Int] = []
+
+    public init() {}
+}
+
+/// The shell for the files of a simulated acquirer or bank.
+///
+///     clock, mail ─▶ decide ─▶ journal ─▶ folder `in`, transfer to the bank ─▶ mail removed
+///
+/// A crash repeats the steps behind the journal, and the gateway takes each file once.
+public actor BackOffice: LoopActor {
+    public struct Parts: Sendable {
+        let folder: ClearingFolder
+        /// The bank that an acquirer's money goes to.
+        let bank: ClearingFolder?
+        let exchange: any FileExchange
+        let worker: any BlockingWorker
+        let halt: any NodeHalt
+
+        public init(
+            folder: ClearingFolder, bank: ClearingFolder? = nil, exchange: any FileExchange,
+            worker: any BlockingWorker, halt: any NodeHalt
+        ) {
+            self.folder = folder
+            self.bank = bank
+            self.exchange = exchange
+            self.worker = worker
+            self.halt = halt
+        }
+    }
+
+    public nonisolated let loop: any NodeLoop
+    public nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+    private let parts: Parts
+    private let journal: FileJournal
+    private var mail: [Mail] = []
+    private var isStopped = false
+
+    public init(_ parts: Parts, journal: FileJournal, loop: any NodeLoop) {
+        self.parts = parts
+        self.journal = journal
+        self.loop = loop
+    }
+
+    public func stop() { isStopped = true }
+
+    /// Returns after `stop`. A folder or a journal that fails halts the process.
+    public func run<Party: LoopActor>(for party: Party, _ decide: @Sendable (isolated Party, [Mail], _ today: CivilDay) async -> Round) async {
+        do {
+            try await block { try $0.commit(Round(), $1) }
+            while !isStopped {
+                // The clock first: mail that was written before it moved is there then.
+                let (lead, found) = try await block { [mail] parts, _ in
+                    (try parts.clockLead(), try parts.mail(known: mail))
+                }
+                let round = await decide(
+                    found, CivilDay(loop.wallTime.advanced(byMilliseconds: lead)))
+                let done = Set(round.done.map(\.name))
+                mail = found.filter { !done.contains($0.name) }
+                if !round.files.isEmpty || !done.isEmpty || !round.resent.isEmpty {
+                    try await block { try $0.commit(round, $1) }
+                }
+                await loop.sleep(for: .milliseconds(100))
+            }
+        } catch {
+            if !isStopped { parts.halt.halt("\(error)") }
+        }
+    }
+
+    private func block<Value: Sendable>(
+        _ work: @escaping @Sendable (Parts, FileJournal) throws -> Value
+    ) async throws -> Value {
+        try await parts.worker.run(on: loop) { [parts, journal] in
+            Result { try work(parts, journal) }
+        }.get()
+    }
+}
+
+extension BackOffice.Parts {
+    /// Empty without the file. Orders and texts of evidence are shorter.
+    private func contents(_ path: String) throws -> [UInt8] {
+        try exchange.revision(of: path) == nil ? [] : exchange.read(path, at: 0, count: 64 << 10)
+    }
+
+    fileprivate func clockLead() throws -> Int64 {
+        let digits = try contents(folder.clock).prefix { (0x30...0x39).contains($0) }
+        return min(Int64(String(decoding: digits, as: UTF8.self)) ?? 0, ClearingFolder.clockLeadMax)
+    }
+
+    fileprivate func mail(known: [Mail]) throws -> [Mail] {
+        let known = Dictionary(uniqueKeysWithValues: known.map { ($0.name, $0) })
+        return try exchange.list(folder.outgoing).filter { $0.hasSuffix(".csv") }.compactMap {
+            name in
+            if let mail = known[name] { return mail }
+            let path = "\(folder.outgoing)/\(name)"
+            guard let file = try? ClearingFile(bytes: contents(path)) else { return nil }
+            let text = try contents("\(path.dropLast(4)).uncategorized_text.txt")
+            return Mail(name: name, lines: file.lines, text: String(decoding: text, as: UTF8.self))
+        }
+    }
+
+    fileprivate func commit(_ round: Round, _ journal: FileJournal) throws {
+        try journal.append(round.files)
+        for number in round.resent { try journal.set(number, isPublished: false) }
+        for file in try journal.files(onlyUnpublished: true) {
+            let header = file.header
+            let transfers = file.transfers
+            if let bank, !transfers.isEmpty {
+                let order = ClearingFile(
+                    ClearingHeader(source: header.source, number: 0, day: header.day), transfers)
+                try exchange.write(
+                    order.bytes, to: "\(bank.outgoing)/\(header.source)-\(header.number).csv")
+            }
+            try exchange.write(file.bytes, to: folder.file(header.number))
+            try journal.set(header.number, isPublished: true)
+        }
+        for mail in round.done {
+            let attached = mail.lines.map(\.detail).filter {
+                $0.hasPrefix(mail.name.dropLast(3)) && !$0.contains("/")
+            }
+            for name in [mail.name] + attached { try exchange.remove("\(folder.outgoing)/\(name)") }
+        }
+    }
+}
+
+extension ClearingFile {
+    /// The sums that an acquirer pays for the file, by currency.
+    fileprivate var transfers: [ClearingLine] {
+        var sums: [String: Int64] = [:]
+        for line in lines { sums[line.currency, default: 0] += line.settledAmount }
+        return sums.filter { $0.value != 0 }.sorted { $0.key < $1.key }.map {
+            ClearingLine(
+                .transfer, reference: header.source, item: "\(header.number)", amount: $0.value,
+                currency: $0.key)
+        }
+    }
+}

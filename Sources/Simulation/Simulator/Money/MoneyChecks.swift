@@ -1,0 +1,120 @@
+import Acquirer
+import Clearing
+import Payments
+
+/// Compares what a merchant sees with the journals of acquirer and bank, once every case is closed
+/// and every payout has ended.
+struct MoneyChecks {
+    /// Without a share of the amount, so that the expected fees need no code of the ledger.
+    static let fees = FeeSchedule(basisPoints: 0, fixedMinorUnits: 30, disputeMinorUnits: 1500)
+
+    let books: GatewaySnapshot
+    let acquirer: [ClearingLine]
+    let bank: [ClearingLine]
+    let shop: MoneyShop
+
+    func violations() throws -> [String] {
+        let payouts = try shop.list("/v1/payouts")
+        var found = books.booksTotals.filter { $0 != 0 }.map {
+            "P6 the books are out of balance by \($0)"
+        }
+        found += books.payments.compactMap(fault)
+        found += try payouts.compactMap(fault)
+        let manual = payouts.filter { !$0.isAutomatic }.compactMap { $0["id"]?.text }
+        if manual.sorted() != shop.payouts.sorted() {
+            found.append("P2 payouts by hand are \(manual), and \(shop.payouts) were answered")
+        }
+        let (balance, transactions) = (
+            try shop.get("/v1/balance"), try shop.list("/v1/balance_transactions")
+        )
+        return found + ["eur", "usd"].compactMap { fault(in: $0, balance, transactions) }
+    }
+
+    private func fault(of payment: Payment) -> String? {
+        let references = payment.attempts.map(\.trace.reference)
+        let lines = acquirer.filter { references.contains($0.reference) }
+        let captured = books.transactions.filter {
+            $0.kind != .refund && references.contains($0.key.reference)
+        }.reduce(0) { $0 + ($1.approval?.capturedAmount ?? 0) }
+        let pairs: [(what: String, ours: Int64, theirs: Int64)] = [
+            ("captured", payment.amountReceived, captured),
+            ("refunded", payment.amountRefunded, lines.sum(.refund) - lines.sum(.refundReturned)),
+            (
+                "lost", payment.disputes.reduce(0) { $1.status == .lost ? $0 + $1.amount : $0 },
+                lines.sum(.chargeback)
+            ),
+            (
+                "settled", payment.ledger.reduce(0) { $0 + $1.sum(of: .bank) },
+                lines.reduce(0) { $0 + $1.settledAmount }
+            ),
+        ]
+        if let pair = pairs.first(where: { $0.ours != $0.theirs }) {
+            return "P2 \(payment.id): \(pair.what) \(pair.ours) here, \(pair.theirs) there"
+        }
+        if payment.amountRefunded + payment.amountDisputed > payment.amountReceived {
+            return "P6 \(payment.id): more was taken back than captured"
+        }
+        let isOpen =
+            payment.hasUnfinishedWork || payment.expires != nil
+            || payment.disputes.contains { $0.status.isOpen }
+        return isOpen ? "P3 \(payment.id): unfinished work" : nil
+    }
+
+    private func fault(of payout: JSONText) throws -> String? {
+        let (id, amount) = (payout["id"]?.text ?? "", payout["amount"]?.integer ?? 0)
+        let last = bank.last { $0.reference == id }
+        let expected = last == nil ? "canceled" : last?.kind == .payoutPaid ? "paid" : "failed"
+        guard payout["status"]?.text == expected, last?.amount ?? amount == amount else {
+            return
+                "P2 \(id) is \(payout["status"]?.text ?? ""), and the bank says \(last?.text ?? "nothing")"
+        }
+        guard payout.isAutomatic else { return nil }
+        let sum = try shop.list("/v1/balance_transactions", "payout=\(id)").sum("net")
+        return sum == amount ? nil : "P6 \(id) pays \(amount), and its transactions come to \(sum)"
+    }
+
+    private func fault(in currency: String, _ balance: JSONText, _ transactions: [JSONText])
+        -> String?
+    {
+        func sum(_ items: [JSONText]?, _ name: String) -> Int64 {
+            (items ?? []).filter { $0["currency"]?.text == currency }.sum(name)
+        }
+        let (settled, banked) = (
+            acquirer.filter { $0.currency == currency }, bank.filter { $0.currency == currency }
+        )
+        let chargeFees =
+            Self.fees.fixedMinorUnits
+            * Int64(settled.count { $0.kind == .sale || $0.kind == .capture })
+        let disputeFees = Self.fees.disputeMinorUnits * Int64(settled.count { $0.kind == .dispute })
+        let losses = books.payments.filter { $0.terms.amount.currency.code == currency }.flatMap(
+            \.disputes
+        ).reduce(0) { $0 + $1.loss }
+        let lastLines = Dictionary(banked.map { ($0.reference, $0) }) { $1 }
+        let expected =
+            banked.sum(.transfer) - chargeFees - disputeFees + losses
+            - lastLines.values.sum(.payoutPaid)
+        let found = [
+            sum(balance["available"]?.elements, "amount"), sum(transactions, "net"),
+            sum(balance["pending"]?.elements, "amount"),
+        ]
+        return found == [expected, expected, 0]
+            ? nil
+            : "P6 \(currency): available, listed and pending are \(found); \(expected) is owed"
+    }
+}
+
+extension Sequence<ClearingLine> {
+    fileprivate func sum(_ kind: ClearingLine.Kind) -> Int64 {
+        reduce(0) { $1.kind == kind ? $0 + $1.amount : $0 }
+    }
+}
+
+extension [JSONText] {
+    fileprivate func sum(_ name: String) -> Int64 { reduce(0) { $0 + ($1[name]?.integer ?? 0) } }
+}
+
+extension JSONText {
+    fileprivate var isAutomatic: Bool {
+        if case .bool(true)? = self["automatic"] { true } else { false }
+    }
+}

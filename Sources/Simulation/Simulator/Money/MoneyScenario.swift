@@ -1,0 +1,208 @@
+import Acquirer
+import BackOffice
+import Bank
+import Clearing
+import Gateway
+import Node
+import Payments
+import Primitives
+
+/// One seeded month of a shop on three nodes: days of the test clock pass amid payments, refunds,
+/// disputes and payouts, while processes die and files are lost, cut and doubled.
+public enum MoneyScenario {
+    public struct Verdict: Sendable {
+        public let traceHash: UInt64
+        /// Faults, and the lines of each kind.
+        public let counts: [String: Int]
+        /// Empty when every promise was kept.
+        public let violations: [String]
+    }
+
+    public static func run(seed: UInt64, onTraceLine: (@Sendable (String) -> Void)? = nil) throws
+        -> Verdict
+    {
+        var parameters = WorldParameters()
+        parameters.escapes = .failRun
+        parameters.onTraceLine = onTraceLine
+        return try World.simulate(seed: seed, parameters: parameters) { try MoneyRun($0).play() }
+    }
+}
+
+// Proof: a world and all its loops run on one thread.
+private final class MoneyRun: @unchecked Sendable {
+    private let world: World
+    private let gateway: GatewayWorld
+    private let folders: SimulatedFolders
+    private let bank: SimulatedProcess
+    private let bankJournal: FileJournal
+    private let shop: MoneyShop
+    private var dayCount: Int64 = 0
+
+    private static let faultMilliseconds: Int64 = 14_000
+
+    init(_ world: World) throws {
+        self.world = world
+        // A host that forgets reversals settles sales that have failed here: a break, by design.
+        gateway = try GatewayWorld(world, nodeCount: 3, grows: false, hostForgets: false)
+        folders = SimulatedFolders(world)
+        gateway.folders = folders
+        bank = world.addProcess("bank")
+        bankJournal = try FileJournal(path: nil)
+        shop = MoneyShop(gateway)
+    }
+
+    func play() throws -> MoneyScenario.Verdict {
+        gateway.start()
+        bank.start { [unowned self] incarnation in
+            do {
+                let host = try BankHost(
+                    name: "bank", folders.office(of: incarnation, isBank: true),
+                    journal: bankJournal, loop: incarnation.loop)
+                incarnation.loop.start(host) { await $0.run() }
+            } catch {
+                world.fail("the bank did not start: \(error)")
+            }
+        }
+        try pass(days: 0)
+        let faults = try live()
+        try rest(faults)
+        let (theirs, banked) = (
+            try gateway.acquirerJournal.files.files().flatMap(\.lines),
+            try bankJournal.files().flatMap(\.lines)
+        )
+        let books = try GatewaySnapshot.read(gateway)
+        var found = try MoneyChecks(books: books, acquirer: theirs, bank: banked, shop: shop)
+            .violations()
+        for case .breaks(let breaks) in try operate({ try await $0.ask(.breaks(areOpen: true)) }) {
+            found += breaks.map {
+                "P2 a break of kind \($0.kind) at \($0.id): \($0.subject): \($0.detail)"
+            }
+        }
+        found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
+        var counts = Dictionary(
+            (theirs + banked).map { ($0.kind.rawValue, 1) }, uniquingKeysWith: +)
+        counts["fault"] = faults.counts.values.reduce(folders.faultCount, +)
+        counts["sale_decided_by_file"] = books.payments.count {
+            $0.effects.contains { if case .withdrawn = $0.state { true } else { false } }
+        }
+        return MoneyScenario.Verdict(traceHash: world.traceHash, counts: counts, violations: found)
+    }
+
+    /// The shop's life under faults.
+    private func live() throws -> GatewayFaults {
+        let start = world.elapsed.wholeMilliseconds
+        let script = GatewayFault.script(
+            seed: world.random.next(), nodeCount: 3, through: 2 * Self.faultMilliseconds
+        ).filter { $0.kind != .quiet }.map { GatewayFault(at: start + $0.at / 2, $0.kind) }
+        let faults = GatewayFaults(gateway, clients: [], script: script)
+        faults.start()
+        for _ in 0..<Self.faultMilliseconds / 250 {
+            shop.act()
+            try world.run(for: .milliseconds(Int64.random(in: 0...500, using: &world.random)))
+            disturb()
+        }
+        return faults
+    }
+
+    private func disturb() {
+        switch Int.random(in: 0..<50, using: &world.random) {
+        case 0...8:
+            dayCount += 1
+            begin { [dayCount] in try await $0.setTestClock(lead: dayCount * CivilDay.milliseconds)
+            }
+        case 9:
+            bank.crash(.kill)
+            bank.restart()
+        case 10: gateway.tellAcquirer(.dispute(count: 2))
+        case 11: gateway.tellAcquirer(.returnRefunds(count: 1))
+        case 12: gateway.tellAcquirer(.resend(file: Int.random(in: 1...5, using: &world.random)))
+        case 13: gateway.tellAcquirer(.set(Fault(.disconnectAfter, .all, count: 1)))
+        case 14:
+            let numbers = ["000111111116"] + (1...4).map { "00099999999\($0)" }
+            let number = "110000000/" + numbers.randomElement(using: &world.random)!
+            begin { [self] in
+                _ = try await $0.change(plan, schedule: nil, account: (number, "Shop", nil))
+            }
+        default: break
+        }
+    }
+
+    private var plan: PayoutPlan {
+        PayoutPlan(owner: MerchantMode(merchant: gateway.merchant, isLive: false))
+    }
+
+    /// Mends everything, and lets the last deadline and the last payout pass.
+    private func rest(_ faults: GatewayFaults) throws {
+        faults.stop()
+        folders.isFaulty = false
+        try wait("the shop's requests") { shop.openCount == 0 && faults.membership.isAtRest }
+        try pass(days: 1)
+        try wait("the messages to the acquirer") {
+            try !GatewaySnapshot.read(gateway, of: gateway.merchantGroups).payments.contains {
+                $0.hasUnfinishedWork
+            }
+        }
+        try pass(days: 1)
+        // A returned payout would be made again every day.
+        _ = try operate { [self] in
+            _ = try await $0.change(plan, schedule: .manual, account: nil)
+            return []
+        }
+        try pass(days: 17)
+        try wait("the payouts") { try shop.list("/v1/payouts", "status=in_transit").isEmpty }
+        try pass(days: 1)
+    }
+
+    private func wait(_ what: String, _ isDone: () throws -> Bool) throws {
+        let end = world.elapsed + .seconds(180)
+        var pause = Duration.milliseconds(200)
+        while try !isDone() {
+            guard world.elapsed < end else {
+                throw WorldFailure.violated("P3 no end of \(what)", elapsed: world.elapsed)
+            }
+            try world.run(for: pause)
+            pause = min(pause * 2, .seconds(2))
+        }
+    }
+
+    private func pass(days: Int64) throws {
+        dayCount += days
+        let lead = dayCount * CivilDay.milliseconds
+        _ = try operate {
+            try await $0.setTestClock(lead: lead)
+            return []
+        }
+        try wait("the files of day \(dayCount)") {
+            let answers = try operate { try await $0.ask(.standing) }
+            let today = CivilDay(bank.incarnation!.loop.wallTime.advanced(byMilliseconds: lead))
+            return answers.allSatisfy { answer in
+                guard case .standing(let shard) = answer else { return false }
+                return shard.isAtRest && shard.cursors.allSatisfy { $0.isCurrent(on: today) }
+            }
+        }
+    }
+
+    /// An operator's request at any node, which may fail.
+    private func begin(_ request: @escaping @Sendable (isolated Node) async throws -> Void) {
+        let node = gateway.nodes[gateway.pickNode(&world.random)]
+        guard let running = node.running, let loop = node.process.incarnation?.loop else { return }
+        loop.start(running) { try? await request($0) }
+    }
+
+    /// The same until it succeeds.
+    private func operate(
+        _ request: @escaping @Sendable (isolated Node) async throws -> [ClearingAnswer]
+    ) throws -> [ClearingAnswer] {
+        let box = AnswerBox()
+        try wait("an operator's request") {
+            begin { box.answers = try await request($0) }
+            return try world.run(limit: world.elapsed + .seconds(1)) { box.answers != nil }
+        }
+        return box.answers ?? []
+    }
+}
+
+// Proof: a world and all its loops run on one thread.
+private final class AnswerBox: @unchecked Sendable {
+    var answers: [ClearingAnswer]?
+}

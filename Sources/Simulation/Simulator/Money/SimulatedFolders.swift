@@ -1,0 +1,80 @@
+import BackOffice
+import Clearing
+import Environment
+import Gateway
+import Primitives
+
+/// The folders of a world's acquirer and bank, behind a transfer program that is not reliable.
+// Proof: a world and all its loops run on one thread.
+final class SimulatedFolders: FileExchange, @unchecked Sendable {
+    static let sources = ["acquirer", "bank"].map {
+        ClearingSource(
+            name: $0, isBank: $0 == "bank", isLive: false, folder: ClearingFolder("/\($0)"))
+    }
+
+    private unowned let world: World
+    private var random: SeededRandom
+    private var folders: [Substring: [Substring: (revision: Int64, bytes: [UInt8])]] = [:]
+    private var writeCount: Int64 = 0
+    var isFaulty = true
+    private(set) var faultCount = 0
+
+    init(_ world: World) {
+        self.world = world
+        random = SeededRandom(seed: derivedSeed(world.seed, "folders"))
+    }
+
+    func office(of incarnation: Incarnation, isBank: Bool) -> BackOffice.Parts {
+        let (acquirer, bank) = (Self.sources[0].folder, Self.sources[1].folder)
+        return BackOffice.Parts(
+            folder: isBank ? bank : acquirer, bank: isBank ? nil : bank, exchange: self,
+            worker: incarnation.makeWorker(), halt: incarnation.halt)
+    }
+
+    private subscript(path: String) -> (revision: Int64, bytes: [UInt8])? {
+        get {
+            let slash = path.utf8.lastIndex(of: UInt8(ascii: "/"))!
+            return folders[path[..<slash]]?[path[slash...]]
+        }
+        set {
+            let slash = path.utf8.lastIndex(of: UInt8(ascii: "/"))!
+            folders[path[..<slash], default: [:]][path[slash...]] = newValue
+        }
+    }
+
+    func revision(of path: String) -> [Int64]? { self[path].map { [$0.revision] } }
+
+    func read(_ path: String, at offset: Int, count: Int) -> [UInt8] {
+        Array((self[path]?.bytes ?? []).dropFirst(offset).prefix(count))
+    }
+
+    func list(_ path: String) -> [String] {
+        (folders[path[...]] ?? [:]).keys.map { String($0.dropFirst()) }.sorted()
+    }
+
+    func remove(_ path: String) { self[path] = nil }
+
+    func write(_ bytes: [UInt8], to path: String) {
+        let isOrder = path.hasPrefix("/bank/out/po_")
+        guard isFaulty, isOrder || path.contains("/in/"), random.chance(1, in: 5) else {
+            return put(bytes, path)
+        }
+        faultCount += 1
+        switch Int.random(in: 0..<5, using: &random) {
+        case 0 where isOrder: return world.note("fault: \(path) is lost")
+        case 0: world.note("fault: \(path) is late")
+        case 1: put(Array(bytes.prefix(Int.random(in: 0..<bytes.count, using: &random))), path)
+        case 2: put(bytes + bytes, path)
+        case 3: put([0xEF, 0xBB, 0xBF] + bytes.flatMap { $0 == 0x0A ? [0x0D, 0x0A] : [$0] }, path)
+        default: put(bytes, path)
+        }
+        world.schedule(after: .milliseconds(Int64.random(in: 100...3000, using: &random))) {
+            [self] in put(bytes, path)
+        }
+    }
+
+    private func put(_ bytes: [UInt8], _ path: String) {
+        writeCount += 1
+        self[path] = (writeCount, bytes)
+    }
+}

@@ -1,0 +1,55 @@
+public import Environment
+import Glibc
+
+/// Shared folders of this machine. Written files are readable by their group, as a transfer
+/// program has a user of its own.
+public struct PosixExchange: FileExchange {
+    private let disk = PosixFileSystem()
+
+    public init() {}
+
+    public func revision(of path: String) throws(FileError) -> [Int64]? {
+        var status = stat()
+        guard stat(path, &status) == 0 else {
+            guard errno == ENOENT else { throw FileError("stat", path, errno) }
+            return nil
+        }
+        return [
+            Int64(truncatingIfNeeded: status.st_ino), Int64(status.st_size),
+            Int64(status.st_ctim.tv_sec), Int64(status.st_ctim.tv_nsec),
+        ]
+    }
+
+    public func read(_ path: String, at offset: Int, count: Int) throws(FileError) -> [UInt8] {
+        // A pipe in the place of a file must not block the thread.
+        let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
+        guard descriptor >= 0 else { throw FileError("open", path, errno) }
+        return try PosixFile(owning: descriptor, path: path).read(at: offset, count: count)
+    }
+
+    public func write(_ bytes: [UInt8], to path: String) throws(FileError) {
+        let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
+        try disk.createDirectory(folder)
+        // Two leaders may write the same file.
+        var template = Array("\(folder)/.partial-XXXXXX".utf8CString)
+        let descriptor = mkstemp(&template)
+        guard descriptor >= 0 else { throw FileError("mkstemp", folder, errno) }
+        let partial = String(
+            decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
+        defer { unlink(partial) }
+        let file = PosixFile(owning: descriptor, path: partial)
+        fchmod(descriptor, 0o640)
+        try file.write(bytes, at: 0)
+        try file.synchronize()
+        try disk.rename(partial, to: path)
+        try disk.synchronizeDirectory(folder)
+    }
+
+    public func list(_ path: String) throws(FileError) -> [String] {
+        disk.exists(path) ? try disk.list(path).filter { !$0.hasPrefix(".") } : []
+    }
+
+    public func remove(_ path: String) throws(FileError) {
+        guard unlink(path) == 0 || errno == ENOENT else { throw FileError("unlink", path, errno) }
+    }
+}

@@ -1,0 +1,101 @@
+"""A Django site with dj-stripe: `sell`, or only `sync`. Prints its tables' counts by status."""
+
+import json
+import os
+import sys
+import uuid
+from collections import Counter
+from decimal import Decimal
+from wsgiref.simple_server import WSGIServer, make_server
+
+import django
+import stripe
+from django.apps import apps
+from django.conf import settings
+from django.core.management import call_command
+from django.core.wsgi import get_wsgi_application
+
+stripe.api_key = os.environ["STRIPE_SECRET_KEY"]
+settings.configure(
+    SECRET_KEY="test",
+    ALLOWED_HOSTS=["127.0.0.1"],
+    INSTALLED_APPS=["django.contrib.auth", "django.contrib.contenttypes", "djstripe"],
+    DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}},
+    ROOT_URLCONF="djstripe.urls",
+    STRIPE_API_HOST=os.environ["SUNNY_API"],
+    STRIPE_TEST_SECRET_KEY=stripe.api_key,
+    STRIPE_LIVE_MODE=False,
+    DJSTRIPE_FOREIGN_KEY_TO_FIELD="id",
+)
+django.setup()
+call_command("migrate", verbosity=0)
+
+WITH_STATUS = ["PaymentIntent", "Charge", "Refund", "Dispute", "Payout", "BalanceTransaction"]
+
+
+def model(name):
+    return apps.get_model("djstripe", name)
+
+
+def tables():
+    return {
+        name: Counter(row.stripe_data["status"] for row in model(name).objects.all())
+        for name in WITH_STATUS
+    }
+
+
+def listen():
+    WSGIServer.request_queue_size = 64
+    server = make_server("127.0.0.1", 0, get_wsgi_application())
+    name = str(uuid.uuid4())
+    endpoint = stripe.WebhookEndpoint.create(
+        url=f"http://127.0.0.1:{server.server_port}/webhook/{name}/",
+        enabled_events=["*"],
+        metadata={"djstripe_uuid": name},
+    )
+    model("WebhookEndpoint").sync_from_stripe_data(endpoint)
+    return server
+
+
+def receive(server):
+    """Serves until every event has come, with a valid signature, and was processed."""
+    count = len(stripe.Event.list(limit=100))
+    while model("Event").objects.count() < count:
+        server.handle_request()
+        for failed in model("WebhookEventTrigger").objects.filter(processed=False):
+            raise AssertionError(failed.traceback or "a signature is wrong")
+
+
+def sell():
+    server = listen()
+    user = apps.get_model("auth", "User").objects.create(username="ada", email="ada@example.com")
+    customer, _ = model("Customer").get_or_create(user)
+    card = customer.add_payment_method("pm_card_visa")
+    assert customer.default_payment_method == card
+    sale = {"amount": 5000, "currency": "usd", "customer": customer.id, "payment_method": card.id}
+    paid = stripe.PaymentIntent.create(**sale, confirm=True, off_session=True)
+    held = stripe.PaymentIntent.create(**sale, confirm=True, capture_method="manual")
+    receive(server)
+    model("Charge").objects.get(id=paid.latest_charge).refund(amount=Decimal(12))
+    model("PaymentIntent").objects.get(id=held.id)._api_cancel()
+    assert card.detach()
+    receive(server)
+    assert not customer.payment_methods.exists()
+    charge = model("Charge").objects.get(id=paid.latest_charge)
+    assert charge.stripe_data["amount_refunded"] == 1200
+
+
+def sync():
+    """dj-stripe reports what it cannot read, and goes on."""
+    with open("sync.log", "w") as log, open("errors.log", "w+") as errors:
+        names = ["Customer", "PaymentMethod", "SetupIntent", *WITH_STATUS]
+        call_command("djstripe_sync_models", *names, stdout=log, stderr=errors)
+        errors.seek(0)
+        assert not (text := errors.read()), text[:2000]
+
+
+model("APIKey").objects.get_or_create_by_api_key(stripe.api_key)
+if sys.argv[1] == "sell":
+    sell()
+sync()
+print(json.dumps(tables()))

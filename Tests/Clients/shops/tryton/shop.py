@@ -1,0 +1,103 @@
+"""A clerk at Tryton. Prints the result of the function that the argument names."""
+
+import doctest
+import json
+import logging
+import os
+import sys
+from decimal import Decimal
+
+from proteus import Model
+from trytond.modules.account.tests.tools import create_chart, create_fiscalyear
+from trytond.modules.company.tests.tools import create_company
+from trytond.tests.test_tryton import doctest_setup
+from trytond.tests.tools import activate_modules
+
+
+def scenario():
+    """The shipped scenario; returns how many steps it has."""
+    result = doctest.testfile(
+        "scenario_account_payment_stripe_intent.rst",
+        package="trytond.modules.account_payment_stripe.tests",
+        optionflags=doctest.FAIL_FAST,
+    )
+    assert result.failed == 0
+    return result.attempted
+
+
+def create(model, **values):
+    record = Model.get(model)(**values)
+    record.save()
+    return record
+
+
+def cron(method):
+    Model.get("ir.cron").find([("method", "=", method)])[0].click("run_once")
+
+
+def fetch_events(*payments):
+    cron("account.payment.stripe.account|fetch_events")
+    for payment in payments:
+        payment.reload()
+
+
+class Shop:
+    def __init__(self):
+        activate_modules("account_payment_stripe", create_company, create_chart)
+        create_fiscalyear().click("create_period")
+        account = create(
+            "account.payment.stripe.account",
+            name="Sunny",
+            secret_key=os.environ["STRIPE_SECRET_KEY"],
+            publishable_key=os.environ["STRIPE_PUBLISHABLE_KEY"],
+        )
+        self.journal = create(
+            "account.payment.journal", name="Cards", process_method="stripe", stripe_account=account
+        )
+        self.party = create("party.party", name="Ada")
+        self.customer = create(
+            "account.payment.stripe.customer", party=self.party, stripe_account=account
+        )
+        cron("account.payment.stripe.customer|stripe_create")
+        self.customer.reload()
+
+    def charge(self, card, capture=True):
+        payment = Model.get("account.payment")(
+            journal=self.journal, kind="receivable", party=self.party, amount=Decimal(42)
+        )
+        payment.stripe_customer = self.customer
+        payment.stripe_customer_payment_method = f"pm_card_{card}"
+        payment.stripe_capture = capture
+        payment.click("submit")
+        payment.click("process_wizard")
+        fetch_events(payment)
+        return payment
+
+
+def sell():
+    shop = Shop()
+    held = shop.charge("visa", capture=False)
+    held.amount = Decimal(40)
+    held.click("stripe_do_capture")
+    fetch_events(held)
+    declined = shop.charge("chargeDeclined")
+    return {
+        "captured": [held.state, int(held.amount)],
+        "declined": [declined.state, declined.stripe_error_code],
+    }
+
+
+def month():
+    """Sells, waits for a line, and reads the events of the meantime."""
+    shop = Shop()
+    disputed, held = shop.charge("createDispute"), shop.charge("visa", capture=False)
+    print("sold", flush=True)
+    input()
+    # It reports each event about another program's payment.
+    logging.disable(logging.ERROR)
+    fetch_events(disputed, held)
+    return {"disputed": [disputed.state, disputed.stripe_dispute_status], "expired": held.state}
+
+
+doctest_setup(None)
+print(json.dumps({"scenario": scenario, "sell": sell, "month": month}[sys.argv[1]]()))

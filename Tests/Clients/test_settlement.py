@@ -1,0 +1,166 @@
+"""Settlement files as they really arrive, and the sales that they decide."""
+
+import json
+import os
+import sqlite3
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+from support.demo import Demo, run
+from support.money import Merchant, advance, breaks, file_of, operate
+from support.waiting import eventually
+
+
+class Clerk:
+    """Writes the files in the place of the acquirer, which has been killed."""
+
+    def __init__(self, demo):
+        self.demo = demo
+        demo.kill_acquirer()
+        self.count = len(list(file_of(demo, 1).parent.glob("*.csv")))
+
+    def line(self, payment, amount=None, currency="usd"):
+        records = map(json.loads, self.demo.page("/admin/payments")[2].splitlines())
+        trace = next(it for it in records if it["id"] == payment.id)["attempts"][0]["trace"]
+        item = f"{trace['terminal']}-{trace['stan']}"
+        return f"sale,{trace['reference']},{item},{amount or payment.amount},{currency}"
+
+    def text(self, *lines, days=0, cut_over=""):
+        """The next file."""
+        self.count += 1
+        day = time.strftime("%F", time.gmtime(time.time() + days * 86_400))
+        total = sum(int(line.split(",")[3]) for line in lines)
+        header = f"header,1,acquirer-1,{self.count},{day},{cut_over}"
+        return "\n".join([header, *lines, f"trailer,{len(lines)},{total}\n"])
+
+    def put(self, text, number=None):
+        file_of(self.demo, number or self.count).write_bytes(text.encode())
+
+    def deliver(self, text, number=None):
+        self.put(text, number)
+        name = f"acquirer-1:{self.count}"
+        eventually(lambda: self.show(name).get("file", {}).get("is_read"))
+        return self.show(name)
+
+    def show(self, name):
+        return operate(self.demo, "settlement", "show", name)
+
+
+@pytest.fixture
+def demo(tmp_path):
+    """Its books are made to differ from the acquirer's."""
+    demo = Demo(tmp_path / "demo", acquirers=2).start()
+    yield demo
+    demo.stop()
+
+
+def test_a_file_is_read_once_it_is_whole(demo):
+    shop = Merchant(demo, "manual")
+    sales = [shop.pay(1030) for _ in range(3)]
+    clerk = Clerk(demo)
+    text = clerk.text(clerk.line(sales[0]))
+    for wrong, words in [
+        (text[:-20], "truncated"),
+        (text + text, "doubled"),
+        (file_of(demo, 1).read_text(), "copy of file 1"),
+        (text.replace("acquirer-1", "acquirer-2"), "another source"),
+        (text.replace("1030,usd", "10.30,usd"), "line 2: the amount"),
+        (text.replace("1030,usd", "1031,usd"), "trailer does not match"),
+    ]:
+        clerk.put(wrong)
+        eventually(lambda words=words: any(words in it["detail"] for it in breaks(demo)))
+        assert shop.balance() == (3000, 0)
+    eventually(lambda: demo.metric("sunny_settlement_files_refused"))
+    assert clerk.deliver("\ufeff" + text.replace("\n", ",,\r\n"))["file"]["applied"] == 1
+
+    lost = clerk.text(clerk.line(sales[1]), days=-1)
+    clerk.put(clerk.text(clerk.line(sales[2])))
+    assert "missing" in eventually(lambda: breaks(demo))[0]["detail"]
+    clerk.deliver(lost, clerk.count - 1)
+    assert (shop.balance(), breaks(demo)) == ((0, 3000), [])
+
+
+def test_wrong_lines_become_breaks_and_move_nothing(demo):
+    shop = Merchant(demo, "manual")
+    good, wrong = shop.pay(1030), shop.pay(2030)
+    clerk = Clerk(demo)
+    eventually(lambda: demo.metric("sunny_link_up", link="acquirer-1") == 0)
+    foreign = shop.pay(4030)
+    lines = {
+        "duplicate": clerk.line(good),
+        "amount": clerk.line(wrong, amount=2031),
+        "currency": clerk.line(wrong, currency="eur"),
+        "other_acquirer": clerk.line(foreign),
+        "missing_with_us": "sale,ZZZ000000001,T-1,5,usd",
+    }
+    found = clerk.deliver(clerk.text(clerk.line(good), *lines.values()))["breaks"]
+    assert [it["kind"] for it in sorted(found, key=lambda it: it["id"])] == list(lines)
+    assert {it["owner"] for it in found} == {"acquirer-1", "operator"}
+    assert shop.balance() == (6000, 1000)
+    eventually(lambda: demo.metric("sunny_settlement_breaks") == 5)
+    assert demo.reconcile("--wait", 0).returncode == 1
+    for it in found:
+        operate(demo, "settlement", "resolve", it["id"], "--note", "asked for a new line")
+
+    done = run("clock", "advance", "2d", "--wait", 1, "--dir", demo.folder)
+    assert (done.returncode, "acquirer-1" in done.stderr) == (75, True)
+    clerk.deliver(clerk.text(days=1, cut_over=int(time.time()) + 1))
+    (missing,) = eventually(lambda: breaks(demo))
+    assert (missing["kind"], missing["subject"]) == ("missing_with_them", wrong.id)
+    clerk.deliver(clerk.text(clerk.line(wrong), days=2))
+    assert breaks(demo) == []
+    ages = {it["kind"]: it["age_seconds"] // 86_400 for it in breaks(demo, "--all")}
+    assert (ages["late"], ages["amount"]) == (0, 2)
+    eventually(lambda: shop.balance() == (0, 7000))
+
+
+def begin_unknown_sale(demo, shop, pool, moment):
+    demo.control("refuse reversal 96")
+    demo.control(f"disconnect {moment} authorization count 1")
+    answer = pool.submit(shop.pay, 1030)
+    eventually(lambda: '"reversing"' in demo.page("/admin/payments")[2])
+    return answer
+
+
+def test_an_unknown_sale_that_the_file_has_succeeds(new_demo):
+    shop = Merchant(new_demo, "manual")
+    with ThreadPoolExecutor() as pool:
+        answer = begin_unknown_sale(new_demo, shop, pool, "after")
+        advance(new_demo, 1)
+        assert answer.result().status == "succeeded"
+    assert shop.balance() == (0, 1000)
+    assert shop.events("payment_intent.*")[-1] == "payment_intent.succeeded"
+
+
+def test_an_unknown_sale_that_the_file_lacks_fails(demo):
+    shop = Merchant(demo)
+    with ThreadPoolExecutor() as pool:
+        answer = begin_unknown_sale(demo, shop, pool, "before")
+        clerk = Clerk(demo)
+        # The request may still be on its way at this cut-over, and not at the next.
+        clerk.deliver(clerk.text(cut_over=int(time.time())))
+        advance(demo, 0)
+        assert shop.v1.payment_intents.list().data[0].status == "processing"
+        clerk.deliver(clerk.text(days=1, cut_over=int(time.time()) + 86_400))
+        assert answer.exception().code == "processing_error"
+
+
+def test_reconcile_finds_a_bank_that_differs(demo, tmp_path):
+    Merchant(demo).pay(5030)
+    advance(demo, 2)
+    (flow,) = operate(demo, "reconcile")["flows"]
+    assert flow["settled_in_ledger"] == flow["received_by_bank"] == 5030
+    assert flow["paid_out_in_ledger"] == flow["paid_out_by_bank"] == 5000
+
+    with sqlite3.connect(demo.description["bank"]["journal"]) as journal:
+        journal.execute("UPDATE lines SET text = replace(text, ',50', ',40')")
+    metrics = tmp_path / "sunny.prom"
+    done = demo.reconcile("--wait", 0, "--metrics-file", metrics)
+    assert done.returncode == 1
+    assert "the bank received 4030" in done.stdout and "4000 with them" in done.stdout
+    assert "\nsunny_reconcile_breaks 2\n" in metrics.read_text()
+
+    os.remove(file_of(demo, 2))
+    demo.control("resend 2")
+    eventually(file_of(demo, 2).exists)

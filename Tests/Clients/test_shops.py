@@ -1,0 +1,23 @@
+"""Runs `shops/cases.py` where only the loopback exists, so that no client can reach Stripe."""
+
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+
+@pytest.mark.parametrize("case", ["tryton", "djstripe", "month"])
+def test_shops(case, tmp_path):
+    isolated = ["unshare", "--map-root-user", "--net", "sh", "-c"]
+    script = 'PATH="$PATH:/usr/sbin:/sbin" ip link set lo up && exec "$@"'
+    pytest_line = [sys.executable, "-m", "pytest", "-q", "--tb=short", "shops/cases.py", "-k", case]
+    done = subprocess.run(
+        [*isolated, script, "sh", *pytest_line, "--basetemp", tmp_path / "inner"],
+        cwd=Path(__file__).parent,
+        capture_output=True,
+        text=True,
+        timeout=900,
+        check=False,
+    )
+    assert done.returncode == 0, done.stdout + done.stderr

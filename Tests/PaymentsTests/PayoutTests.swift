@@ -1,0 +1,90 @@
+import Payments
+import Primitives
+import Testing
+
+extension Samples {
+    static let owner = MerchantMode(merchant: Fixture.merchant, isLive: false)
+
+    static func payout(_ amount: Int64 = 500, payable: Int64 = 500) -> Result<Payout, Refusal> {
+        let terms = PayoutTerms(
+            owner: owner, amount: Money(minorUnits: amount, currency: Fixture.usd),
+            created: Fixture.start, bank: "bank", destination: PayoutPlan(owner: owner).accounts[0],
+            period: 3, description: "rent")
+        return Payout.create(PayoutID(stem: Fixture.stem), terms, metadata: [], payable: payable)
+    }
+
+    static let moneyRecords: [MoneyRecord] = [
+        .payout(try! payout().get()), .plan(PayoutPlan(owner: owner)),
+        .file(
+            EvidenceFile(
+                id: FileID(stem: Fixture.stem), owner: owner, created: Fixture.start, name: "a.pdf",
+                format: .pdf, byteCount: 5000)),
+        .balance(Balance(owner: owner, funds: [Balance.Funds(balances, in: Fixture.usd)])),
+    ]
+
+    static let clearingEvents: [PaymentEvent] = [
+        .cleared(.sold(attempt: 0, at: Fixture.start)), .cleared(.unsold(attempt: 0)),
+        .cleared(.fraudWarned(at: Fixture.start)),
+        .cleared(.evidenceDue(dispute: 0, Fixture.start)), .disputeUpdated(number: 0, []),
+        .settled(.returnedRefund(number: 0), at: Fixture.start),
+    ]
+}
+
+@Suite("A payout") struct PayoutTests {
+    @Test("never exceeds what is payable") func limit() {
+        #expect(
+            Samples.payout(payable: 499)
+                == .failure(.insufficientBalance(requested: 500, available: 499)))
+        #expect(Samples.payout(0) == .failure(.amountNotPositive))
+    }
+
+    @Test("has its money in one place, whatever merchant and bank say, and however often")
+    func everyPath() throws {
+        var states: Set<Payout.State> = []
+        func walk(_ payout: Payout, wasSent: Bool) {
+            states.insert(payout.state)
+            var books = LedgerBalances()
+            for entry in payout.ledger { books.post(entry) { _ in true } }
+            let places = [books[.merchantAvailable], books[.payoutInTransit], books[.bank]]
+            let expected: [Int64] =
+                payout.isOpen
+                ? [500, -500, 0] : payout.state == .paid ? [500, 0, -500] : [0, 0, 0]
+            #expect(places == expected, "\(payout.state)")
+            #expect(wasSent != (payout.state == .pending || payout.state == .canceled))
+            let nets = BalanceTransaction.Source.payout(payout).transactions.map(
+                \.entry.merchantNet)
+            #expect(nets.reduce(0, +) == -places[0])
+            for command in [
+                PayoutCommand.send, .cancel, .accept, .arrive, .return(code: "no_account"),
+            ] {
+                guard case .success(let next) = payout.decide(command, at: Fixture.start),
+                    next != payout
+                else { continue }
+                walk(next, wasSent: wasSent || command == .send)
+            }
+        }
+        walk(try Samples.payout().get(), wasSent: false)
+        #expect(states.count == 6)
+    }
+
+    @Test("is due when a day of its schedule was skipped") func schedules() throws {
+        func due(_ last: String, _ today: String) -> [PayoutPlan.Schedule] {
+            PayoutPlan.Schedule.allCases.filter {
+                $0.isDue(after: CivilDay(last)!, through: CivilDay(today)!)
+            }
+        }
+        #expect(due("2026-12-21", "2026-12-27") == [.daily])
+        #expect(due("2026-12-27", "2026-12-30") == [.daily, .weekly])
+        #expect(due("2026-12-31", "2027-01-02") == [.daily, .monthly])
+        #expect(due("2027-01-02", "2026-12-01") == [])
+        #expect(CivilDay("2028-02-29")?.advanced(by: 1) == CivilDay("2028-03-01"))
+        #expect(
+            ["2027-02-29", "2027-13-01", "27-1-1", "9-9-999999"].compactMap { CivilDay($0) } == [])
+    }
+
+    @Test("has no account in live mode, until an operator names one") func liveAccount() {
+        #expect(
+            PayoutPlan(owner: MerchantMode(merchant: Fixture.merchant, isLive: true)).accounts == []
+        )
+    }
+}

@@ -1,0 +1,22 @@
+import Simulator
+import Testing
+
+@Suite struct MoneyScenarioTests {
+    @Test("a shop's balance and payouts agree with acquirer and bank, whatever breaks")
+    func seeds() throws {
+        var seen: Set<String> = []
+        for seed in 1...12 as ClosedRange<UInt64> {
+            let verdict = try MoneyScenario.run(seed: seed)
+            #expect(verdict.violations == [], "seed \(seed)")
+            seen.formUnion(verdict.counts.filter { $0.value > 0 }.keys)
+        }
+        #expect(
+            seen.isSuperset(of: [
+                "chargeback", "refund_returned", "payout_returned", "sale_decided_by_file",
+            ]))
+    }
+
+    @Test("a seed goes the same way twice") func replay() throws {
+        #expect(try MoneyScenario.run(seed: 1).traceHash == MoneyScenario.run(seed: 1).traceHash)
+    }
+}
