@@ -69,7 +69,10 @@ public actor BackOffice: LoopActor {
     public func stop() { isStopped = true }
 
     /// Returns after `stop`. A folder or a journal that fails halts the process.
-    public func run<Party: LoopActor>(for party: Party, _ decide: @Sendable (isolated Party, [Mail], _ today: CivilDay) async -> Round) async {
+    public func run<Party: LoopActor>(
+        for party: Party,
+        _ decide: @Sendable (isolated Party, [Mail], _ today: CivilDay) async -> Round
+    ) async {
         do {
             try await block { try $0.commit(Round(), $1) }
             while !isStopped {
@@ -78,7 +81,7 @@ public actor BackOffice: LoopActor {
                     (try parts.clockLead(), try parts.mail(known: mail))
                 }
                 let round = await decide(
-                    found, CivilDay(loop.wallTime.advanced(byMilliseconds: lead)))
+                    party, found, CivilDay(loop.wallTime.advanced(byMilliseconds: lead)))
                 let done = Set(round.done.map(\.name))
                 mail = found.filter { !done.contains($0.name) }
                 if !round.files.isEmpty || !done.isEmpty || !round.resent.isEmpty {

@@ -17,7 +17,7 @@ final class MembershipFaults {
         /// It is without its disk until `backAt`.
         case away(SimulatedNode, backAt: Duration)
         /// It is leaving, and ends afterwards.
-        case leaving(SimulatedNode)
+        case leaving(SimulatedNode, askedAt: Duration)
         /// It is back, and becomes a member.
         case joining(SimulatedNode)
     }
@@ -25,6 +25,7 @@ final class MembershipFaults {
     private let gateway: GatewayWorld
     private var world: World { gateway.world }
     private var state = State.idle
+private var asked: (node: SimulatedNode, startCount: Int)?
     private(set) var replacedCount = 0
 
     private static let lookInterval = Duration.milliseconds(300)
@@ -33,7 +34,14 @@ final class MembershipFaults {
         self.gateway = gateway
     }
 
-    var isAtRest: Bool { if case .idle = state { true } else { false } }
+    var isAtRest: Bool {
+switch state {
+case .idle: true
+// A process that was killed never answers.
+case .looking: asked.map { $0.node.startCount != $0.startCount } ?? false
+case .away, .leaving, .joining: false
+}
+}
 
     /// Takes the node's disk away for a while, if the others have everything.
     func loseDisk(of node: SimulatedNode, for duration: Duration) {
@@ -54,18 +62,21 @@ final class MembershipFaults {
 
     /// Removes the node from the cluster, as an operator would, by way of another one.
     func remove(_ node: SimulatedNode) {
-        guard let other = gateway.nodes.first(where: { $0 !== node && $0.running != nil }),
-            let asked = other.running, let loop = other.process.incarnation?.loop
-        else { return }
-        let name = node.process.name
-        ifSettled(node) { [unowned self] in
-            state = .leaving(node)
-            loop.start(asked) { asked in
-                _ = await asked.change(.leave(name: name, allowsFewer: true))
-            }
-            look()
-        }
-    }
+guard peer(of: node)?.process.incarnation != nil else { return }
+ifSettled(node) { [unowned self] in
+askToRemove(node)
+look()
+}
+}
+
+private func peer(of node: SimulatedNode) -> SimulatedNode? { gateway.nodes.first { $0 !== node && $0.running != nil } }
+
+private func askToRemove(_ node: SimulatedNode) {
+state = .leaving(node, askedAt: world.elapsed)
+guard let peer = peer(of: node), let asked = peer.running else { return }
+let name = node.process.name
+peer.process.incarnation?.loop.start(asked) { _ = await $0.change(.leave(name: name, allowsFewer: true)) }
+}
 
     /// Does something once the node itself reports that all groups have their intended members.
     private func ifSettled(_ node: SimulatedNode, _ action: @escaping () -> Void) {
@@ -122,15 +133,18 @@ final class MembershipFaults {
                 node.restart()
                 state = .joining(node)
             }
-        case .leaving(let node):
+        case .leaving(let node, let askedAt):
             // A node that was down when it left learns of it at its next start.
             if node.hasDeparted {
                 node.crash(.kill)
                 node.replaceDisk()
                 node.restart()
                 state = .joining(node)
-            }
-        case .joining(let node):
+} else if world.elapsed > askedAt + .seconds(30) {
+// A partition or a crash may have taken the request.
+askToRemove(node)
+}
+case .joining(let node):
             ask(node) { [unowned self] topology, member in
                 guard topology.isSettled, topology[member] != nil else { return }
                 replacedCount += 1
@@ -148,7 +162,8 @@ final class MembershipFaults {
             if case .looking = state { state = .idle }
             return
         }
-        let callback = TopologyCallback(body: body)
+        asked = (node, node.startCount)
+let callback = TopologyCallback(body: body)
         loop.start(running) { running in
             callback.body(running.cluster.topology, running.cluster.seat.member)
         }
