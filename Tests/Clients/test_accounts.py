@@ -226,6 +226,18 @@ def test_an_address_with_too_many_declines_still_gets_old_answers(cluster: Demo)
         charge("tok_chargeDeclined", "declined 1")
 
 
+def test_the_largest_settings_are_stored(cluster: Demo) -> None:
+    largest = {"card_declines": 10**9, "address_declines": 10**9, "key_requests": 10**9}
+    options = [f"--{name.replace('_', '-')}={value}" for name, value in largest.items()]
+    options += ["--basis-points=10000", "--fixed-minor-units=100000"]
+    options += ["--dispute-minor-units=10000000"]
+    made = tell(cluster, "merchants", "create", "--name", "Large Shop", *options)
+    assert largest.items() <= made["merchant"].items()
+    v1 = stripe.StripeClient(made["secret_key"], base_addresses={"api": cluster.base}).v1
+    sale = {"amount": 99_999_999, "currency": "usd", "payment_method": "pm_card_visa"}
+    assert v1.payment_intents.create({**sale, "confirm": True}).status == "succeeded"
+
+
 def test_a_key_is_used_as_often_as_its_merchant_may(cluster: Demo) -> None:
     made = tell(cluster, "merchants", "create", "--name", "Quick Shop", "--key-requests", "1")
     client = stripe.StripeClient(

@@ -160,7 +160,7 @@ extension APIKey: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        number = try reader.readIndex()
+        number = try reader.readCounter()
         digest = try reader.readBytes()
         isLive = try reader.readBool()
         access = try reader.read()

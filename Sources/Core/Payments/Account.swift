@@ -268,9 +268,9 @@ extension AccountCommand: BinaryCodable {
         case 2: self = .addKey(try reader.read())
         case 3:
             self = .rollKey(
-                number: try reader.readIndex(), try reader.read(),
+                number: try reader.readCounter(), try reader.read(),
                 keepsFor: try reader.readSigned())
-        case 4: self = .revokeKey(number: try reader.readIndex())
+        case 4: self = .revokeKey(number: try reader.readCounter())
         case 5: self = .adopt(try reader.read(), keys: try reader.readArray())
         default: throw .invalid(what: "account command", offset: start)
         }
@@ -294,7 +294,7 @@ extension Account: BinaryCodable {
         version = try reader.readVarint()
         settings = try reader.read()
         keys = try reader.readArray()
-        lastKeyNumber = try reader.readIndex()
+        lastKeyNumber = try reader.readCounter()
         followsFiles = try reader.readBool()
     }
 }

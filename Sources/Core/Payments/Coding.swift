@@ -61,6 +61,11 @@ extension ByteReader {
         return value
     }
 
+    /// Reads what `writeIndex` wrote of a number that no list bounds, with room to count on.
+    mutating func readCounter() throws(DecodingError) -> Int {
+        Int(try readInteger(Int32.self))
+    }
+
     /// Reads the minor units of one movement: not negative, and within the largest one, so that no
     /// sum of a payment's amounts overflows.
     mutating func readAmount() throws(DecodingError) -> Int64 {

@@ -134,7 +134,7 @@ extension DeliveryProgress.Waiting: BinaryCodable {
     public init(from reader: inout ByteReader) throws(DecodingError) {
         number = try reader.readVarint()
         previous = try reader.readVarint()
-        attemptCount = try reader.readIndex()
+        attemptCount = try reader.readCounter()
         due = try reader.read()
         begun = try reader.read()
     }

@@ -154,7 +154,7 @@ extension Dispute: BinaryCodable {
         let start = reader.offset
         covered = try reader.readAmount()
         guard covered <= amount else { throw .invalid(what: "covered amount", offset: start) }
-        submissionCount = try reader.readIndex()
+        submissionCount = try reader.readCounter()
         metadata = try reader.readMetadata()
     }
 }

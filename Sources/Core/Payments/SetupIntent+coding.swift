@@ -43,7 +43,7 @@ extension Verification: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        number = try reader.readIndex()
+        number = try reader.readCounter()
         trace = try reader.read()
         method = try reader.read()
         presence = try reader.read()
@@ -113,7 +113,7 @@ extension SetupIntent: BinaryCodable {
         revision = try reader.readVarint()
         status = try reader.read()
         method = try reader.readOptional()
-        verificationCount = try reader.readIndex()
+        verificationCount = try reader.readCounter()
     }
 }
 

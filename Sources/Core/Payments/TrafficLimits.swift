@@ -45,8 +45,8 @@ extension TrafficLimits: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        cardDeclines = try reader.readBool() ? try reader.readIndex() : nil
-        addressDeclines = try reader.readBool() ? try reader.readIndex() : nil
-        keyRequests = try reader.readBool() ? try reader.readIndex() : nil
+        cardDeclines = try reader.readBool() ? try reader.readCounter() : nil
+        addressDeclines = try reader.readBool() ? try reader.readCounter() : nil
+        keyRequests = try reader.readBool() ? try reader.readCounter() : nil
     }
 }
