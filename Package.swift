@@ -117,7 +117,8 @@ let system = layer(
             "NodeTLS", ["COpenSSL", "Primitives", "Environment", "Renewal"],
             settings: strictMemory),
         room("Journal", ["Primitives", "Environment", crypto]),
-        room("StateStore", ["Primitives", "Environment", grdb, sqlite]),
+        .systemLibrary(name: "CFileRange"),
+        room("StateStore", ["CFileRange", "Primitives", "Environment", grdb, sqlite]),
         .systemLibrary(name: "CCipher", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
         room(
             "Vault", ["CCipher", "Primitives", "Environment", "Keyring", crypto],

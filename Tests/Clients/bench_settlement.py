@@ -78,7 +78,7 @@ def close_day(demo: Demo) -> None:
 async def play(demo: Demo, count: int) -> None:
     shops = [Merchant(demo) for _ in range(8)]
     for shop in shops:
-        operate(demo, "merchants", "update", shop.id, "--key-requests", 1_000_000)
+        operate(demo, "merchants", "update", shop.id, "--key-requests", 60_000)
     keys = [shop.key for shop in shops]
     for done in range(0, count, 100_000):
         start, part = time.monotonic(), min(100_000, count - done)

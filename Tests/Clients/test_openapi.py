@@ -179,6 +179,7 @@ CONTACT = {"name": "Ada", "email": "ada@example.com", "phone": "+41 31 000 00 00
 
 def test_every_route_answers_as_documented(call: Caller, hooks: HookServer) -> None:
     account = call("GET /v1/account")
+    assert call("GET /v1/accounts")["data"] == []
     assert call("GET /v1/accounts/{id}", account["id"]) == account
 
     endpoint = call("POST /v1/webhook_endpoints", url=hooks.url, enabled_events=["*"])["id"]
@@ -212,6 +213,7 @@ def test_every_route_answers_as_documented(call: Caller, hooks: HookServer) -> N
     call("POST /v1/payment_methods/{id}", method, card={"exp_month": 11, "exp_year": 2036})
     call("GET /v1/payment_methods", customer=customer, type="card")
     assert call("GET /v1/customers/{id}/payment_methods", customer)["data"]
+    assert call("GET /v1/customers/{id}/sources", customer)["data"] == []
 
     payment = call(
         "POST /v1/payment_intents",

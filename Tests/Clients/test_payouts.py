@@ -86,6 +86,9 @@ def test_a_payout_by_hand_is_made_once_and_can_be_canceled(own_demo):
     with pytest.raises(stripe.InvalidRequestError, match=r"\$60.00 can be paid out") as refused:
         shop.v1.payouts.create({**order, "amount": 6001})
     assert refused.value.code == "balance_insufficient"
+    for amount in (0, -1, 10**15, 2**63 - 1, 2**64):
+        with pytest.raises(stripe.InvalidRequestError):
+            shop.v1.payouts.create({**order, "amount": amount})
     with pytest.raises(stripe.InvalidRequestError, match="No such payout"):
         own_demo.client.v1.payouts.cancel(first.id)
     assert shop.v1.payouts.cancel(first.id).status == "canceled"

@@ -30,7 +30,7 @@ class Clerk:
         """The next file."""
         self.count += 1
         day = time.strftime("%F", time.gmtime(time.time() + days * 86_400))
-        total = sum(int(line.split(",")[3]) for line in lines)
+        total = sum(int(line.split(",")[3]) for line in lines) % 10**15
         header = f"header,1,acquirer-1,{self.count},{day},{cut_over}"
         return "\n".join([header, *lines, f"trailer,{len(lines)},{total}\n"])
 
@@ -65,6 +65,7 @@ def test_a_file_is_read_once_it_is_whole(demo):
         (text + text, "doubled"),
         (file_of(demo, 1).read_text(), "copy of file 1"),
         (text.replace("acquirer-1", "acquirer-2"), "another source"),
+        (text.replace(text.split(",")[4], "2999-01-01"), "in the future"),
         (text.replace("1030,usd", "10.30,usd"), "line 2: the amount"),
         (text.replace("1030,usd", "1031,usd"), "trailer does not match"),
     ]:
@@ -79,6 +80,42 @@ def test_a_file_is_read_once_it_is_whole(demo):
     assert "missing" in eventually(lambda: breaks(demo))[0]["detail"]
     clerk.deliver(lost, clerk.count - 1)
     assert (shop.balance(), breaks(demo)) == ((0, 3000), [])
+
+
+def test_a_large_file_goes_on_at_its_line_after_a_crash(new_demo):
+    demo, count = new_demo, 5000
+    sale = {"amount": 1000, "currency": "usd", "payment_method": "pm_card_visa", "confirm": "true"}
+    with ThreadPoolExecutor(8) as pool:
+        answers = pool.map(lambda _: demo.post("/v1/payment_intents", sale), range(count))
+        assert {answer.status for answer in answers} == {200}
+
+    def total(field):
+        files = operate(demo, "settlement", "list")["files"]
+        return sum(it[field] for it in files if it["source"] == "acquirer-1")
+
+    operate(demo, "clock", "advance", "1d", "--wait", 0)
+    eventually(lambda: total("applied"))
+    demo.kill_node()
+    demo.restart_node()
+    advance(demo, 0)
+    assert (total("applied"), breaks(demo)) == (count, [])
+
+
+def test_the_largest_values_of_a_line_are_taken_or_become_breaks(demo):
+    shop = Merchant(demo, "manual")
+    sale = shop.pay(1030)
+    clerk = Clerk(demo)
+    reference = clerk.line(sale).split(",")[1]
+    lines = [
+        f"{kind},{reference},{'C' * length},{amount},usd,{'é' * 400},9999-12-31"
+        for kind in ("sale", "refund", "inquiry", "dispute", "chargeback", "fraud_warning")
+        for length, amount in [(64, 1), (1, 2**60 - 1), (2, 99_999_999)]
+    ]
+    assert clerk.deliver(clerk.text(*lines))["file"]["applied"]
+    demo.kill_node()
+    demo.restart_node()
+    assert shop.v1.disputes.list().data
+    assert sum(it.net for it in shop.transactions()) == sum(shop.balance())
 
 
 def test_wrong_lines_become_breaks_and_move_nothing(demo):

@@ -1,5 +1,6 @@
 """Runs `shops/cases.py` where only the loopback exists, so that no client can reach Stripe."""
 
+import os
 import subprocess
 import sys
 from pathlib import Path
@@ -9,7 +10,8 @@ import pytest
 
 @pytest.mark.parametrize("case", ["tryton", "djstripe", "month"])
 def test_shops(case, tmp_path):
-    isolated = ["unshare", "--map-root-user", "--net", "sh", "-c"]
+    as_root = ["--map-root-user"] if os.geteuid() else []
+    isolated = ["unshare", *as_root, "--net", "sh", "-c"]
     script = 'PATH="$PATH:/usr/sbin:/sbin" ip link set lo up && exec "$@"'
     pytest_line = [sys.executable, "-m", "pytest", "-q", "--tb=short", "shops/cases.py", "-k", case]
     done = subprocess.run(

@@ -129,7 +129,8 @@ import Testing
         case .object(.setUp(let order)):
             if case .new(let new)? = order.method { return new } else { return nil }
         case .confirmPayment, .incrementPayment, .capturePayment, .cancelPayment, .createRefund,
-            .cancelRefund, .updatePayment, .updateRefund, .object, .authenticatePayment:
+            .cancelRefund, .updatePayment, .updateRefund, .object, .authenticatePayment,
+            .answerDispute:
             return nil
         }
     }

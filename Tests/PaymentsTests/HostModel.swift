@@ -40,7 +40,8 @@ struct HostModel: Hashable {
             hasRefused = true
         case .answered(_, .declined), .confirm, .authenticated, .increment, .capture, .cancel,
             .expire, .refund, .cancelRefund, .concludeRefund, .notSent, .openDispute,
-            .escalateDispute, .answerDispute, .closeDispute, .settle, .update, .updateRefund:
+            .escalateDispute, .answerDispute, .closeDispute, .settle, .update, .updateRefund,
+            .respondToDispute:
             break
         }
     }

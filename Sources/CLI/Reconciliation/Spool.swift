@@ -32,7 +32,8 @@ package final class Spool {
                     PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; PRAGMA cache_size = -32768;
                     PRAGMA busy_timeout = 5000;
                     CREATE TABLE before (id TEXT, version INTEGER);
-                    CREATE TABLE attempts (reference TEXT, number INTEGER, moved INTEGER, json BLOB);
+                    CREATE TABLE attempts (
+                        reference TEXT, number INTEGER, moved INTEGER, json BLOB);
                     CREATE TABLE payouts (source TEXT, reference TEXT, moved INTEGER, json BLOB);
                     CREATE TABLE issued (source TEXT, reference TEXT, file INTEGER, text TEXT);
                     CREATE TABLE sums (
@@ -83,7 +84,11 @@ package final class Spool {
             }
             // The journal of an older release has no files.
             guard try isBank || database.tableExists("lines", in: "journal") else { return }
-            try run("INSERT INTO issued SELECT ?, reference, file, text FROM journal.lines", [name])
+            try run(
+                """
+                INSERT INTO issued SELECT ?, reference, file, text FROM journal.lines
+                WHERE file IN (SELECT number FROM journal.files) ORDER BY file, id
+                """, [name])
         }
         try run("DETACH journal")
         if isBank { banks.append(name) } else { acquirers.append(name) }
@@ -121,7 +126,8 @@ package final class Spool {
                 """)
         let next = """
             SELECT reference FROM attempts WHERE reference >= ?1
-            UNION SELECT rrn FROM theirs WHERE rrn >= ?1 ORDER BY 1 LIMIT 1 OFFSET \(Self.rangeCount)
+            UNION SELECT rrn FROM theirs WHERE rrn >= ?1
+            ORDER BY 1 LIMIT 1 OFFSET \(Self.rangeCount)
             """
         var start = ""
         while let end = try String.fetchOne(database, sql: next, arguments: [start]) {
@@ -173,7 +179,8 @@ package final class Spool {
         let sql = """
             SELECT reference, max(moved), max(json) FROM (
                 SELECT reference, moved, json FROM payouts WHERE source = ?1
-                UNION ALL SELECT reference, 0, NULL FROM issued WHERE source = ?1 AND text LIKE 'payout%'
+                UNION ALL SELECT reference, 0, NULL FROM issued
+                WHERE source = ?1 AND text LIKE 'payout%'
             ) GROUP BY reference
             """
         try rows(sql, [bank]).forEach { row in

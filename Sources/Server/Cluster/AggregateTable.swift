@@ -26,11 +26,12 @@ public struct ChangedAggregate<Aggregate: ShardAggregate>: Sendable {
 /// types: generic ones would be looked up at run time.
 public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
     private var places = PlaceTable()
-    /// By place. Nil for a key that has no aggregate, and at a free place.
+    /// By place; nil for a key without one. A free place keeps its last aggregate until it is
+    /// reused: releasing thousands at once would stall the loop.
     private var aggregates: [Aggregate?] = []
 
-    /// The clean aggregates that stay in memory, about 4 KiB each. Half as many more may gather
-    /// before an eviction.
+    /// The clean aggregates that stay in memory, about 4 KiB each. Some more may gather before an
+    /// eviction.
     public let cleanCountMax: Int
 
     public init(cleanCountMax: Int) {
@@ -146,8 +147,8 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
 
     /// Evicts the least recently used clean aggregates, down to the bound.
     private mutating func evict() {
-        // Half as many more may gather first, which spreads the cost of choosing.
-        guard places.count > cleanCountMax + cleanCountMax / 2 else { return }
-        for place in places.removeOldest(downTo: cleanCountMax) { aggregates[place] = nil }
+        // Enough to spread the cost of choosing, and few enough for a short pause.
+        guard places.count > cleanCountMax + min(cleanCountMax / 2, 1024) else { return }
+        places.removeOldest(downTo: cleanCountMax)
     }
 }

@@ -99,9 +99,9 @@ struct PlaceTable: Sendable {
     }
 
     /// Removes the least recently used keys that can be removed, down to the bound.
-    mutating func removeOldest(downTo countMax: Int) -> ArraySlice<Int> {
+    mutating func removeOldest(downTo countMax: Int) {
         let excess = count - countMax
-        guard excess > 0 else { return [] }
+        guard excess > 0 else { return }
         let oldest = marks.indices.filter { marks[$0].mayGo }
             .sorted { marks[$0].usedAt < marks[$1].usedAt }
             .prefix(excess)
@@ -110,6 +110,5 @@ struct PlaceTable: Sendable {
             marks[place].key = nil
             free.append(place)
         }
-        return oldest
     }
 }

@@ -288,8 +288,8 @@ actor ShardGateway: LoopActor {
         }
     }
 
-    /// Moves the test clock forward, and commits that. Every entry has the lead, so that no decision
-    /// by the new time is committed without it.
+    /// Moves the test clock forward, and commits that. Every entry has the lead, so that no
+    /// decision by the new time is committed without it.
     func setTestClock(lead: Int64) async -> Bool {
         testLead = max(testLead, lead)
         guard await proposeCertainly([]) else { return false }

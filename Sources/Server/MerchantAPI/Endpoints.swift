@@ -73,6 +73,7 @@ extension Endpoint {
         query(
             "GET", "/v1/customers/:id/payment_methods", .list(.paymentMethod),
             MerchantService.customerMethods),
+        query("GET", "/v1/customers/:id/sources", .plain, MerchantService.customerSources),
         query("GET", "/v1/events", .plain, MerchantService.events),
         query("GET", "/v1/events/:id", .plain, MerchantService.event),
         query("POST", "/v1/events/:id/retry", .plain, MerchantService.resendEvent),
@@ -89,7 +90,8 @@ extension Endpoint {
             "GET", "/v1/balance_transactions", .list(.balanceTransaction),
             MerchantService.transactions),
         query(
-            "GET", "/v1/balance_transactions/:id", .balanceTransaction, MerchantService.transaction),
+            "GET", "/v1/balance_transactions/:id", .balanceTransaction,
+            MerchantService.transaction),
         command("POST", "/v1/payouts", .payout, CommandDraft.readPayout),
         command("POST", "/v1/payouts/:id", .payout, CommandDraft.readPayoutChange),
         command("POST", "/v1/payouts/:id/cancel", .payout, CommandDraft.readPayoutCancellation),
@@ -108,6 +110,7 @@ extension Endpoint {
         query("GET", "/v1/files/:id/contents", .plain, MerchantService.fileContents),
 
         query("GET", "/v1/account", .plain, MerchantService.account),
+        query("GET", "/v1/accounts", .plain, MerchantService.connectedAccounts),
         query("GET", "/v1/accounts/:id", .plain, MerchantService.account),
     ]
 }

@@ -33,6 +33,16 @@ extension MerchantService {
         return Answer { $0.account(caller.merchant, name: caller.name, created: nil, plan: plan) }
     }
 
+    /// Always empty. dj-stripe asks for it before every sync.
+    static func connectedAccounts(
+        _: isolated MerchantService, _: String, _ parameters: inout Parameters, _: Expansion,
+        _: Asker
+    ) async throws(APIError) -> Answer {
+        _ = try parameters.limit()
+        try parameters.finish()
+        return Answer { $0.list(url: "/v1/accounts", hasMore: false) { _ in } }
+    }
+
     // MARK: Customers
 
     static func customer(
@@ -60,6 +70,17 @@ extension MerchantService {
         return try await service.list(page, url: "/v1/customers", "customer", asker) {
             $0.record($1, expansion["data"] ?? .none)
         }
+    }
+
+    /// Always empty, as cards are payment methods here. dj-stripe asks for it with each customer.
+    static func customerSources(
+        _ service: isolated MerchantService, _ text: String, _ parameters: inout Parameters,
+        _: Expansion, _ asker: Asker
+    ) async throws(APIError) -> Answer {
+        _ = try parameters.limit()
+        _ = try parameters.text("object", characterCountMax: 5000)
+        _ = try await customer(service, text, &parameters, .none, asker)
+        return Answer { $0.list(url: "/v1/customers/\(text)/sources", hasMore: false) { _ in } }
     }
 
     static func customerMethods(

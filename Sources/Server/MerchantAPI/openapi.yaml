@@ -34,6 +34,21 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         4XX: {$ref: "#/components/responses/Refused"}
 
+  /v1/accounts:
+    parameters: *headers
+    get:
+      operationId: listConnectedAccounts
+      parameters:
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200": {$ref: "#/components/responses/EmptyList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
   /v1/accounts/{id}:
     parameters: *headers
     get:
@@ -370,6 +385,24 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/customers/{id}/sources:
+    parameters: *headers
+    get:
+      operationId: listCustomerSources
+      parameters:
+        - $ref: "#/components/parameters/customerId"
+        - $ref: "#/components/parameters/limit"
+        - {name: object, in: query, schema: {type: string, maxLength: 5000}}
+      responses:
+        "200": {$ref: "#/components/responses/EmptyList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "503": {$ref: "#/components/responses/Unavailable"}
         4XX: {$ref: "#/components/responses/Refused"}
@@ -2441,6 +2474,12 @@ components:
       content:
         application/json:
           schema: {$ref: "#/components/schemas/FraudWarningList"}
+    EmptyList:
+      description: The gateway has no objects of this kind.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/EmptyList"}
     FileList:
       description: File list.
       headers: *answerHeaders
@@ -4003,6 +4042,16 @@ components:
         data:
           type: array
           items: {$ref: "#/components/schemas/FraudWarning"}
+        has_more: {type: boolean}
+        url: {type: string}
+
+    EmptyList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, maxItems: 0}
         has_more: {type: boolean}
         url: {type: string}
 

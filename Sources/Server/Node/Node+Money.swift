@@ -30,7 +30,7 @@ extension Node {
         return answers
     }
 
-    /// Moves the test clock of every shard, and then that of acquirers and bank. It may be repeated.
+    /// Moves the test clock of every shard, then that of acquirers and bank. Idempotent.
     package func setTestClock(lead: Int64) async throws(MoneyObstacle) {
         var highest = lead
         for case .standing(let shard) in try await ask(.setClock(lead: lead)) {

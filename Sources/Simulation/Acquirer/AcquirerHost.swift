@@ -364,6 +364,7 @@ extension AcquirerHost {
     }
 
     private func decide(_ mail: [Mail], _ today: CivilDay) async -> Round {
+        while instance.prepareClosing(today: today) { await loop.sleep(for: .milliseconds(1)) }
         let round = instance.onRound(mail, today: today, now: loop.wallTime)
         // A file has nothing that the journal could lose.
         let needed = batch.isEmpty ? openBatch - 1 : openBatch

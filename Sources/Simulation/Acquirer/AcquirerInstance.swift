@@ -136,6 +136,11 @@ public struct AcquirerInstance: Sendable {
         desk?.onRound(mail, book, today: today, now: now) ?? Round()
     }
 
+    /// See `SettlementDesk.prepareClosing`.
+    mutating func prepareClosing(today: CivilDay) -> Bool {
+        desk?.prepareClosing(book, today: today) ?? false
+    }
+
     /// The connection has ended.
     public mutating func onSessionEnded(_ session: SessionID) {
         signedOff.remove(session)

@@ -36,7 +36,7 @@ struct SettlementDesk: Sendable {
     /// The last line of each open case.
     private var cases: [String: ClearingLine] = [:]
     private var scanned = (transactions: 0, advices: 0)
-    private var unsettled: [Movement] = []
+    private var unsettled: ArraySlice<Movement> = []
     /// Movements of the cards above, until their notices are due.
     private var special: [Movement] = []
     /// The lines of the next file.
@@ -122,14 +122,28 @@ struct SettlementDesk: Sendable {
         }
     }
 
-    private mutating func close(_ day: CivilDay, _ book: TransactionBook, answered: Set<String>) {
-        for movement in unsettled {
+    /// Does a portion of a large closing, so that requests are answered in between. False when the
+    /// rest fits a round.
+    mutating func prepareClosing(_ book: TransactionBook, today: CivilDay) -> Bool {
+        let portion = 500
+        guard series.dueDay(today) != nil, unsettled.count > portion else { return false }
+        settle(portion, book)
+        return true
+    }
+
+    private mutating func settle(_ count: Int, _ book: TransactionBook) {
+        for movement in unsettled.prefix(count) {
             var line = movement.line
             if line.kind == .sale {
                 line.amount = book[movement.transaction].approval?.capturedAmount ?? 0
             }
             if line.amount > 0 { tell(line) }
         }
+        unsettled = unsettled.dropFirst(count)
+    }
+
+    private mutating func close(_ day: CivilDay, _ book: TransactionBook, answered: Set<String>) {
+        settle(unsettled.count, book)
         unsettled = []
         // A day later, for evidence of the last moment.
         for (name, line) in cases.sorted(by: { $0.key < $1.key }) where line.due ?? day < day {

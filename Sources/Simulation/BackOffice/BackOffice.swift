@@ -127,9 +127,10 @@ extension BackOffice.Parts {
     }
 
     fileprivate func commit(_ round: Round, _ journal: FileJournal) throws {
-        try journal.append(round.files)
         for number in round.resent { try journal.set(number, isPublished: false) }
-        for file in try journal.files(onlyUnpublished: true) {
+        let earlier = try journal.files(onlyUnpublished: true)
+        try journal.append(round.files)
+        for file in earlier + round.files {
             let header = file.header
             let transfers = file.transfers
             if let bank, !transfers.isEmpty {

@@ -49,20 +49,34 @@ public struct FileJournal: Sendable {
         try self.init(in: queue)
     }
 
+    /// The lines of one transaction: an acquirer's answers wait for the same database.
+    private static let portion = 256
+
+    /// Lines count once their file has its row; a crash before leaves some to remove.
     func append(_ files: [ClearingFile]) throws {
+        guard let first = files.first?.header.number else { return }
+        try queue.write {
+            try $0.execute(sql: "DELETE FROM lines WHERE file >= ?", arguments: [first])
+        }
+        for file in files {
+            for start in stride(from: 0, to: file.lines.count, by: Self.portion) {
+                let rows: [StatementArguments] = file.lines[start...].prefix(Self.portion).map {
+                    [file.header.number, $0.reference, $0.text]
+                }
+                try queue.write { database in
+                    let insert = try database.cachedStatement(
+                        sql: "INSERT INTO lines VALUES (NULL, ?, ?, ?)")
+                    for row in rows { try insert.execute(arguments: row) }
+                }
+            }
+        }
         try queue.write { database in
-            let insert = try database.cachedStatement(
-                sql: "INSERT INTO lines VALUES (NULL, ?, ?, ?)")
-            for file in files {
-                let header = file.header
+            for header in files.map(\.header) {
                 try database.execute(
                     sql: "INSERT INTO files VALUES (?, ?, ?, ?, 0)",
                     arguments: [
                         header.number, header.source, "\(header.day)", header.cutOver?.milliseconds,
                     ])
-                for line in file.lines {
-                    try insert.execute(arguments: [header.number, line.reference, line.text])
-                }
             }
         }
     }

@@ -1,3 +1,4 @@
+import CFileRange
 import Environment
 import GRDB
 import Glibc
@@ -60,9 +61,17 @@ enum StateFile {
         let descriptor = Glibc.open(path + "-wal", O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { return }
         defer { Glibc.close(descriptor) }
-        guard fdatasync(descriptor) == 0 else {
-            throw .io(operation: "sync the log", code: ResultCode.SQLITE_IOERR_FSYNC.rawValue)
+        let failure = StateStoreError.io(
+            operation: "sync the log", code: ResultCode.SQLITE_IOERR_FSYNC.rawValue)
+        // In slices, between which the journal's syncs reach the disk.
+        let slice = 512 << 10
+        for offset in stride(from: 0, to: lseek(descriptor, 0, SEEK_END), by: slice) {
+            let result = sync_file_range(
+                descriptor, Int64(offset), Int64(slice), SYNC_FILE_RANGE_WRITE_AND_WAIT)
+            // An error is reported once: the sync below would not repeat it.
+            guard result == 0 || ![EIO, ENOSPC].contains(errno) else { throw failure }
         }
+        guard fdatasync(descriptor) == 0 else { throw failure }
     }
 
     /// Opening for writing would already change the file, so the look comes first.

@@ -64,8 +64,14 @@ def test_tryton_passes_its_own_scenario(new_demo):
 def test_tryton_captures_less_and_records_a_decline(new_demo):
     shop = Merchant(new_demo)
     found = finish(start("tryton", shop, "-m", "shop", "sell"))
-    assert found == {"captured": ["succeeded", 40], "declined": ["failed", "card_declined"]}
+    # Tryton keeps a declined payment open, for another card.
+    assert found == {"captured": ["succeeded", 40], "declined": ["processing", "card_declined"]}
     assert shop.balance() == (3970, 0)
+
+
+def test_tryton_gets_an_early_event_again(new_demo):
+    found = finish(start("tryton", Merchant(new_demo), "-m", "shop", "early"))
+    assert found == [404, 204, "succeeded"]
 
 
 def test_djstripe_fills_its_tables_from_webhooks(new_demo):

@@ -112,6 +112,7 @@ private struct AcquirerProcess: Sendable {
             let loop = try UVLoop(name: "acquirer")
             try loop.start()
             let worker = try WorkerThread(name: "journal", loop: loop)
+            let officeWorker = try WorkerThread(name: "office", loop: loop)
             // Both were read before by `validate`.
             host = AcquirerHost(
                 options: AcquirerHost.Options(
@@ -126,7 +127,7 @@ private struct AcquirerProcess: Sendable {
                     BackOffice.Parts(
                         folder: ClearingFolder($0),
                         bank: command.bankFolder.map(ClearingFolder.init),
-                        exchange: PosixExchange(), worker: worker, halt: ProcessHalt())
+                        exchange: PosixExchange(), worker: officeWorker, halt: ProcessHalt())
                 })
         } catch {
             throw CommandFailure(

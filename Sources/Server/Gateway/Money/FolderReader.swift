@@ -26,6 +26,7 @@ actor FolderReader: LoopActor {
         [Int: (revision: [Int64], result: Result<ClearingSummary, ClearingError>)] = [:]
     /// The highest number in the folder, and the time of that look.
     private var listing: (newest: Int, at: MonotonicInstant)?
+    private var pace: ClearingPace
     private var isStopped = false
 
     /// An election and a commit: the other shards wait for so long.
@@ -44,6 +45,7 @@ actor FolderReader: LoopActor {
         self.loop = loop
         self.served = served
         self.onNotice = onNotice
+        pace = ClearingPace(at: loop.now)
     }
 
     func start() {
@@ -150,7 +152,7 @@ actor FolderReader: LoopActor {
                 let place = shard(of: line)
                 gathered[place]?.append(ClearingBatch.Entry(place: count, line: line))
                 count += 1
-                guard let entries = gathered[place], entries.count == ClearingBatch.entryCountMax
+                guard let entries = gathered[place], entries.count >= pace.batchSize
                 else { continue }
                 gathered[place] = await give(entries, of: file, upTo: count, to: place) ? [] : nil
             }
@@ -174,8 +176,12 @@ actor FolderReader: LoopActor {
             await ask(
                 .batch(ClearingBatch(file: file, start: start, end: end, entries: entries)),
                 of: place)
+            guard cursors[place]?.obstacle == nil else { return false }
             // The shard is busy, or waits for the answer to a request.
-            if cursors[place] == cursor { await loop.sleep(for: .milliseconds(20)) }
+            let isHeldUp = cursors[place] == cursor
+            let pause =
+                isHeldUp ? .milliseconds(20) : pace.pause(after: entries.count, at: loop.now)
+            if pause > .zero { await loop.sleep(for: pause) }
         }
         return false
     }

@@ -20,13 +20,19 @@ private struct Intake {
 
 // Takes the lines of acquirers and banks, and finds what their files leave out.
 extension Treasury {
-    /// A file comes faster than the store writes: it waits above so many rows, 16 MiB.
-    private static let unwrittenCountMax = 4096
+    /// A file comes faster than the store writes: it waits above so many rows, 32 MiB.
+    private static let unwrittenCountMax = 8192
 
     /// Commits as much of the batch as can be decided now; nil for an unknown source.
     func take(_ batch: ClearingBatch) async -> ClearingCursor? {
         guard let source = sources.first(where: { $0.name == batch.file.header.source }) else {
             return nil
+        }
+        // A mistyped year would close every day until then.
+        let header = batch.file.header
+        guard header.day <= CivilDay(await shard.now(isLive: source.isLive)).advanced(by: 1) else {
+            let reason = "its day, \(header.day), is in the future"
+            return await inLane { await $0.obstruct(source.name, at: header.number, reason) }
         }
         if replica.unwrittenCount < Self.unwrittenCountMax {
             if !source.isBank { await prefetch(batch) }

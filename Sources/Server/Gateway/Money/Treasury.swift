@@ -91,7 +91,7 @@ actor Treasury: LoopActor {
             testLead: await shard.testLead, cursors: cursors, isAtRest: !isWorking && lane.isIdle)
     }
 
-    private func obstruct(_ name: String, at file: Int, _ reason: String) async -> ClearingCursor {
+    func obstruct(_ name: String, at file: Int, _ reason: String) async -> ClearingCursor {
         var cursor = await replica.cursor(of: name)
         guard let source = sources.first(where: { $0.name == name }), cursor.next.file == file,
             cursor.obstacle?.text != reason

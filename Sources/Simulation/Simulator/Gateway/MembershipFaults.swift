@@ -25,7 +25,7 @@ final class MembershipFaults {
     private let gateway: GatewayWorld
     private var world: World { gateway.world }
     private var state = State.idle
-private var asked: (node: SimulatedNode, startCount: Int)?
+    private var asked: (node: SimulatedNode, startCount: Int)?
     private(set) var replacedCount = 0
 
     private static let lookInterval = Duration.milliseconds(300)
@@ -35,13 +35,13 @@ private var asked: (node: SimulatedNode, startCount: Int)?
     }
 
     var isAtRest: Bool {
-switch state {
-case .idle: true
-// A process that was killed never answers.
-case .looking: asked.map { $0.node.startCount != $0.startCount } ?? false
-case .away, .leaving, .joining: false
-}
-}
+        switch state {
+        case .idle: true
+        // A process that was killed never answers.
+        case .looking: asked.map { $0.node.startCount != $0.startCount } ?? false
+        case .away, .leaving, .joining: false
+        }
+    }
 
     /// Takes the node's disk away for a while, if the others have everything.
     func loseDisk(of node: SimulatedNode, for duration: Duration) {
@@ -62,21 +62,25 @@ case .away, .leaving, .joining: false
 
     /// Removes the node from the cluster, as an operator would, by way of another one.
     func remove(_ node: SimulatedNode) {
-guard peer(of: node)?.process.incarnation != nil else { return }
-ifSettled(node) { [unowned self] in
-askToRemove(node)
-look()
-}
-}
+        guard peer(of: node)?.process.incarnation != nil else { return }
+        ifSettled(node) { [unowned self] in
+            askToRemove(node)
+            look()
+        }
+    }
 
-private func peer(of node: SimulatedNode) -> SimulatedNode? { gateway.nodes.first { $0 !== node && $0.running != nil } }
+    private func peer(of node: SimulatedNode) -> SimulatedNode? {
+        gateway.nodes.first { $0 !== node && $0.running != nil }
+    }
 
-private func askToRemove(_ node: SimulatedNode) {
-state = .leaving(node, askedAt: world.elapsed)
-guard let peer = peer(of: node), let asked = peer.running else { return }
-let name = node.process.name
-peer.process.incarnation?.loop.start(asked) { _ = await $0.change(.leave(name: name, allowsFewer: true)) }
-}
+    private func askToRemove(_ node: SimulatedNode) {
+        state = .leaving(node, askedAt: world.elapsed)
+        guard let peer = peer(of: node), let asked = peer.running else { return }
+        let name = node.process.name
+        peer.process.incarnation?.loop.start(asked) {
+            _ = await $0.change(.leave(name: name, allowsFewer: true))
+        }
+    }
 
     /// Does something once the node itself reports that all groups have their intended members.
     private func ifSettled(_ node: SimulatedNode, _ action: @escaping () -> Void) {
@@ -140,11 +144,11 @@ peer.process.incarnation?.loop.start(asked) { _ = await $0.change(.leave(name: n
                 node.replaceDisk()
                 node.restart()
                 state = .joining(node)
-} else if world.elapsed > askedAt + .seconds(30) {
-// A partition or a crash may have taken the request.
-askToRemove(node)
-}
-case .joining(let node):
+            } else if world.elapsed > askedAt + .seconds(30) {
+                // A partition or a crash may have taken the request.
+                askToRemove(node)
+            }
+        case .joining(let node):
             ask(node) { [unowned self] topology, member in
                 guard topology.isSettled, topology[member] != nil else { return }
                 replacedCount += 1
@@ -163,7 +167,7 @@ case .joining(let node):
             return
         }
         asked = (node, node.startCount)
-let callback = TopologyCallback(body: body)
+        let callback = TopologyCallback(body: body)
         loop.start(running) { running in
             callback.body(running.cluster.topology, running.cluster.seat.member)
         }

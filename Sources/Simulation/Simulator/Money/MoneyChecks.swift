@@ -65,8 +65,8 @@ struct MoneyChecks {
         let last = bank.last { $0.reference == id }
         let expected = last == nil ? "canceled" : last?.kind == .payoutPaid ? "paid" : "failed"
         guard payout["status"]?.text == expected, last?.amount ?? amount == amount else {
-            return
-                "P2 \(id) is \(payout["status"]?.text ?? ""), and the bank says \(last?.text ?? "nothing")"
+            return "P2 \(id) is \(payout["status"]?.text ?? ""), "
+                + "and the bank says \(last?.text ?? "nothing")"
         }
         guard payout.isAutomatic else { return nil }
         let sum = try shop.list("/v1/balance_transactions", "payout=\(id)").sum("net")

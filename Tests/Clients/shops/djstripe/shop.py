@@ -21,6 +21,8 @@ settings.configure(
     ALLOWED_HOSTS=["127.0.0.1"],
     INSTALLED_APPS=["django.contrib.auth", "django.contrib.contenttypes", "djstripe"],
     DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}},
+    # Its migrations take half a minute, and end in the same tables.
+    MIGRATION_MODULES=dict.fromkeys(["auth", "contenttypes", "djstripe"]),
     ROOT_URLCONF="djstripe.urls",
     STRIPE_API_HOST=os.environ["SUNNY_API"],
     STRIPE_TEST_SECRET_KEY=stripe.api_key,
@@ -28,7 +30,7 @@ settings.configure(
     DJSTRIPE_FOREIGN_KEY_TO_FIELD="id",
 )
 django.setup()
-call_command("migrate", verbosity=0)
+call_command("migrate", run_syncdb=True, verbosity=0)
 
 WITH_STATUS = ["PaymentIntent", "Charge", "Refund", "Dispute", "Payout", "BalanceTransaction"]
 

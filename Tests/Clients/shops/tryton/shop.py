@@ -6,12 +6,18 @@ import logging
 import os
 import sys
 from decimal import Decimal
+from urllib.parse import urlsplit
+from wsgiref.simple_server import make_server
 
+import stripe
 from proteus import Model
 from trytond.modules.account.tests.tools import create_chart, create_fiscalyear
 from trytond.modules.company.tests.tools import create_company
-from trytond.tests.test_tryton import doctest_setup
+from trytond.pool import Pool
+from trytond.tests.test_tryton import DB_NAME, doctest_setup
 from trytond.tests.tools import activate_modules
+from trytond.transaction import Transaction
+from trytond.wsgi import app
 
 
 def scenario():
@@ -61,10 +67,13 @@ class Shop:
         cron("account.payment.stripe.customer|stripe_create")
         self.customer.reload()
 
-    def charge(self, card, capture=True):
-        payment = Model.get("account.payment")(
+    def draft(self):
+        return Model.get("account.payment")(
             journal=self.journal, kind="receivable", party=self.party, amount=Decimal(42)
         )
+
+    def charge(self, card, capture=True):
+        payment = self.draft()
         payment.stripe_customer = self.customer
         payment.stripe_customer_payment_method = f"pm_card_{card}"
         payment.stripe_capture = capture
@@ -87,6 +96,36 @@ def sell():
     }
 
 
+def early():
+    """The answers to a signed event that comes before its payment is stored, and again."""
+    shop, statuses = Shop(), []
+
+    def observed(request, respond):
+        return app(request, lambda status, *rest: statuses.append(status) or respond(status, *rest))
+
+    server = make_server("127.0.0.1", 0, observed)
+    account = shop.journal.stripe_account
+    account.click("new_identifier")
+    account.webhook_signing_secret = stripe.WebhookEndpoint.create(
+        url=f"http://127.0.0.1:{server.server_port}{urlsplit(account.webhook_endpoint).path}",
+        enabled_events=["payment_intent.succeeded"],
+        api_key=os.environ["STRIPE_SECRET_KEY"],
+    ).secret
+    account.save()
+    sale = {"amount": 4200, "currency": "usd", "payment_method": "pm_card_visa", "confirm": True}
+    intent = stripe.PaymentIntent.create(**sale, api_key=os.environ["STRIPE_SECRET_KEY"])
+    server.handle_request()
+    payment = shop.draft()
+    payment.save()
+    stored = {"stripe_payment_intent_id": intent.id, "state": "processing"}
+    with Transaction().start(DB_NAME, 0):
+        Payment = Pool().get("account.payment")
+        Payment.write([Payment(payment.id)], stored)
+    server.handle_request()
+    payment.reload()
+    return [*(int(status[:3]) for status in statuses), payment.state]
+
+
 def month():
     """Sells, waits for a line, and reads the events of the meantime."""
     shop = Shop()
@@ -100,4 +139,6 @@ def month():
 
 
 doctest_setup(None)
-print(json.dumps({"scenario": scenario, "sell": sell, "month": month}[sys.argv[1]]()))
+print(
+    json.dumps({"scenario": scenario, "sell": sell, "early": early, "month": month}[sys.argv[1]]())
+)
