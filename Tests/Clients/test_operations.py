@@ -51,7 +51,7 @@ def is_running(pid: int) -> bool:
 
 def test_the_description_names_everything_that_runs(demo: Demo) -> None:
     description = demo.description
-    assert set(description) == {"api_key", "publishable_key", "nodes", "acquirers"}
+    assert set(description) == {"api_key", "publishable_key", "nodes", "acquirers", "bank"}
     assert description["api_key"].startswith("sk_test_")
     assert description["publishable_key"].startswith("pk_test_")
     [node], [acquirer] = description["nodes"], description["acquirers"]

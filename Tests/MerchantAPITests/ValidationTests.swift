@@ -74,8 +74,8 @@ struct ValidationTests {
             "400 - payment_method_types[1] The payment method type 'sepa_debit' is not supported"
         ),
         (
-            "&payment_method=pm_card_createDispute",
-            "400 - payment_method This test card is for a payment that its cardholder disputes"
+            "&payment_method=pm_card_createEthocaAlert",
+            "400 - payment_method This test card is for a payment whose dispute a program"
         ),
         ("&payment_method_types[x]=card", "400 - payment_method_types Invalid array"),
         (
@@ -100,7 +100,7 @@ struct ValidationTests {
             "&payment_method=pm_card_visa&payment_method_data[type]=card",
             "400 - payment_method_data You may only s"
         ),
-        ("&expand[]=customer.sources", "400 - expand This property cannot be expanded (customer"),
+        ("&expand[]=customer.email", "400 - expand This property cannot be expanded (customer"),
         ("&expand[]=charges", "400 - expand This property cannot be expanded (charges)."),
         (
             "&expand[]=latest_charge.payment_intent.latest_charge.refunds.data",
