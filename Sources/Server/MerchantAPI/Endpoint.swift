@@ -60,7 +60,7 @@ struct Endpoint: Sendable {
         Endpoint(method, address, .plain, mayCarryCard: true, .upload)
     }
 
-    /// What a restricted key has to be allowed to use.
+    /// The resource that a restricted key needs.
     let resource: APIResource
 
     /// The name of the endpoint in metrics and logs, without ids.

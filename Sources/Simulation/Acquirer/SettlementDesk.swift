@@ -222,7 +222,7 @@ struct SettlementDesk: Sendable {
     }
 }
 
-/// What follows a payment with a published test card.
+/// The later outcome of a payment with a published test card.
 enum Aftermath: Equatable {
     case settlesAtOnce, fraudWarning, refundIsPending, refundFails
     case cases(ClearingLine.Kind, reason: String, count: Int)

@@ -9,7 +9,7 @@ public import Primitives
 ///
 /// Its state follows from the files that it has issued.
 public struct BankInstance: Sendable {
-    /// What the receiving account makes of a payout.
+    /// The outcome of a payout at the receiving account.
     private enum Behavior: Equatable {
         case pays
         case fails(code: String)
