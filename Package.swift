@@ -143,48 +143,56 @@ let server = layer(
                 "Primitives", "Environment", "PeerWire", "Raft", "Liveness", "Gossip",
                 "Topology", "Resilience", "Journal", "StateStore",
             ] + collections),
+        room("Archive", ["Primitives", "Environment", "StateStore", "Cluster"]),
         room(
             "Gateway",
             [
                 "Primitives", "Environment", "Payments", "Resilience", "ISO8583", "StateStore",
-                "Vault", "Telemetry", "Cluster", "Clearing",
+                "Vault", "Telemetry", "Cluster", "Clearing", "Archive",
             ] + collections),
-        .target(name: "COpenAPI"),
+        .target(name: "CDocuments"),
         room(
             "MerchantAPI",
             [
                 "Primitives", "Environment", "Payments", "Gateway", "Vault", "Telemetry",
-                "COpenAPI",
+                "CDocuments",
             ], excluding: ["openapi.yaml"]),
         room(
             "Node",
             [
                 "Primitives", "Environment", "Payments", "Raft", "Topology", "Journal",
                 "StateStore", "Vault", "Telemetry", "Cluster", "Gateway", "MerchantAPI",
-                "Resilience", "Keyring", "Clearing",
+                "Resilience", "Keyring", "Clearing", "Archive",
             ]),
-        room(
-            "Signing", ["Primitives", "Environment", "PeerWire", "Renewal", "NodeTLS"]),
+        room("Signing", ["Primitives", "Environment", "PeerWire", "Renewal", "NodeTLS"]),
         room(
             "Ingress",
             [
-                "Primitives", "Environment", "MerchantAPI", "Telemetry", hummingbird,
+                "Primitives", "Environment", "MerchantAPI", "Telemetry", "Vault", hummingbird,
                 hummingbirdCore, hummingbirdHTTP2, httpTypes, nio, nioHTTP1, nioSSL, lifecycle,
                 logging,
             ]),
         room("Webhooks", ["Primitives", "Environment", nio, nioPosix, nioHTTP1, nioSSL]),
+
         room(
             "Settings",
             [
                 "Primitives", "Environment", "Payments", "Vault", "Cluster", "Gateway",
-                "MerchantAPI", "Node", "NodeTLS", "Topology", "Keyring", "Clearing", yams,
+                "MerchantAPI", "Node", "NodeTLS", "Topology", "Keyring", "Clearing", "Telemetry",
+                "Webhooks", yams,
+            ]),
+        room(
+            "Remote",
+            [
+                "Primitives", "Environment", "Vault", "Telemetry", "Webhooks", "Settings", nio,
+                nioPosix, nioHTTP1, nioSSL,
             ]),
         room(
             "AdminPages",
             [
                 "Primitives", "Environment", "Payments", "Topology", "Renewal", "Resilience",
                 "NodeTLS", "Vault", "Cluster", "Gateway", "MerchantAPI", "Node", "Settings",
-                "Keyring", "Clearing",
+                "Keyring", "Clearing", "Archive", "Telemetry",
             ]),
     ])
 
@@ -210,7 +218,7 @@ let simulation = layer(
                 "CSwiftHooks", "Primitives", "Environment", "Payments", "Linearizability",
                 "ISO8583", "Topology", "Journal", "StateStore", "SQLiteDisk", "Vault", "Cluster",
                 "Gateway", "MerchantAPI", "Acquirer", "Node", "Chaos", "Resilience", "Keyring",
-                "Clearing", "BackOffice", "Bank",
+                "Clearing", "BackOffice", "Bank", "Archive", "Telemetry",
             ] + collections),
     ])
 
@@ -229,8 +237,8 @@ let commandLine = layer(
                 "Linearizability", "Ingress", "Settings", "AdminPages", "Reconciliation",
                 "CProcess", "ISO8583", "PeerWire", "NodeTLS", "Renewal", "Signing",
                 "Resilience", "Webhooks", "Chaos", "CFaults", "Keyring", "HSM", "PostQuantum",
-                "Clearing", "BackOffice", "Bank",
-                logging, lifecycle, argumentParser,
+                "Clearing", "BackOffice", "Bank", "Archive", "Remote", logging, lifecycle,
+                argumentParser,
             ] + collections,
             swiftSettings: strict,
             // The program runs where no Swift is installed. Tests share all objects with it, and

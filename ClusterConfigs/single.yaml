@@ -124,3 +124,20 @@ test_mode:
   # How long a hold lasts that nobody captures, 1s to 60min. Without this line seven days, as in the
   # live world.
   hold_period: 60min
+
+# Backups, and the log between them: docs/backups.md.
+# backup:
+#   # A folder that all nodes of the jurisdiction share, or s3://BUCKET/PREFIX.
+#   destination: /mnt/backups
+#   every_hours: 24
+
+# /livez, /readyz and /metrics for the network: docs/monitoring.md.
+# monitoring:
+#   listen: 0.0.0.0:9464
+#   token_file: monitoring.token
+
+# Traces of all failed and slow requests, and of a share of the others.
+# traces:
+#   endpoint: http://127.0.0.1:4318
+#   percent: 1
+#   slower_than: 1s

@@ -34,6 +34,7 @@ private struct OpenSealer: Sealer {
     func key(for use: SealingUse, version: UInt32) -> (any SealingKey)? {
         switch use {
         case .entries(_, let term, _): OpenKey(use: UInt8(truncatingIfNeeded: term))
+        case .archive: preconditionFailure("rows have no such key")
         case .rows(let group, let life):
             OpenKey(use: UInt8(truncatingIfNeeded: life) &+ UInt8(group.rawValue))
         }

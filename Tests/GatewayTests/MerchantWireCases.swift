@@ -189,6 +189,8 @@ enum FailureCase: CaseIterable {
             case .cardBlocked: .cardBlocked
             case .nothingStored: .nothingStored
             case .vaultUnavailable: .vaultUnavailable
+            case .closed: .closed
+            case .adopted: .adopted
             }
     }
 }

@@ -203,7 +203,7 @@ extension WireSamples {
 
     static let failures: [GatewayFailure] = [
         .unavailable, .keyInUse, .keyMismatch, .lockTimeout, .overloaded, .keyEnded, .searchTooWide,
-        .cardBlocked, .nothingStored, .vaultUnavailable,
+        .cardBlocked, .nothingStored, .vaultUnavailable, .closed, .adopted(paymentID),
     ]
 
     static let outcomes: [(name: String, outcome: Outcome)] =

@@ -36,6 +36,14 @@ struct KeyringTests {
         #expect(KeyPolicy().erasureDate(of: first, at: day(40)) == day(75))
     }
 
+    @Test("a recorded backup holds its key, and a restore has its data resealed")
+    func backups() {
+        #expect([active, retired].map(\.versionsInUse) == [1...2, 2...2])
+        #expect(KeyPolicy().goal(of: retired, at: day(65), needed: 1) == nil)
+        #expect(KeyPolicy().goal(of: retired, at: day(65), needed: 2)?.expiredThrough == 1)
+        #expect([1, 2].map(retired.reviving) == [active, retired])
+    }
+
     @Test("one node holds each step back")
     func consent() {
         let holders = [

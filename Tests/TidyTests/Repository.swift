@@ -20,7 +20,7 @@ struct SourceFile: Sendable {
     /// Whether the simulator runs it: time, chance, network and disk are passed in.
     var isSimulated: Bool {
         let atTheEdge: Set<Substring> = [
-            "Ingress", "Settings", "AdminPages", "SQLiteDisk", "Webhooks",
+            "Ingress", "Settings", "AdminPages", "SQLiteDisk", "Webhooks", "Remote",
         ]
         return switch place {
         case ("Core", _)?, ("System", "Environment")?: true

@@ -55,7 +55,7 @@ struct SimulateGatewayCommand: ParsableCommand {
     @Flag(inversion: .prefixedNo, help: "Reduce the first failing seed to a minimal script.")
     var shrink = true
 
-    @Option(help: "table or json (one line for each seed).")
+    @Option(name: .shortAndLong, help: "table or json (one line for each seed).")
     var output: OutputFormat = .table
 
     enum OutputFormat: String, ExpressibleByArgument {

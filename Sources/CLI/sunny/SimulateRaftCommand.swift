@@ -35,7 +35,7 @@ struct SimulateRaftCommand: ParsableCommand {
         completion: .file())
     var history: String?
 
-    @Option(help: "table or json (one line for each seed).")
+    @Option(name: .shortAndLong, help: "table or json (one line for each seed).")
     var output: SimulateGatewayCommand.OutputFormat = .table
 
     func validate() throws {

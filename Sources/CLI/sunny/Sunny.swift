@@ -36,7 +36,8 @@ struct Sunny: ParsableCommand {
             PayCommand.self, PaymentsCommand.self, EventsCommand.self, TriggerCommand.self,
             MerchantsCommand.self, KeysCommand.self, AuditCommand.self, LinksCommand.self,
             SettlementCommand.self, PayoutsCommand.self, ClockCommand.self,
-            VaultCommand.self, ConfigCommand.self, ReconcileCommand.self, JournalCommand.self,
+            VaultCommand.self, BackupCommand.self, LogsCommand.self, TopCommand.self,
+            ConfigCommand.self, ReconcileCommand.self, JournalCommand.self,
             SimulateCommand.self,
             ChaosCommand.self, BenchCommand.self, VersionCommand.self,
         ])
@@ -44,6 +45,9 @@ struct Sunny: ParsableCommand {
     static func main() {
         do {
             var command = try parseAsRoot()
+            if var watched = command as? any WatchableCommand, watched.watching.watch {
+                try watched.watch()
+            }
             try command.run()
         } catch let failure as CommandFailure {
             Console.complain(

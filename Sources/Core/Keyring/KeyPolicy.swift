@@ -34,8 +34,12 @@ public struct KeyPolicy: Hashable, Sendable {
     }
 
     /// Nil while no key waits for its retirement or destruction.
-    public func goal(of keyring: Keyring, at now: Timestamp) -> CountGoal? {
-        let expired = keyring.versions.prefix { destructionDate(of: $0).map { $0 <= now } ?? false }
+    ///
+    /// - Parameter needed: the oldest version of a recorded backup.
+    public func goal(of keyring: Keyring, at now: Timestamp, needed: UInt32 = .max) -> CountGoal? {
+        let expired = keyring.versions.prefix {
+            $0.number < needed && destructionDate(of: $0).map { $0 <= now } ?? false
+        }
         guard !expired.isEmpty || keyring.versions.count(where: { $0.stage == .active }) > 1 else {
             return nil
         }

@@ -58,6 +58,20 @@ public struct Keyring: Hashable, Sendable {
     /// Whether a version is staged, or an older one is not retired yet.
     public var isRotating: Bool { versions.count { $0.stage <= .active } > 1 }
 
+    /// The versions that present data may be sealed under.
+    public var versionsInUse: ClosedRange<UInt32> {
+        versions.first { $0.stage <= .active }!.number...newest.number
+    }
+
+    /// For restored data: its retired versions are in use again, until it is resealed.
+    public func reviving(from number: UInt32) -> Keyring {
+        var next = self
+        for place in versions.indices where versions[place].number >= number {
+            next.versions[place].stage = min(versions[place].stage, .active)
+        }
+        return next
+    }
+
     /// Whether the two have their keys from one origin, under one key-encryption key.
     public func isKin(of other: Keyring) -> Bool {
         check == other.check && lineage == other.lineage

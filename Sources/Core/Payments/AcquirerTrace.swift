@@ -34,6 +34,12 @@ public struct AcquirerTrace: Hashable, Sendable {
         Base36.text(UInt64(shard), width: 3) + Base36.text(sequence, width: 9)
     }
 
+    /// The sequence of a message; nil for a foreign terminal.
+    public static func sequence(terminal: String, stan: UInt32) -> UInt64? {
+        guard terminal.utf8.count == 8, stan > 0 else { return nil }
+        return Base36.value(terminal.dropFirst(3)).map { $0 * stanCount + UInt64(stan) - 1 }
+    }
+
     /// The shard in a reference; nil for a foreign text.
     public static func shard(ofReference reference: String) -> UInt32? {
         guard reference.utf8.count == 12 else { return nil }

@@ -19,6 +19,9 @@ public struct EventLine: Hashable, Sendable {
     public let requestID: String?
     public let subject: Subject
 
+    /// See `EventID.era`.
+    public var era: UInt8 = 0
+
     public init(type: EventType, at: Timestamp, requestID: String?, subject: Subject) {
         self.type = type
         self.at = at
@@ -75,11 +78,19 @@ public struct EventID: Hashable, Sendable, CustomStringConvertible {
     public let isLive: Bool
     public let number: UInt64
 
+    /// Changes with each restore, which gives the numbers of lost events to new ones: merchants drop
+    /// an event whose id they have seen.
+    public let era: UInt8
+
+    /// Era and mode share one digit.
+    public static let eraCount: UInt8 = 31
+
     private static let prefix = "evt_"
     /// Digits of the number: 3.5 million million events.
     private static let digitCount = 7
 
-    public init(merchant: MerchantID, isLive: Bool, number: UInt64) {
+    public init(merchant: MerchantID, isLive: Bool, number: UInt64, era: UInt8 = 0) {
+        self.era = era % Self.eraCount
         self.merchant = merchant
         self.isLive = isLive
         self.number = number
@@ -98,15 +109,13 @@ public struct EventID: Hashable, Sendable, CustomStringConvertible {
             guard let digit = Base62.value(of: byte) else { return nil }
             number = number * 62 + UInt64(digit)
         }
-        switch bytes[end] {
-        case UInt8(ascii: "0"): isLive = false
-        case UInt8(ascii: "1"): isLive = true
-        default: return nil
-        }
-        guard number > 0 else { return nil }
+        guard number > 0, let digit = Base62.value(of: bytes[end]) else { return nil }
+        (era, isLive) = (UInt8(digit / 2), digit % 2 == 1)
         merchant = MerchantID(stem: stem)
         self.number = number
     }
+
+    fileprivate var eraAndMode: UInt8 { era * 2 + (isLive ? 1 : 0) }
 
     public var description: String {
         var digits: [UInt8] = []
@@ -115,7 +124,8 @@ public struct EventID: Hashable, Sendable, CustomStringConvertible {
             digits.append(Base62.alphabet[Int(rest % 62)])
             rest /= 62
         }
-        return Self.prefix + merchant.stem.text + (isLive ? "1" : "0")
+        digits.append(Base62.alphabet[Int(eraAndMode)])
+        return Self.prefix + merchant.stem.text
             + String(decoding: digits.reversed(), as: UTF8.self)
     }
 }
@@ -150,12 +160,11 @@ extension EventLine: BinaryCodable {
         writer.writeOptional(requestID)
         switch subject {
         case .payment(let id, let version, let part):
-            writer.write(UInt8(0))
+            writer.write(era * 2)
             writer.write(id)
             writer.writeVarint(version)
             writer.writeOptional(part) { $0.writeIndex($1) }
-        case .copy:
-            writer.write(UInt8(1))
+        case .copy: writer.write(era * 2 + 1)
         }
     }
 
@@ -164,7 +173,9 @@ extension EventLine: BinaryCodable {
         at = try reader.read()
         requestID = try reader.readOptionalString()
         let start = reader.offset
-        switch try reader.readByte() {
+        let tag = try reader.readByte()
+        era = tag / 2
+        switch era < EventID.eraCount ? tag % 2 : tag {
         case 0:
             subject = .payment(
                 try reader.read(), version: try reader.readVarint(),
@@ -194,7 +205,7 @@ extension FeedPage: BinaryCodable {
 extension MerchantEvent: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.write(id.merchant)
-        writer.write(id.isLive)
+        writer.write(id.eraAndMode)
         writer.writeVarint(id.number)
         writer.write(type.rawValue)
         writer.write(at)
@@ -213,9 +224,13 @@ extension MerchantEvent: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
+        let (merchant, digit) = (try reader.read(MerchantID.self), try reader.readByte())
+        guard digit / 2 < EventID.eraCount else {
+            throw .invalid(what: "era of an event", offset: reader.offset)
+        }
         id = EventID(
-            merchant: try reader.read(), isLive: try reader.readBool(),
-            number: try reader.readVarint())
+            merchant: merchant, isLive: digit % 2 == 1, number: try reader.readVarint(),
+            era: digit / 2)
         type = try reader.readEnum()
         at = try reader.read()
         requestID = try reader.readOptionalString()

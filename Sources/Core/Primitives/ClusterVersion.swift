@@ -17,6 +17,7 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let third = ClusterVersion(rawValue: 3)
     public static let fourth = ClusterVersion(rawValue: 4)
     public static let fifth = ClusterVersion(rawValue: 5)
+    public static let sixth = ClusterVersion(rawValue: 6)
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }
@@ -43,7 +44,7 @@ public struct SupportedVersions: Hashable, Sendable {
     }
 
     /// Those of this program.
-    public static let current = SupportedVersions(oldest: .first, newest: .fifth)
+    public static let current = SupportedVersions(oldest: .first, newest: .sixth)
     /// Those of release 65bbff1.
     public static let ofFirstRelease = SupportedVersions(oldest: .first, newest: .first)
 

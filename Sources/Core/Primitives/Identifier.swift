@@ -50,6 +50,18 @@ public struct IdentifierStem: Hashable, Comparable, Sendable {
         }
     }
 
+    /// A new stem that sorts beside the others of its seconds, so that their rows share pages. Four
+    /// characters are the time, which comes round in 22 months; ten stay random.
+    public init(slot: Slot, at time: Timestamp, random: some RandomSource) {
+        var bytes = Array(IdentifierStem(slot: slot, random: random).text.utf8)
+        var rest = time.milliseconds.magnitude / 4000
+        for place in (0..<4).reversed() {
+            bytes[Self.slotCharacterCount + place] = Base62.alphabet[Int(rest % 62)]
+            rest /= 62
+        }
+        self.init(utf8: bytes)!
+    }
+
     /// Reads a stem; nil when it is not one.
     public init?(_ text: some StringProtocol) {
         self.init(utf8: text.utf8)

@@ -27,6 +27,8 @@ package struct PaymentStory: Codable, Sendable {
     /// Whether steps before the first are not known any more.
     package let isCut: Bool
     package let steps: [Step]
+    /// Those that the nodes still have in memory; nil from older releases, and in searches.
+    package var traces: [TraceStory]?
 }
 
 package struct PaymentStories: Codable, Sendable {
@@ -59,6 +61,16 @@ package struct PaymentStories: Codable, Sendable {
             case .missing: continue
             case .unknown: return nil
             }
+        }
+        if stories.count == 1 {
+            var traces: [TraceStory] = []
+            for name in await node.pages.nodes {
+                traces +=
+                    await node.pages.page("traces/\(stories[0].id)", of: name).flatMap {
+                        JSON.decode([TraceStory].self, $0)
+                    } ?? []
+            }
+            stories[0].traces = traces.sorted { $0.begun < $1.begun }
         }
         payments = stories
     }

@@ -17,6 +17,9 @@ package enum ReadinessText {
         case .noRoom(let shards): "disk full at the leader: \(list(shards))"
         case .behind(let groups): "still catching up: \(list(groups))"
         case .vaultUnavailable(let error): "\(noVault): \(error)"
+        case .closed: "restored, and closed until sunny reconcile --adopt has run"
+        case .awaitsFounder(let name):
+            "waiting for \(name): the first start after a restore needs every node"
         case .keysUnconfirmed: "waiting for the keyring of a peer"
         case .noLink(let gaps):
             "\(noLink): \(gaps.map(text).joined(separator: ", "))"

@@ -1,6 +1,8 @@
+import Archive
 package import Gateway
 import Keyring
 package import Node
+import Primitives
 import Settings
 
 /// The answer to `POST /admin/vault/erase`.
@@ -69,8 +71,9 @@ package enum VaultChange {
             answer.linksWithoutRefunds = links
             // A software vault's keyring is in the data folder, and so in its copies.
             guard status.isHardware else { break }
+            let planned = status.policy.erasureDate(of: status.keyring, at: status.now)
             answer.backupsUnreadableFrom = CivilText.text(
-                status.policy.erasureDate(of: status.keyring, at: status.now))
+                await node.recordedBackups().map(\.expires).reduce(planned, max))
         }
         return done(answer)
     }

@@ -99,6 +99,8 @@ public actor ClusterNode: LoopActor {
     static let copyGroup = GroupID(.max - 6)
     /// The address of asks to a leader for a transfer.
     public static let transferGroup = GroupID(.max - 5)
+    /// Asks for a peer's admin pages.
+    package static let pageGroup = GroupID(.max - 9)
 
     /// The versions that this node supports.
     nonisolated let supportedVersions: SupportedVersions
@@ -258,6 +260,9 @@ public actor ClusterNode: LoopActor {
 
     /// Notes that committed data is of this version.
     func prove(_ version: ClusterVersion) { provenVersion = max(provenVersion, version) }
+
+    /// Whether the cluster is a restored one that must not speak to others yet.
+    package var isClosed = false
 
     // MARK: Services for groups
 

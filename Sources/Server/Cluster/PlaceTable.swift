@@ -102,10 +102,18 @@ struct PlaceTable: Sendable {
     mutating func removeOldest(downTo countMax: Int) {
         let excess = count - countMax
         guard excess > 0 else { return }
-        let oldest = marks.indices.filter { marks[$0].mayGo }
-            .sorted { marks[$0].usedAt < marks[$1].usedAt }
-            .prefix(excess)
-        for place in oldest {
+        // Halving finds the last use that goes; sorting would stall the loop for milliseconds.
+        let uses = marks.indices.map { marks[$0].mayGo ? marks[$0].usedAt : .max }
+        var (low, high) = (UInt64(0), useCount)
+        while low < high {
+            let middle = (low + high) / 2
+            if uses.count(where: { $0 <= middle }) < excess {
+                low = middle + 1
+            } else {
+                high = middle
+            }
+        }
+        for place in uses.indices where uses[place] <= low {
             places[key(at: place)] = nil
             marks[place].key = nil
             free.append(place)

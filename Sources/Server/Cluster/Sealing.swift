@@ -49,7 +49,7 @@ extension Sealer {
 
 /// The keys of one group's entries. A value. It caches the last keys, as terms follow each other in
 /// the log.
-struct EntrySealing {
+package struct EntrySealing {
     private let group: GroupID
     private let sealer: any Sealer
     private let seed: UInt64
@@ -57,7 +57,7 @@ struct EntrySealing {
     private var lastOpening: VersionedKey?
 
     /// - Parameter seed: a random value that differs between starts.
-    init(_ group: GroupID, _ sealer: any Sealer, seed: UInt64) {
+    package init(_ group: GroupID, _ sealer: any Sealer, seed: UInt64) {
         self.group = group
         self.sealer = sealer
         self.seed = seed
@@ -76,7 +76,7 @@ struct EntrySealing {
         return (keyID, key.key)
     }
 
-    mutating func open(_ entry: LogEntry) -> [UInt8]? {
+    package mutating func open(_ entry: LogEntry) -> [UInt8]? {
         sealer.open(
             entry.payload[...], number: entry.index, beside: [],
             for: .entries(group, term: entry.term, keyID: entry.keyID), cached: &lastOpening)

@@ -33,6 +33,11 @@ public struct ShardStatus: Hashable, Sendable {
     public let isBehind: Bool
     /// The entries that each other member's disk lacks; empty where this node does not lead.
     public let lags: [MemberID: LogIndex]
+    /// The leaders that this node has seen since its start.
+    public let leaderChangeCount: Int
+    /// Proposals in flight, and changed rows that wait for the store.
+    public let proposalCount: Int
+    public let unwrittenCount: Int
 }
 
 /// Reasons to reject a transfer of a shard's leadership.
@@ -61,7 +66,9 @@ extension ShardHost {
             comparedWindowCount: comparison.comparedCount,
             differenceCount: comparison.differenceCount,
             lastDifference: comparison.lastDifference,
-            checksumAskCount: comparison.askCount, isBehind: isBehind, lags: raft.lags)
+            checksumAskCount: comparison.askCount, isBehind: isBehind, lags: raft.lags,
+            leaderChangeCount: leaderChangeCount, proposalCount: proposals.count + gathered.count,
+            unwrittenCount: table.unwrittenCount)
     }
 
     /// The log's entries that are not applied here. Some may never be committed.

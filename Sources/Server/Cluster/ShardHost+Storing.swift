@@ -70,7 +70,7 @@ extension ShardHost {
     func compactLog(through stored: LogIndex) {
         let isAlone = raft.configuration.members.count == 1
         let settled = retention.settled(through: stored, at: loop.now)
-        let index = isAlone || raft.isLogFull ? stored : settled
+        let index = raft.isLogFull ? stored : min(isAlone ? stored : settled, archivedIndex ?? .max)
         let count = index < raft.firstIndex ? 0 : index + 1 - raft.firstIndex
         compactLog(
             through: index, by: max(Self.compactionCountMin, count / Self.compactionPortionCount))
@@ -94,6 +94,13 @@ extension ShardHost {
         compactedIndex = base.index
         journal.compact(group, upTo: base.index, term: base.term)
         dropUselessSnapshot()
+    }
+
+    /// Applied entries behind `index`, or from the log's start if that is later.
+    package func appliedEntries(after index: LogIndex, count: Int) -> [LogEntry] {
+        let first = max(index + 1, raft.firstIndex)
+        guard first <= appliedIndex else { return [] }
+        return raft.entries(from: first, through: min(appliedIndex, first + LogIndex(count) - 1))
     }
 
     /// The index of the applied state.

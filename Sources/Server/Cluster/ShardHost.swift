@@ -20,6 +20,9 @@ public actor ShardHost: LoopActor {
     public nonisolated var clusterVersion: ClusterVersion { node.version }
     /// Notes that committed data of the shard is of this version. Loop only.
     public nonisolated func prove(_ version: ClusterVersion) { node.onLoop { $0.prove(version) } }
+    /// The merchants' shards of the cluster.
+    package nonisolated var shardCount: Int { node.seat.founding.shards.count }
+
     /// The time for dating entries. Loop only.
     public nonisolated var clusterTime: ClusterTime { node.time }
     public nonisolated let loop: any NodeLoop
@@ -91,6 +94,9 @@ public actor ShardHost: LoopActor {
     /// Copies of the state for other members, by id.
     var copies: Set<UInt64> = []
     var retention: LogRetention
+    /// Later entries are not in the archive yet, and stay while there is room; nil without one.
+    package var archivedIndex: LogIndex?
+    private(set) var leaderChangeCount = 0
 
     /// Reads that wait for confirmation, and those that wait for their index to be applied.
     var unconfirmedReads: [UInt64: Resumption<Bool>] = [:]
@@ -284,6 +290,7 @@ public actor ShardHost: LoopActor {
             observer?.shardEndedServing(group, term: term)
         case .leaderChanged(let member, _):
             if member == nil, leader != nil { leaderlessSince = loop.now }
+            if member != nil, member != leader { leaderChangeCount += 1 }
             leader = member
             dropUselessSnapshot()
             observer?.shardLeaderChanged(group, to: member)

@@ -139,7 +139,7 @@ package struct SnapshotWriter {
 }
 
 extension ByteWriter {
-    fileprivate mutating func write(_ row: AggregateRow) {
+    package mutating func write(_ row: AggregateRow) {
         write(row.key.kind.rawValue)
         write(row.key.id)
         write(row.owner)
@@ -151,7 +151,7 @@ extension ByteWriter {
 }
 
 extension ByteReader {
-    fileprivate mutating func readRow(
+    package mutating func readRow(
         of group: GroupID
     ) throws(Primitives.DecodingError) -> AggregateRow {
         let kind = AggregateKind(rawValue: try readByte())

@@ -354,11 +354,11 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
     /// operators do that by hand.
     func raiseVersion() async {
         let newest = node.supportedVersions.newest
-        guard raisesVersion else { return }
+        guard raisesVersion, !node.topology.isUpgrading else { return }
         var version = node.version
         while host.servingTerm != nil, version < newest {
             let reply = await change { [node] topology in
-                guard topology.isFounded, topology.version < newest,
+                guard topology.isFounded, !topology.isUpgrading, topology.version < newest,
                     node.obstacle(to: topology.version.next, in: topology) == nil
                 else { return .reply(.done(topology)) }
                 return .propose(.raised(topology.version.next))
@@ -403,7 +403,8 @@ extension ClusterNode {
         if ask.group == Self.vaultGroup, let vaultGuests {
             return await vaultGuests(ask.payload, identity)
         }
-        guard ask.group == Self.metaGroup, let keeper else { return .moved(to: nil) }
+        // A new member would not know that the cluster is closed.
+        guard ask.group == Self.metaGroup, let keeper, !isClosed else { return .moved(to: nil) }
         return await keeper.admit(ask.payload, of: identity, deadline: loop.now + ask.budget)
     }
 }

@@ -155,7 +155,10 @@ actor AcquirerLinkActor: LoopActor {
         _ message: Message, subject: LinkSubject?, sendBy: MonotonicInstant
     ) async -> LinkReply {
         guard case .up(let stream) = state else { return .notSent(.refused) }
-        return await send(message, subject: subject, sendBy: sendBy, over: stream)
+        let begun = loop.now
+        let reply = await send(message, subject: subject, sendBy: sendBy, over: stream)
+        metrics.concluded(reply, link: options.name, after: loop.now - begun)
+        return reply
     }
 
     private func send(

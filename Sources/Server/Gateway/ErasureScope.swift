@@ -114,7 +114,7 @@ extension GatewayAggregate {
         case .eventCopy(let copy): copy.record.person
         case .idempotency(let record, _):
             if case .completed(let outcome) = record.state { outcome.person } else { nil }
-        case .books, .shard, .attempt, .due, .feed, .delivery, .place, .money: nil
+        case .books, .backup, .shard, .attempt, .due, .feed, .delivery, .place, .money: nil
         }
     }
 
@@ -131,7 +131,7 @@ extension GatewayAggregate {
                 record.state = .completed(outcome.erased)
             }
             return .idempotency(record, merchant: merchant)
-        case .books, .shard, .attempt, .due, .feed, .delivery, .place, .money: return self
+        case .books, .backup, .shard, .attempt, .due, .feed, .delivery, .place, .money: return self
         }
     }
 }

@@ -49,7 +49,8 @@ extension Replica where Machine == GatewayMachine {
         _ line: EventLine, _ number: UInt64, of owner: MerchantMode
     ) async -> MerchantEvent? {
         guard let subject = await subject(of: line, number, owner) else { return nil }
-        let id = EventID(merchant: owner.merchant, isLive: owner.isLive, number: number)
+        let id = EventID(
+            merchant: owner.merchant, isLive: owner.isLive, number: number, era: line.era)
         return MerchantEvent(id: id, line: line, subject: subject)
     }
 

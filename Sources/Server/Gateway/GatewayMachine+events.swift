@@ -43,7 +43,9 @@ extension GatewayMachine {
         guard !lines.isEmpty else { return }
         let key = AggregateKey.feed(owner, in: group)
         var page = if case .feed(let page) = table[key] { page } else { FeedPage() }
-        for line in lines {
+        let era = shardFacts(group, table).era
+        for var line in lines {
+            line.era = era
             page.append(line)
             guard page.isFull else { continue }
             table.set(.feedPage(owner, FeedPage.index(of: page.first), in: group), .feed(page))

@@ -61,7 +61,9 @@ public enum GatewayMachine: ShardMachine {
             case .balanceTold(let balance):
                 keys.known.append(.feed(balance.owner, in: group))
                 keys.known += balance.funds.map { .purse(balance.owner, $0.currency, in: group) }
-            case .clockCorrected, .eventsKept, .testClock, .stored:
+            case .recordCarried(let record):
+                keys.known.append(.record(record, in: group))
+            case .clockCorrected, .eventsKept, .testClock, .stored, .backup, .jumped:
                 break
             }
         }
@@ -148,7 +150,7 @@ public enum GatewayMachine: ShardMachine {
             case .completed: return key
             }
         case .clockCorrected, .eventsKept, .delivered, .cardsResealed, .erased, .testClock, .stored,
-            .balanceTold:
+            .balanceTold, .backup, .recordCarried, .jumped:
             return nil
         }
     }
@@ -207,6 +209,14 @@ public enum GatewayMachine: ShardMachine {
             for row in rows { store(row, group, &table) }
         case .balanceTold(let balance):
             tell(balance, context, &table)
+        case .backup(let row):
+            table.set(row.key(in: group), .backup(row))
+        case .recordCarried(let record):
+            guard record.version >= version(of: table[.record(record, in: group)]) else { break }
+            change(record, nil, context, &table)
+        case .jumped(let eras, let traces):
+            facts.era = (facts.era + UInt8(eras % Int(EventID.eraCount))) % EventID.eraCount
+            facts.nextTraceSequence &+= traces
         case .clockCorrected, .eventsKept:
             break
         }

@@ -1,4 +1,5 @@
 import Environment
+import ISO8583
 import Payments
 import Primitives
 import Resilience
@@ -20,7 +21,19 @@ public struct GatewayMetrics: Sendable {
     private let breaks: MetricRegistry.Gauge
     private let obstacles: MetricRegistry.Gauge
 
-    public init(_ registry: MetricRegistry) {
+    private let answers: MetricRegistry.Counter
+    private let answerTime: MetricRegistry.Histogram
+    /// Nil while traces are off.
+    let tracer: Tracer?
+
+    public init(_ registry: MetricRegistry, tracer: Tracer? = nil) {
+        self.tracer = tracer
+        answers = registry.counter(
+            "sunny_link_outcomes_total", "Messages about payments, by their outcome.",
+            labels: "link", "outcome")
+        answerTime = registry.histogram(
+            "sunny_link_answer_seconds", "From such a message to its answer or its timeout.",
+            labels: "link")
         messages = registry.counter(
             "sunny_link_messages_sent_total", "Messages written to an acquirer.", labels: "link")
         lateAnswers = registry.counter(
@@ -69,13 +82,24 @@ public struct GatewayMetrics: Sendable {
         }
     }
 
+    func concluded(_ reply: LinkReply, link: String, after time: Duration) {
+        answers.add(1, link, reply.outcome)
+        if case .notSent = reply { return }
+        answerTime.observe(microseconds: time.wholeNanoseconds / 1000, link)
+    }
+
     func messageSent(link: String) { messages.add(1, link) }
     func lateAnswer(link: String) { lateAnswers.add(1, link) }
     func unmatchedAnswer(link: String) { unmatchedAnswers.add(1, link) }
     func protocolViolation(link: String) { violations.add(1, link) }
 
     func linkIsUp(_ link: String, _ region: String, _ isUp: Bool) {
+
         linkUp.set(isUp ? 1 : 0, link, region)
+        // A rate needs the zero before the first count.
+        for outcome in LinkReply.outcomes { answers.add(0, link, outcome) }
+        breaker.add(0, link, "open")
+
     }
 
     func ownsLinks(of region: String, _ owns: Bool) { linkOwner.set(owns ? 1 : 0, region) }
@@ -92,6 +116,27 @@ public struct GatewayMetrics: Sendable {
         proposals.add()
         for case .payment(_, _, let events) in facts {
             for event in events { self.events.add(1, event.name) }
+        }
+    }
+}
+
+/// The open work of the shards that a node leads.
+package struct GatewayBacklog: Sendable {
+    package var paymentCount = 0
+    package var reversalCount = 0
+    package var webhookCount = 0
+    package var archiveLag = Duration.zero
+}
+
+extension LinkReply {
+    fileprivate static let outcomes = ["approved", "declined", "unanswered", "not_sent"]
+
+    var outcome: String {
+        switch self {
+        case .answered(let answer, _):
+            answer.responseCode?.isApproved == true ? "approved" : "declined"
+        case .unanswered: "unanswered"
+        case .notSent: "not_sent"
         }
     }
 }

@@ -20,4 +20,5 @@ public enum GatewayNotice: Hashable, Sendable {
     case fileRefused(source: String, number: Int, reason: String)
     /// A payout order or evidence could not be written; it is retried.
     case fileNotWritten(source: String, reason: String)
+    case archiveFailed(reason: String)
 }

@@ -1,3 +1,4 @@
+package import Archive
 package import Clearing
 package import Cluster
 public import Environment
@@ -38,7 +39,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     package init(
         replicas: [Replica<GatewayMachine>], node: ClusterNode, region: String,
         links: [LinkOptions], options: GatewayOptions, cards: any CardOpener,
-        webhooks: WebhookParts?, exchange: ExchangeParts?,
+        webhooks: WebhookParts?, exchange: ExchangeParts?, archive: ArchiveParts? = nil,
         loop: any NodeLoop, network: any Network, random: any RandomSource,
         metrics: GatewayMetrics, home: @escaping @Sendable (GroupID) -> String?,
         onLinksOwned: @escaping @Sendable (_ region: String, _ term: Term?) -> Void,
@@ -56,7 +57,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
         }
         self.links = directory
         shards = replicas.map { replica in
-            MerchantShard(replica: replica, node: node, loop: loop) { term in
+            MerchantShard(replica: replica, node: node, loop: loop, archive: archive) { term in
                 ShardGateway(
                     replica: replica, term: term, links: directory, options: options,
                     webhooks: webhooks, exchange: exchange, loop: loop, random: random,
@@ -68,7 +69,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
         sources = options.sources
         self.exchange = exchange
         let served: @Sendable () -> [Int] = {
-            guard node.version >= .fifth else { return [] }
+            guard node.version >= .fifth, !node.onLoop({ $0.isClosed }) else { return [] }
             return replicas.indices.filter { place in
                 let leader = replicas[place].host.leaderToTell.flatMap { node.members[$0] }
                 return directory.ownsLinks(of: replicas[place].group, leaderRegion: leader?.region)
@@ -93,6 +94,15 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
 
         for reader in readers { await reader.stop() }
         await links.stop()
+    }
+
+    /// Archives the last entries of the shards that are led here, as their next leader may end too.
+    package func stopArchiving() async {
+        let end = loop.now + .seconds(5)
+        for shard in shards {
+            guard let archiver = shard.archiver else { continue }
+            await within(end, else: ()) { await archiver.stop(await shard.serving.server) }
+        }
 
     }
 
@@ -156,6 +166,30 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
             answers.append(answer)
         }
         return answers
+    }
+
+    package func ask(_ ask: BackupAsk, of place: Int) async -> BackupAnswer {
+        let (shard, deadline) = (shards[place], loop.now + .seconds(10))
+        return await within(deadline, else: nil) { await shard.ask(ask, deadline: deadline) }
+            ?? .failed("its leader does not answer")
+    }
+
+    /// The backups that this node's replicas have recorded, a list for each.
+    package func recordedBackups() async -> [[BackupRecord]] {
+        var lists: [[BackupRecord]] = []
+        for shard in shards where shard.host.isReplica {
+            lists.append(await shard.replica.catalog().backups)
+        }
+        return lists
+    }
+
+    package func backlog() async -> GatewayBacklog {
+        var backlog = GatewayBacklog()
+        for shard in shards {
+            await shard.serving.server?.addBacklog(to: &backlog)
+            backlog.archiveLag = max(backlog.archiveLag, await shard.archiver?.lag ?? .zero)
+        }
+        return backlog
     }
 
     /// Tells the acquirers and the bank of test mode the clock's lead.

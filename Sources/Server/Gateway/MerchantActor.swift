@@ -147,10 +147,11 @@ actor MerchantActor: LoopActor {
         case .success(let found): method = found
         case .failure(let refusal): return await refuse(refusal, key)
         }
-        let paymentID = PaymentID(stem: IdentifierStem(slot: id.stem.slot, random: random))
+        let now = await shard.now(isLive: request.isLive)
+        let paymentID = PaymentID(stem: IdentifierStem(slot: id.stem.slot, at: now, random: random))
         let creation = PaymentCreated(
             id: paymentID, merchant: id, isLive: request.isLive,
-            at: await shard.now(isLive: request.isLive), terms: new.terms,
+            at: now, terms: new.terms,
             clientSecret: Base62.random(25, from: random), method: method)
         if case .failure(let refusal) = Payment.decideCreate(creation) {
             return await refuse(refusal, key)
@@ -170,7 +171,8 @@ actor MerchantActor: LoopActor {
             command: await confirmation(
                 nil, new.presence, charges: new.method?.storedID, new.terms.details, request),
             key: key,
-            merchant: id, isLive: request.isLive, deadline: request.deadline)
+            merchant: id, isLive: request.isLive, deadline: request.deadline,
+            timeline: request.timeline)
         order.facts = facts
         order.creation = creation
         return await runCommand(order, on: paymentID)
@@ -197,7 +199,8 @@ actor MerchantActor: LoopActor {
             command: await confirmation(
                 method, presence, charges: stored, found?.terms.details ?? .none, request),
             key: key,
-            merchant: id, isLive: request.isLive, deadline: request.deadline)
+            merchant: id, isLive: request.isLive, deadline: request.deadline,
+            timeline: request.timeline)
         order.facts = facts
         return await runCommand(order, on: payment)
     }
@@ -219,7 +222,7 @@ actor MerchantActor: LoopActor {
         }
         var order = TransactionActor.Order(
             command: .update(update, method: method), key: key, merchant: id,
-            isLive: request.isLive, deadline: request.deadline)
+            isLive: request.isLive, deadline: request.deadline, timeline: request.timeline)
         order.facts = facts
         return await runCommand(order, on: payment)
     }
@@ -295,7 +298,7 @@ actor MerchantActor: LoopActor {
         await runCommand(
             TransactionActor.Order(
                 command: command, key: key, merchant: id, isLive: request.isLive,
-                deadline: request.deadline),
+                deadline: request.deadline, timeline: request.timeline),
             on: payment)
     }
 

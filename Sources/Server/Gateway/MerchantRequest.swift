@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Telemetry
 
 /// An authenticated and validated command of a merchant, for the merchant's shard.
 public struct MerchantRequest: Sendable {
@@ -20,6 +21,8 @@ public struct MerchantRequest: Sendable {
     public let isReplayOnly: Bool
     /// Something that goes wrong on purpose; only in test mode.
     public let fault: OrderedFault?
+    /// Nil while traces are off.
+    public var timeline: Timeline?
 
     /// Whether the node that sends it has seen the third version in use.
     var isOfThirdVersion: Bool {
@@ -248,6 +251,10 @@ public enum GatewayFailure: Hashable, Sendable {
     /// The card cannot be opened now; nothing was done. An older release cannot read this
     /// answer, and retries.
     case vaultUnavailable
+    /// The cluster was restored, and is not open yet.
+    case closed
+    /// The request may repeat one whose key a restore has lost.
+    case adopted(PaymentID)
 }
 
 /// The shards as the API sees them. Callers run on the node's loop.

@@ -3,6 +3,7 @@ import Environment
 import Payments
 import Primitives
 import StateStore
+import Telemetry
 
 // One merchant shard, as any node reaches it. Requests are served here while this node leads the
 // shard, and by the leader otherwise:
@@ -38,6 +39,10 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     private let makeTerm: @Sendable (Term) -> ShardGateway
     /// The term that this node serves, or starts to.
     var serving = ServedTerm<ShardGateway>()
+    /// Nil without a destination for backups.
+    nonisolated let archiver: Archiver?
+    /// Of the present term, while the shard is closed.
+    private var adopter: Adopter?
     private var lateApprovalCount = 0
     /// Requests that are being served here.
     private var performingCount = 0
@@ -53,18 +58,21 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
 
     init(
         replica: Replica<GatewayMachine>, node: ClusterNode, loop: any NodeLoop,
-        makeTerm: @escaping @Sendable (Term) -> ShardGateway
+        archive: ArchiveParts?, makeTerm: @escaping @Sendable (Term) -> ShardGateway
     ) {
         self.replica = replica
         self.node = node
         self.loop = loop
         self.makeTerm = makeTerm
+        archiver = archive.map { Archiver($0, replica: replica, node: node) }
     }
 
     nonisolated var group: GroupID { host.group }
 
     func start() async {
         await node.answer(for: group, by: self)
+        await archiver?.start { [self] _ in onLoop { $0.serving.hasBegun ? $0.serving.server : nil }
+        }
         await host.start(observer: self)
     }
 
@@ -140,6 +148,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         onLoop { shard in
             guard let gateway = shard.serving.server, gateway.term == term else { return }
             shard.serving.end()
+            shard.adopter = nil
             gateway.end()
         }
     }
@@ -166,6 +175,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         defer { request.command.newMethod?.verificationCode?.wipe() }
         var isRepeated = false
         while loop.now < request.deadline {
+            let begun = loop.now
             switch await tryOnce(request) {
             case .reply(let reply):
                 guard isRepeated else { return reply }
@@ -174,6 +184,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
                 isRepeated = isRepeated || mayBeDone
             }
             await loop.sleep(for: Self.pause)
+            request.timeline?.add("wait for a leader", from: begun, to: loop.now)
         }
         return .failure(.unavailable)
     }
@@ -182,7 +193,9 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         if let gateway = await current() {
             return await serveAsLeader(request, by: gateway)
         }
-        switch await ask(.command(request), deadline: request.deadline) {
+        var sent = request
+        if node.version < .sixth { sent.timeline = nil }
+        switch await ask(.command(sent), deadline: request.deadline, timeline: sent.timeline) {
         case .reply(.command(let reply)): return .reply(reply)
         case .reply(.query): return .again(mayBeDone: true)
         case .again(let mayBeDone): return .again(mayBeDone: mayBeDone)
@@ -192,8 +205,10 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     private func serveAsLeader(
         _ request: MerchantRequest, by gateway: ShardGateway
     ) async -> Try<CommandReply> {
+        let begun = loop.now
         // A rejection depends on the state, which has to be the newest.
         guard await host.readBarrier(), !isMoving else { return .again(mayBeDone: false) }
+        request.timeline?.addWait("confirm the leadership", from: begun, to: loop.now)
         performingCount += 1
         defer { performingCount -= 1 }
         let reply = await gateway.passToMerchant(request)
@@ -238,12 +253,22 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
 
     /// Has the leader's treasury answer; nil when none does. Every such ask may be repeated.
     func ask(_ ask: ClearingAsk, deadline: MonotonicInstant) async -> ClearingAnswer? {
+        await askLeader(ask.message, deadline: deadline) { await answerHere(ask) }
+    }
+
+    func ask(_ ask: BackupAsk, deadline: MonotonicInstant) async -> BackupAnswer? {
+        await askLeader(ask.message, deadline: deadline) { await answerHere(ask) }
+    }
+
+    private func askLeader<Answer: BinaryCodable & Sendable>(
+        _ message: @autoclosure () -> [UInt8], deadline: MonotonicInstant, here: () async -> Answer?
+    ) async -> Answer? {
         while loop.now < deadline {
-            if let answer = await answerHere(ask) { return answer }
+            if let answer = await here() { return answer }
             if serving.server == nil, let leader = leaderGuess.memberToAsk(of: host, node) {
-                let outcome = await node.ask(leader, of: group, ask.message, deadline: deadline)
+                let outcome = await node.ask(leader, of: group, message(), deadline: deadline)
                 learn(from: outcome, of: leader)
-                if case .answer(let bytes) = outcome { return try? ClearingAnswer(encoded: bytes) }
+                if case .answer(let bytes) = outcome { return try? Answer(encoded: bytes) }
             }
             await loop.sleep(for: Self.pause)
         }
@@ -257,20 +282,56 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         return await gateway.treasury?.answer(ask)
     }
 
+    private func answerHere(_ ask: BackupAsk) async -> BackupAnswer? {
+        guard let gateway = await current(), await host.readBarrier() else { return nil }
+        if ask == .restoration { return .restoration(await replica.restoration()) }
+        host.prove(.sixth)
+        do {
+            if await gateway.isClosed {
+                let present = adopter ?? Adopter(gateway, archiver: archiver)
+                if !gateway.hasEnded { adopter = present }
+                return try await present.answer(ask)
+            }
+            switch (ask, archiver) {
+            case (.lastBackup, let archiver?): return .stamp(try await archiver.lastBackup(gateway))
+            case (.prepare(let id, let keep, let isFull), let archiver?):
+                return await archiver.prepare(id, keep: keep, isFull: isFull, gateway)
+            case (.finish(let id, let stamp), let archiver?):
+                return await archiver.finish(id, at: stamp, gateway)
+            case (.lastBackup, nil), (.prepare, nil), (.finish, nil):
+                return .failed("\(node.seat.name) has no backup.destination")
+            case (.restoration, _), (.checkOriginal, _), (.takeOver, _), (.adopt, _), (.open, _):
+                return .done(count: 0, conflicts: [])
+            }
+        } catch { return gateway.hasEnded ? nil : .failed("\(error)") }
+    }
+
     /// Asks the leader, if one is known.
     private func ask(
-        _ question: MerchantAsk, deadline: MonotonicInstant
+        _ question: MerchantAsk, deadline: MonotonicInstant, timeline: Timeline? = nil
     ) async -> Try<MerchantAnswer> {
         guard let leader = leaderGuess.memberToAsk(of: host, node) else {
             return .again(mayBeDone: false)
         }
+        let begun = loop.now
         let outcome = await node.ask(leader, of: group, question.encoded(), deadline: deadline)
         learn(from: outcome, of: leader)
         switch outcome {
         case .answer(let bytes):
+            var reader = ByteReader(bytes)
+            if let timeline {
+                timeline.add("forward to the leader", from: begun, to: loop.now)
+                timeline.attach(
+                    (try? [Telemetry.Span](from: &reader)) ?? [],
+                    of: node.members[leader]?.name ?? "")
+            }
             // An unreadable answer, as of a later version, counts as none; so does one to another
             // question.
-            guard let answer = try? MerchantAnswer(encoded: bytes), answer.fits(question) else {
+            guard
+                let answer = try? MerchantAnswer(
+                    encoded: bytes.suffix(reader.remainingCount) as ArraySlice),
+                answer.fits(question)
+            else {
                 return .again(mayBeDone: true)
             }
             return .reply(answer)
@@ -306,6 +367,10 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
             return await answerHere(ask).map { .answer($0.encoded) }
                 ?? .moved(to: host.leaderToTell)
         }
+        if let ask = BackupAsk(message: payload) {
+            return await answerHere(ask).map { .answer($0.encoded) }
+                ?? .moved(to: host.leaderToTell)
+        }
         if let approval = LateApproval(encoded: payload) {
             guard let gateway = await current() else { return .moved(to: host.leaderToTell) }
             return await gateway.take(approval) ? .answer(LateApproval.seenTo) : .moved(to: nil)
@@ -316,12 +381,18 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         }
         guard let gateway = await current() else { return .moved(to: host.leaderToTell) }
         switch question {
-        case .command(let request):
+        case .command(var request):
+            if MerchantAsk.isTraced(payload) { request.timeline = Timeline(from: loop.now) }
             defer { request.command.newMethod?.verificationCode?.wipe() }
             guard case .reply(let reply) = await serveAsLeader(request, by: gateway) else {
                 return .moved(to: nil)
             }
-            return Self.answer(.command(reply), else: .command(.failure(.unavailable)))
+            request.timeline?.end(
+                "serve as leader", at: loop.now, ["sunny.shard": "\(group.rawValue)"])
+            var spans = ByteWriter()
+            if let timeline = request.timeline { spans.fields(timeline.spans) }
+            return Self.answer(
+                .command(reply), else: .command(.failure(.unavailable)), behind: spans.bytes)
         case .query(let query, let asker):
             guard await host.readBarrier() else { return .moved(to: nil) }
             var reply = await replica.answer(query, by: asker)
@@ -335,9 +406,12 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     }
 
     /// An answer beyond a frame's size is replaced: the leader itself can still give it.
-    private static func answer(_ answer: MerchantAnswer, else other: MerchantAnswer) -> AskAnswer {
-        let bytes = answer.encoded()
-        return .answer(bytes.count <= MerchantAnswer.byteCountMax - 16 ? bytes : other.encoded())
+    private static func answer(
+        _ answer: MerchantAnswer, else other: MerchantAnswer, behind spans: [UInt8] = []
+    ) -> AskAnswer {
+        let bytes = spans + answer.encoded()
+        return .answer(
+            bytes.count <= MerchantAnswer.byteCountMax - 16 ? bytes : spans + other.encoded())
     }
 
     // MARK: Events of links

@@ -123,8 +123,11 @@ extension GatewayFailure: BinaryCodable {
             case .cardBlocked: 7
             case .nothingStored: 8
             case .vaultUnavailable: 9
+            case .closed: 10
+            case .adopted: 11
             }
         writer.write(tag)
+        if case .adopted(let id) = self { writer.write(id) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -140,6 +143,8 @@ extension GatewayFailure: BinaryCodable {
         case 7: self = .cardBlocked
         case 8: self = .nothingStored
         case 9: self = .vaultUnavailable
+        case 10: self = .closed
+        case 11: self = .adopted(try reader.read())
         default: throw .invalid(what: "failure", offset: start)
         }
     }

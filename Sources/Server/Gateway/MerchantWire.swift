@@ -50,7 +50,7 @@ public enum MerchantAsk: Sendable {
             return Self.message(
                 body.bytes, request.isReplayOnly ? Tag.replay : Tag.command,
                 key: request.keyDigest, fault: request.fault,
-                with: request.command.verificationCode)
+                isTraced: request.timeline != nil, with: request.command.verificationCode)
         case .query(let query, let asker):
             Self.begin(&body, key: asker.keyDigest)
             body.write(Tag.query)
@@ -61,10 +61,16 @@ public enum MerchantAsk: Sendable {
         }
     }
 
+    static func isTraced(_ message: [UInt8]) -> Bool {
+        message.starts(with: [formatVersion, Tag.traced])
+    }
+
     private static func begin(
-        _ writer: inout ByteWriter, key: [UInt8]?, fault: OrderedFault? = nil
+        _ writer: inout ByteWriter, key: [UInt8]?, fault: OrderedFault? = nil,
+        isTraced: Bool = false
     ) {
         writer.write(formatVersion)
+        if isTraced { writer.write(Tag.traced) }
         if let fault {
             writer.write(Tag.fault)
             writer.write(fault.rawValue)
@@ -76,13 +82,13 @@ public enum MerchantAsk: Sendable {
 
     private static func message(
         _ body: [UInt8], _ tag: UInt8, key: [UInt8]?, fault: OrderedFault?,
-        with code: SensitiveBytes?
+        isTraced: Bool, with code: SensitiveBytes?
     ) -> [UInt8] {
         // Version, tags, the key, and the longest count of the code's digits precede the two parts.
         var writer = ByteWriter(
             capacity: 16 + (key?.count ?? 0) + (fault?.rawValue.utf8.count ?? 0)
                 + (code?.count ?? 0) + body.count)
-        begin(&writer, key: key, fault: fault)
+        begin(&writer, key: key, fault: fault, isTraced: isTraced)
         writer.write(tag)
         writer.writeVarint(UInt64(code?.count ?? 0))
         code?.read { writer.writeRaw($0) }
@@ -106,6 +112,7 @@ public enum MerchantAsk: Sendable {
         try reader.readVersion(Self.formatVersion)
         var start = reader.offset
         var tag = try reader.readByte()
+        if tag == Tag.traced { tag = try reader.readByte() }
         var fault: OrderedFault?
         if tag == Tag.fault {
             fault = OrderedFault(rawValue: try reader.readString())
@@ -200,6 +207,8 @@ private enum Tag {
     static let keyed: UInt8 = 5
     static let replay: UInt8 = 6
     static let fault: UInt8 = 7
+    /// The asker wants the leader's spans before the answer. From version 6 on.
+    static let traced: UInt8 = 8
 }
 
 extension ByteReader {

@@ -106,6 +106,10 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
     }
 
     private func begin(_ owner: LinkOwner) async {
+        // A sign-on of a restored cluster could end its original's session.
+        while node.onLoop({ $0.isClosed }), serving.server === owner {
+            await loop.sleep(for: .milliseconds(100))
+        }
         let register = await replica.fetch(LinkMachine.key(in: group))?.document ?? LinkRegister()
         guard serving.server === owner else { return }
         await owner.begin(register, parts)
@@ -190,10 +194,16 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
         statuses.map { LinkChoice($0, isLive: isLive) } ?? .unknown
     }
 
+    /// The name of the links' owner; empty while it is unknown. Loop only.
+    nonisolated var ownerName: String { owner.flatMap { node.members[$0]?.name } ?? "" }
+
+    private nonisolated var owner: MemberID? {
+        onLoop { $0.serving.server == nil ? $0.known?.owner : node.seat.member }
+    }
+
     /// False while the owner reports that its vault is unavailable. Loop only.
     nonisolated var canOpenCards: Bool {
-        let owner = onLoop { $0.serving.server == nil ? $0.known?.owner : node.seat.member }
-        return owner.flatMap { node.unfitness(of: $0) } != .vaultIsUnavailable
+        owner.flatMap { node.unfitness(of: $0) } != .vaultIsUnavailable
     }
 
     /// Whether the link is signed on, as far as this node knows. Loop only.

@@ -21,21 +21,18 @@ extension GatewayRouter {
 }
 
 extension Replica where Machine == GatewayMachine {
-    /// Both modes of each account.
-    fileprivate func feedOwners() async -> [MerchantMode] {
+    /// By the feeds themselves: a merchant of the nodes' files has events before it has an account.
+    func feedOwners() async -> [MerchantMode] {
+        var portions = keyedPortions(.feed) { keys, _ in keys.map(\.id) }
         var owners: [MerchantMode] = []
-        var cursor: ListCursor?
-        while true {
-            let query = AggregateQuery(
-                group: group, kind: .account, owner: accountOwner, cursor: cursor, limit: 100)
-            let page = await list(query)
-            for case .record(.account(let account)) in page {
-                owners += [true, false].map { MerchantMode(merchant: account.id, isLive: $0) }
-                cursor = .after(
-                    ListPosition(created: account.created.milliseconds, id: account.id.stem.text))
+        while let ids = await portions.next() {
+            owners += ids.compactMap { id in
+                IdentifierStem(id.prefix { $0 != ":" }).map {
+                    MerchantMode(merchant: MerchantID(stem: $0), isLive: id.hasSuffix(":live"))
+                }
             }
-            guard page.count == query.limit else { return owners }
         }
+        return owners
     }
 
     fileprivate func payments(

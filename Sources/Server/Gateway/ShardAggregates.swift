@@ -28,6 +28,7 @@ public enum GatewayAggregate: Hashable, Sendable {
     /// A line of the lists of refunds, and of customers' payments.
     case place(AttemptPlace)
     indirect case money(MoneyRow)
+    indirect case backup(BackupRow)
 }
 
 /// An object of which something ends by itself: a hold, a challenge, or a file.
@@ -91,6 +92,8 @@ public struct ShardFacts: Hashable, Sendable {
     public var stamp = Timestamp(milliseconds: 0)
     /// The test clock's lead in milliseconds; nil before version 5 of the cluster.
     public var testLead: Int64?
+    /// `EventID.era`.
+    public var era: UInt8 = 0
 
     public init() {}
 }
@@ -273,6 +276,7 @@ extension GatewayAggregate: ShardAggregate {
             writer.writeVarint(facts.nextTraceSequence)
             writer.write(facts.stamp)
             if let lead = facts.testLead { writer.writeSigned(lead) }
+            if facts.era > 0 { writer.write(facts.era) }
             owner = ""
         case .attempt(let place), .place(let place):
             writer.write(place.payment)
@@ -313,6 +317,9 @@ extension GatewayAggregate: ShardAggregate {
         case .money(let row):
             writer.write(row)
             (owner, created, isOpen) = row.columns
+        case .backup(let row):
+            writer.write(row)
+            owner = ""
         }
         return AggregateRow(
             key: key, owner: owner, created: created, version: version, isOpen: isOpen,
@@ -337,6 +344,7 @@ extension GatewayAggregate: ShardAggregate {
             facts.nextTraceSequence = try reader.readVarint()
             facts.stamp = try reader.read()
             if reader.remainingCount > 0 { facts.testLead = try reader.readSigned() }
+            if reader.remainingCount > 0 { facts.era = try reader.readByte() % EventID.eraCount }
             self = .shard(facts)
         case .attempt:
             self = .attempt(try AttemptPlace(from: &reader))
@@ -364,6 +372,7 @@ extension GatewayAggregate: ShardAggregate {
             self = .delivery(try reader.read())
         case .transaction, .share, .purse, .cursor, .progress, .clearingBreak, .piece, .submission:
             self = .money(try reader.read())
+        case .backup: self = .backup(try reader.read())
         default:
             throw .invalid(what: "aggregate kind", offset: 0)
         }

@@ -61,6 +61,12 @@ public enum ShardEvent: Hashable, Sendable {
     case stored([MoneyRow])
     /// `balance.available`.
     case balanceTold(Balance)
+    /// From version 6 on, as what follows.
+    case backup(BackupRow)
+    /// An object as the original had it after the restored moment, unless it is newer here.
+    case recordCarried(MerchantRecord)
+    /// Ids of events and traces leave out those that the original may have used.
+    case jumped(eras: Int, traces: UInt64)
 }
 
 /// A row within its shard.
@@ -116,13 +122,21 @@ public struct ShardEntry: Hashable, Sendable {
         self.events = events
     }
 
+    /// The stamp of an encoded entry, without reading its events.
+    package static func stamp(of payload: [UInt8]) throws(DecodingError) -> Timestamp {
+        var reader = ByteReader(payload)
+        try reader.readVersion(formatVersion)
+        return try reader.read()
+    }
+
     /// The id of the first request whose command the entry begins or ends.
     var requestID: String? {
         for event in events {
             switch event {
             case .keyClaimed(let facts, _), .keyCompleted(let facts, _, _): return facts.requestID
             case .payment, .methodCreated, .clockCorrected, .eventsKept, .recordChanged,
-                .delivered, .cardsResealed, .erased, .testClock, .stored, .balanceTold:
+                .delivered, .cardsResealed, .erased, .testClock, .stored, .balanceTold, .backup,
+                .recordCarried, .jumped:
                 continue
             }
         }
@@ -264,6 +278,9 @@ extension ShardEvent: BinaryCodable {
         case .testClock(let lead): writer.fields(10, lead)
         case .stored(let rows): writer.fields(11, rows)
         case .balanceTold(let balance): writer.fields(12, balance)
+        case .backup(let row): writer.fields(13, row)
+        case .recordCarried(let record): writer.fields(14, record)
+        case .jumped(let eras, let traces): writer.fields(15, eras, traces)
         }
     }
 
@@ -287,6 +304,9 @@ extension ShardEvent: BinaryCodable {
         case 10: self = .testClock(lead: try reader.field())
         case 11: self = .stored(try reader.field())
         case 12: self = .balanceTold(try reader.field())
+        case 13: self = .backup(try reader.field())
+        case 14: self = .recordCarried(try reader.field())
+        case 15: self = .jumped(eras: try reader.field(), traces: try reader.field())
         default: throw .invalid(what: "shard event", offset: start)
         }
     }

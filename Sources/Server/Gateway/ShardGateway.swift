@@ -46,7 +46,7 @@ actor ShardGateway: LoopActor {
         loop.asUnownedSerialExecutor()
     }
 
-    private let random: any RandomSource
+    let random: any RandomSource
     nonisolated let metrics: GatewayMetrics
     nonisolated let onNotice: @Sendable (GatewayNotice) -> Void
     nonisolated let term: Term
@@ -80,13 +80,19 @@ actor ShardGateway: LoopActor {
     private(set) var testLead: Int64 = 0
     /// Nil outside the term.
     private(set) var treasury: Treasury?
-    private let exchange: ExchangeParts?
+    let exchange: ExchangeParts?
     /// True during a pass over due payments.
     var isExpiring = false
     /// Payments of that pass that are not checked yet.
     var expiringCount = 0
     /// Erasures that run, and those whose end was not fetched yet.
     var erasures: [ErasureSubject: ErasureState] = [:]
+    /// Whether the shard was restored, and neither sends nor takes commands so far.
+    private(set) var isClosed = false
+    /// The end of the last restore.
+    private(set) var openedAt: Timestamp?
+    /// Whether the archive should not wait for its next round.
+    private var isUrgent = true
 
     init(
         replica: Replica<GatewayMachine>, term: Term, links: LinkDirectory, options: GatewayOptions,
@@ -129,6 +135,18 @@ actor ShardGateway: LoopActor {
         }
         if await replica.isOfThirdVersion { host.prove(.third) }
         await beginStamps(after: stored)
+        if let restoration = await replica.restoration() {
+            host.prove(.sixth)
+            (isClosed, openedAt) = (true, restoration.openedAt)
+            guard openedAt != nil else {
+                if !isOver { treasury = Treasury(self, exchange: nil) }
+                return
+            }
+        }
+        await takeUpWork()
+    }
+
+    private func takeUpWork() async {
         let open = await replica.openAggregates(.payment)
         for case .idempotency(let record, let merchant) in await replica.recordsInFlight() {
             guard case .inFlight(let awaited) = record.state else { continue }
@@ -146,6 +164,7 @@ actor ShardGateway: LoopActor {
             passivate(merchant)
         }
         if !isOver { treasury = Treasury(self, exchange: exchange) }
+        (isClosed, isUrgent) = (false, true)
         scheduleExpiry()
         guard let webhooks else { return }
         let deliveries = WebhookDeliveries(shard: self, parts: webhooks, loop: loop)
@@ -272,6 +291,7 @@ actor ShardGateway: LoopActor {
     private func committed(_ entry: ShardEntry, _ events: [ShardEvent]) {
         noteApplied(entry)
         metrics.committed(events)
+        isUrgent = isUrgent || events.contains { $0.outlivesRestore }
         guard let deliveries else { return }
         for event in events {
             switch event {
@@ -282,7 +302,8 @@ actor ShardGateway: LoopActor {
             case .balanceTold(let balance):
                 deliveries.onLoop { $0.eventsCommitted(of: balance.owner) }
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
-                .recordChanged, .delivered, .cardsResealed, .erased, .testClock, .stored:
+                .recordChanged, .delivered, .cardsResealed, .erased, .testClock, .stored, .backup,
+                .recordCarried, .jumped:
                 continue
             }
         }
@@ -295,6 +316,17 @@ actor ShardGateway: LoopActor {
         guard await proposeCertainly([]) else { return false }
         await deliveries?.clockMoved()
         return true
+    }
+
+    func takeUrgency() -> Bool {
+        defer { isUrgent = false }
+        return isUrgent
+    }
+
+    func addBacklog(to backlog: inout GatewayBacklog) async {
+        backlog.paymentCount += payments.count
+        backlog.reversalCount += payments.values.count { $0.onLoop { $0.isReversing } }
+        backlog.webhookCount += await deliveries?.backlog() ?? 0
     }
 
     func webhookAnswered(_ answer: WebhookAnswer) { metrics.webhookAnswered(answer) }
@@ -362,6 +394,9 @@ actor ShardGateway: LoopActor {
 
     func passToMerchant(_ request: MerchantRequest) async -> CommandReply {
         guard loop.now < request.deadline else { return .failure(.unavailable) }
+        if isClosed {
+            guard case .object(.log) = request.command else { return .failure(.closed) }
+        }
         if request.isOfThirdVersion { host.prove(.third) }
         if case .object(.money) = request.command { host.prove(.fifth) }
         let merchant = merchant(request.merchant)
@@ -422,6 +457,7 @@ actor ShardGateway: LoopActor {
     /// Reverses a late approval, and returns once that is committed. False when the term has ended
     /// before.
     func take(_ approval: LateApproval) async -> Bool {
+        guard !isClosed else { return false }
         let subject: LinkSubject
         switch approval {
         case .remembered(let remembered): subject = remembered

@@ -4,6 +4,7 @@ import ISO8583
 import Payments
 import Primitives
 import Resilience
+import Telemetry
 
 // Sends a payment's messages through the owner of its link: the request that a command started, and
 // the outbox. Nothing is decided here: each result is an input of the payment.
@@ -118,7 +119,7 @@ extension TransactionActor {
                 LinkOrder.Request(
                     subject: LinkSubject(payment: id, request: request), card: SealedCard(method),
                     code: code, followsAuthorization: increment != nil)))
-        let reply = await links.send(order, sendBy: sendBy) { [shard] in shard.mayAct }
+        let reply = await send(order, over: links, sendBy: sendBy)
         if case .notSent = reply { return .notSent(request) }
         if code != nil { await shard.dropVerificationCode(method.id) }
         return outcome(
@@ -159,6 +160,7 @@ extension TransactionActor {
         while !shard.hasEnded, let payment = await shard.payment(id),
             let effect = payment.nextEffect
         {
+            isReversing = effect.reversedRequest != nil
             if let command = await result(of: effect, of: payment) {
                 backoff.reset()
                 await advance(command)
@@ -166,7 +168,7 @@ extension TransactionActor {
                 await loop.sleep(for: backoff.next(chance: await shard.chance()))
             }
         }
-        isOutboxRunning = false
+        (isOutboxRunning, isReversing) = (false, false)
         await shard.passivate(self)
     }
 
@@ -236,9 +238,34 @@ extension TransactionActor {
         _ message: Message, _ kind: LinkOrder.Kind, _ link: String, _ links: RegionLinks
     ) async -> LinkReply {
         let order = LinkOrder(link: link, message: message, fence: shard.fence, kind: kind)
-        return await links.send(order, sendBy: loop.now + shard.options.sendWithin) {
-            [shard] in shard.mayAct
+        return await send(order, over: links, sendBy: loop.now + shard.options.sendWithin)
+    }
+
+    /// A message is a span of the request that waits for it, or else of the payment's own trace.
+    private func send(_ order: LinkOrder, over links: RegionLinks, sendBy: MonotonicInstant) async
+        -> LinkReply
+    {
+        let begun = loop.now
+        let reply = await links.send(order, sendBy: sendBy) { [shard] in shard.mayAct }
+        guard timeline != nil || shard.metrics.tracer != nil else { return reply }
+        let code: String? =
+            if case .answered(let answer, _) = reply { answer.responseCode?.description } else {
+                nil
+            }
+        let name = "acquirer \(order.message.type)"
+        let attributes: Timeline.Attributes = [
+            "sunny.link": order.link, "sunny.link.owner": links.ownerName,
+            "sunny.outcome": reply.outcome, "sunny.response_code": code ?? "",
+        ]
+        if let timeline {
+            timeline.add(name, from: begun, to: loop.now, attributes, isError: code == nil)
+        } else if let tracer = shard.metrics.tracer {
+            let own = Timeline(from: begun)
+            own.payment = "\(id)"
+            own.end(name, at: loop.now, attributes, isError: code == nil)
+            tracer.take(own, as: tracer.context(of: "\(id)"), at: loop.wallTime)
         }
+        return reply
     }
 
     private func sleep(until instant: MonotonicInstant) async {

@@ -2,6 +2,7 @@ import Cluster
 import Environment
 import Payments
 import Primitives
+import Telemetry
 
 // One active payment.
 //
@@ -26,6 +27,10 @@ actor TransactionActor: LoopActor {
     private var nextCommandID: UInt64 = 1
     var isOutboxRunning = false
     var isRequestRunning = false
+    /// Whether the outbox is at a reversal.
+    var isReversing = false
+    /// Of the newest request that waits here.
+    var timeline: Timeline?
     /// Requests of this process that may have been written.
     var written: [AcquirerRequest: WrittenRequest] = [:]
     /// What goes wrong with the present command on purpose.
@@ -69,6 +74,7 @@ actor TransactionActor: LoopActor {
         let merchant: MerchantID
         let isLive: Bool
         let deadline: MonotonicInstant
+        let timeline: Timeline?
         /// Other facts that are committed with it: a payment method.
         var facts: [ShardEvent] = []
         /// Set when this command creates the payment.
@@ -76,7 +82,11 @@ actor TransactionActor: LoopActor {
     }
 
     func decideAndCommit(_ order: Order) async -> CommandReply {
+        let arrived = loop.now
         guard await enterMailbox() else { return .failure(.overloaded) }
+        timeline = order.timeline
+        defer { if timeline === order.timeline { timeline = nil } }
+        timeline?.addWait("wait for the payment", from: arrived, to: loop.now)
         orderedFault = await shard.fault(of: order.key.requestID)
         var isHeld = true
         defer { if isHeld { leaveMailbox() } }
@@ -92,11 +102,16 @@ actor TransactionActor: LoopActor {
             else { return await refuse(.noSuchPayment(id), nil, order) }
             payment = found
         }
+        if let adopted = await shard.adopted(like: order.command, on: payment) {
+            return .failure(.adopted(adopted))
+        }
         guard loop.now < order.deadline else { return .failure(.unavailable) }
         var sendBy = loop.now + shard.options.sendWithin
         var decision = await shard.decide(payment, order.command)
         if case .failure(.noLinkAvailable) = decision,
-            await shard.untilLinkIsUsable(isLive: order.isLive, deadline: order.deadline)
+            await timed(
+                "wait for a link",
+                { await shard.untilLinkIsUsable(isLive: order.isLive, deadline: order.deadline) })
         {
             // The mailbox is held: the payment has not changed.
             sendBy = loop.now + shard.options.sendWithin
@@ -120,6 +135,15 @@ actor TransactionActor: LoopActor {
                 return await reply(of: commandID)
             }
         }
+    }
+
+    /// Runs a step that may fail as a span of the present request.
+    private func timed(_ name: String, _ step: () async -> Bool) async -> Bool {
+        guard let timeline else { return await step() }
+        let begun = loop.now
+        let isDone = await step()
+        timeline.add(name, from: begun, to: loop.now, isError: !isDone)
+        return isDone
     }
 
     private enum Committed {
@@ -148,7 +172,7 @@ actor TransactionActor: LoopActor {
             facts.append(.keyCompleted(order.key, reference, payment: id))
         }
         // Under another leader nothing here would answer the command: it is asked again.
-        guard await shard.propose(facts), !shard.hasEnded else {
+        guard await timed("commit", { await shard.propose(facts) }), !shard.hasEnded else {
             return .concluded(.failure(.unavailable))
         }
         guard let awaited else {
@@ -284,7 +308,9 @@ actor TransactionActor: LoopActor {
         let keeper = after.storesCard(with: events) ? await shard.merchant(after.merchant) : nil
         if let keeper { facts += await keeper.beginStoringCard(of: after) }
         var isCommitted = true
-        if !facts.isEmpty { isCommitted = await shard.proposeCertainly(facts) }
+        if !facts.isEmpty {
+            isCommitted = await timed("commit") { await shard.proposeCertainly(facts) }
+        }
         if let keeper {
             await keeper.leaveObjects()
             await shard.passivate(keeper)

@@ -3,6 +3,7 @@ public import Environment
 public import Payments
 import Primitives
 import StateStore
+import Telemetry
 import Vault
 
 // Sends a shard's events to merchants' endpoints, while this node leads the shard.
@@ -119,6 +120,16 @@ actor WebhookDeliveries: LoopActor {
         return true
     }
 
+    /// Events that endpoints wait for. Unread ones count, wanted or not.
+    func backlog() async -> Int {
+        var count = 0
+        for lane in lanes.values.sorted(by: { $0.endpoint.id < $1.endpoint.id }) {
+            let end = await shard.replica.feed(lane.owner).next
+            count += lane.progress.waiting.count + Int(end - min(end, lane.progress.next))
+        }
+        return count
+    }
+
     /// Retries of test mode may be due.
     func clockMoved() {
         for id in lanes.keys.sorted() { advance(id) }
@@ -219,7 +230,7 @@ actor WebhookDeliveries: LoopActor {
         func post(_ body: [UInt8], _ headers: [(name: String, value: String)]) async
             -> WebhookAnswer
         {
-            await parts.sender.post(WebhookPost(url: endpoint.url, headers: headers, body: body))
+            await self.post(WebhookPost(url: endpoint.url, headers: headers, body: body), of: event)
         }
         let headers = Self.headers(for: body, one, endpoint, now)
         guard let fault = await shard.fault(of: event.requestID) else {
@@ -259,6 +270,26 @@ actor WebhookDeliveries: LoopActor {
         default: break
         }
         return await post(body, headers)
+    }
+
+    /// Posts an event of a payment as a part of that payment's trace.
+    private func post(_ post: WebhookPost, of event: MerchantEvent) async -> WebhookAnswer {
+        guard let tracer = shard.metrics.tracer, case .payment(let payment, _, _) = event.subject
+        else { return await parts.sender.post(post) }
+        let (timeline, context) = (
+            Timeline(from: loop.now),
+            tracer.context(of: "\(payment.id)", merchant: "\(payment.merchant)")
+        )
+        let reply = await parts.sender.post(
+            WebhookPost(
+                url: post.url, headers: post.headers + [("traceparent", context.header)],
+                body: post.body))
+        timeline.payment = "\(payment.id)"
+        timeline.end(
+            "webhook \(event.type.name)", at: loop.now, ["sunny.event": "\(event.id)"],
+            isError: !reply.isSuccess)
+        tracer.take(timeline, as: context, at: loop.wallTime)
+        return reply
     }
 
     /// As the public API signs: the time and the body under each secret that is valid. The numbers

@@ -26,6 +26,7 @@ public struct AdminEndpoint: Sendable {
             public let target: String
             /// The value of a header; nil without one.
             public let header: @Sendable (_ name: String) -> String?
+            public let body: [UInt8]
         }
 
         /// Performs a request; returns the status and a text.
@@ -88,6 +89,9 @@ struct AdminResponder: HTTPResponder {
     /// A loop that has not turned for so long is stuck, and asking it would only wait too.
     private static let stuckNanoseconds: Int64 = 10_000_000_000
 
+    /// Twice a batch of `sunny reconcile --adopt`.
+    private static let bodyByteCountMax = 256 << 10
+
     func respond(to request: Request, context: ConnectionContext) async throws -> Response {
         let isStuck = endpoint.lagNanoseconds() > Self.stuckNanoseconds
         let path = request.uri.path.split(separator: "/", omittingEmptySubsequences: false)
@@ -134,11 +138,15 @@ struct AdminResponder: HTTPResponder {
             return .text(.forbidden, "not for browsers: send no Origin, and this machine as Host\n")
         }
         let parameters = Self.parameters(of: request)
+        guard let body = try? await request.body.collect(upTo: Self.bodyByteCountMax) else {
+            return .text(.contentTooLarge, "the body is too large\n")
+        }
         let headers = request.headers
         let (status, text) = await change(
             AdminEndpoint.Section.Request(
                 name: name, parameters: parameters, target: request.uri.string,
-                header: { name in HTTPField.Name(name).flatMap { headers[$0] } }))
+                header: { name in HTTPField.Name(name).flatMap { headers[$0] } },
+                body: Array(body.readableBytesView)))
         return .text(HTTPResponse.Status(code: status), text)
     }
 
@@ -191,7 +199,7 @@ extension Response {
             body: ResponseBody(byteBuffer: ByteBuffer(bytes: bytes)))
     }
 
-    fileprivate static func text(
+    static func text(
         _ status: HTTPResponse.Status, _ text: String, type: String = "text/plain; charset=utf-8"
     ) -> Response {
         Response(

@@ -20,12 +20,19 @@ public final class IngressCertificate: Sendable {
     public let certificate: String
     public let key: String
     private let allowsTLS12: Bool
+    private let clientAuthorities: [NIOSSLCertificate]?
     private let pair: Mutex<Pair>
 
     /// Reads the files. Blocks.
     ///
-    /// - Parameter allowsTLS12: for clients that do not have version 1.3.
-    public init(certificate: String, key: String, allowsTLS12: Bool = false) throws(Failure) {
+    /// - Parameters:
+    ///   - allowsTLS12: for clients that do not have version 1.3.
+    ///   - clientAuthorities: a file; with it, clients have to show a certificate.
+    public init(
+        certificate: String, key: String, allowsTLS12: Bool = false,
+        clientAuthorities: String? = nil
+    ) throws(Failure) {
+        self.clientAuthorities = try clientAuthorities.map(Self.certificates)
         self.certificate = certificate
         self.key = key
         self.allowsTLS12 = allowsTLS12
@@ -38,10 +45,15 @@ public final class IngressCertificate: Sendable {
         pair.withLock { $0 = new }
     }
 
-    private static func read(_ certificate: String, _ key: String) throws(Failure) -> Pair {
-        guard let chain = try? NIOSSLCertificate.fromPEMFile(certificate), !chain.isEmpty else {
-            throw Failure(description: "\(certificate) has no certificate in PEM")
+    private static func certificates(in path: String) throws(Failure) -> [NIOSSLCertificate] {
+        guard let found = try? NIOSSLCertificate.fromPEMFile(path), !found.isEmpty else {
+            throw Failure(description: "\(path) has no certificate in PEM")
         }
+        return found
+    }
+
+    private static func read(_ certificate: String, _ key: String) throws(Failure) -> Pair {
+        let chain = try certificates(in: certificate)
         guard let secret = try? NIOSSLPrivateKey(file: key, format: .pem) else {
             throw Failure(description: "\(key) has no key in PEM that opens without a password")
         }
@@ -61,6 +73,10 @@ public final class IngressCertificate: Sendable {
         var configuration = TLSConfiguration.makeServerConfiguration(
             certificateChain: now.chain, privateKey: now.key)
         configuration.minimumTLSVersion = allowsTLS12 ? .tlsv12 : .tlsv13
+        if let clientAuthorities {
+            configuration.trustRoots = .certificates(clientAuthorities)
+            configuration.certificateVerification = .noHostnameVerification
+        }
         configuration.sslContextCallback = { [self] _, promise in
             let newest = pair.withLock { $0 }
             var change = NIOSSLContextConfigurationOverride()

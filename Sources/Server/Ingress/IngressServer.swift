@@ -13,6 +13,8 @@ public enum IngressRole: Sendable {
     case merchants(MerchantEndpoint)
     /// The operator's pages.
     case administration(AdminEndpoint)
+    /// Their health and metrics alone, for the bearer of a token where there is one.
+    case monitoring(AdminEndpoint, token: [UInt8]?)
 }
 
 /// One listener over Hummingbird: HTTP/1.1, and HTTP/2 where there is TLS. A graceful shutdown
@@ -66,12 +68,19 @@ public struct IngressServer: Service {
             try await run(
                 MerchantResponder(endpoint: endpoint, options: options), configuration)
         case .administration(let endpoint):
-            let configuration = HTTP1Channel.Configuration(
-                additionalChannelHandlers: [ConnectionRulesInstaller()],
-                idleTimeout: TimeAmount(options.idleTimeout),
-                httpDecoderConfiguration: decoderConfiguration)
-            try await run(AdminResponder(endpoint: endpoint), configuration)
+            try await run(AdminResponder(endpoint: endpoint), plainConfiguration)
+        case .monitoring(let endpoint, let token):
+            try await run(
+                MonitoringResponder(admin: AdminResponder(endpoint: endpoint), token: token),
+                plainConfiguration)
         }
+    }
+
+    private var plainConfiguration: HTTP1Channel.Configuration {
+        HTTP1Channel.Configuration(
+            additionalChannelHandlers: [ConnectionRulesInstaller()],
+            idleTimeout: TimeAmount(options.idleTimeout),
+            httpDecoderConfiguration: decoderConfiguration)
     }
 
     private func run(

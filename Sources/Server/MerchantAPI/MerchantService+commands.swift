@@ -2,6 +2,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Telemetry
 
 extension PaymentID {
     /// The payment that an address names.
@@ -46,19 +47,20 @@ extension MerchantService {
         } else {
             claim = .minted(from: random)
         }
-        let reply = await gateway.perform(
-            MerchantRequest(
-                merchant: subject.caller.merchant, isLive: subject.caller.isLive,
-                requestID: exchange.id, claim: claim,
-                command: draft.command(sealed), deadline: exchange.deadline,
-                keyDigest: subject.caller.asker(in: gateway.clusterVersion).keyDigest,
-                isReplayOnly: limit != nil, fault: exchange.fault))
-        switch reply {
+        var request = MerchantRequest(
+            merchant: subject.caller.merchant, isLive: subject.caller.isLive,
+            requestID: exchange.id, claim: claim,
+            command: draft.command(sealed), deadline: exchange.deadline,
+            keyDigest: subject.caller.asker(in: gateway.clusterVersion).keyDigest,
+            isReplayOnly: limit != nil, fault: exchange.fault)
+        request.timeline = exchange.timeline
+        switch await gateway.perform(request) {
         case .failure(.nothingStored):
             throw .tooManyDeclines(limit ?? 0)
         case .failure(let failure):
             throw error(failure, of: subject.caller, key: exchange.headers.idempotencyKey)
         case .outcome(let outcome, let replayOf):
+            exchange.timeline?.payment = outcome.subject?.description
             var expansion = try await bringMethods(
                 of: outcome.shownPayment.map { [$0] } ?? [], to: expansion, for: subject.caller,
                 until: exchange.deadline)
@@ -155,6 +157,15 @@ extension MerchantService {
 }
 
 extension Outcome {
+    fileprivate var subject: PaymentID? {
+        switch self {
+        case .payment(let payment), .refund(let payment, _), .declined(let payment, _),
+            .incrementDeclined(let payment, _, _), .refused(_, let payment?):
+            payment.id
+        case .refused(_, nil), .paymentMethod, .record: nil
+        }
+    }
+
     /// The payment whose expanded members an answer shows.
     fileprivate var shownPayment: Payment? {
         switch self {
@@ -333,6 +344,18 @@ extension APIError {
             self = .endedKey("")
         case .vaultUnavailable:
             self = .vaultUnavailable
+        case .closed:
+            self.init(
+                status: 503, kind: .apiError,
+                message: "The gateway is being restored. Nothing was done; retry this request "
+                    + "later with the same idempotency key.", shouldRetry: true)
+        case .adopted(let id):
+            self.init(
+                status: 409, kind: .invalidRequest, code: "duplicate_of_adopted_payment",
+                message:
+                    "The gateway was restored and has lost some idempotency keys. This request "
+                    + "matches \(id), which the acquirer has processed. Nothing was "
+                    + "done: retrieve that payment.", shouldRetry: false)
         case .cardBlocked:
             self.init(
                 status: 429, kind: .invalidRequest, code: "card_decline_rate_limit_exceeded",

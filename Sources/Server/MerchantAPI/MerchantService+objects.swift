@@ -198,6 +198,7 @@ extension MerchantService {
             id.isLive == asker.caller.isLive
         else { throw missing }
         guard case .events(let events, _) = try await askNew(.event(id.number), asker),
+            events.first?.id == id,
             let event = events.first
         else { throw missing }
         return event

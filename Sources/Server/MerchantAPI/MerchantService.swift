@@ -2,6 +2,7 @@ public import Environment
 public import Gateway
 import Payments
 public import Primitives
+public import Telemetry
 
 /// The merchants' API: takes requests, and answers each of them, whatever it holds.
 ///
@@ -23,7 +24,9 @@ public actor MerchantService {
     var knownKeys = KnownKeys()
     var callerLimits = CallerLimits()
     private var counters = RequestCounters()
-    private var requestsInFlight = 0
+    public private(set) var requestsInFlight = 0
+    private let duration: MetricRegistry.Histogram
+    private let tracer: Tracer?
     /// Idempotency keys whose ordered fault has happened: a retry goes well.
     var faultedKeys: Set<String> = []
 
@@ -35,8 +38,13 @@ public actor MerchantService {
         loop: any NodeLoop, gateway: any MerchantGateway, tokenizer: any CardTokenizer,
         directory: MerchantDirectory, guide: (any JurisdictionGuide)? = nil,
         webhooks: (any WebhookSender)? = nil, random: any RandomSource,
-        limits: MerchantAPILimits = MerchantAPILimits()
+        limits: MerchantAPILimits = MerchantAPILimits(), metrics: MetricRegistry = MetricRegistry(),
+        tracer: Tracer? = nil
     ) {
+        duration = metrics.histogram(
+            "sunny_api_request_seconds", "From a request's head to the API's answer.",
+            labels: "route")
+        self.tracer = tracer
         self.guide = guide
         self.webhooks = webhooks
         hasForeignMerchants =
@@ -72,6 +80,7 @@ public actor MerchantService {
         // At the latest: a request that is refused early never has its body read.
         defer { request.body.wipe() }
         if let page = Page(request) { return await show(page, request, exchange.deadline) }
+        if tracer != nil { exchange.timeline = Timeline(from: request.receivedAt) }
         let answer: Answer
         do throws(APIError) {
             guard requestsInFlight < limits.requestsInFlightMax else {
@@ -83,11 +92,41 @@ public actor MerchantService {
         } catch {
             answer = Answer(error)
         }
-        count(exchange.route?.endpoint.template, status: answer.status)
+        record(&exchange, status: answer.status)
         if let fault = exchange.fault, answer.replayOf == nil {
             return await spoiled(exchange.response(answer), by: fault)
         }
         return exchange.response(answer)
+    }
+
+    /// Ends a request in the metrics and in its trace.
+    private func record(_ exchange: inout Exchange, status: Int) {
+        let (route, now) = (
+            exchange.route?.endpoint.template ?? Route.unrecognizedTemplate, loop.now
+        )
+        count(route, status: status)
+        duration.observe(
+            microseconds: (now - exchange.request.receivedAt).wholeNanoseconds / 1000, route)
+        // A stranger must not fill the collector.
+        guard let tracer, let timeline = exchange.timeline,
+            exchange.merchant != nil || status >= 500
+        else { return }
+        let merchant = exchange.merchant.map { "\($0)" } ?? ""
+        if timeline.payment == nil {
+            timeline.payment = exchange.route.flatMap { PaymentID($0.id) }?.description
+        }
+        timeline.end(
+            route, at: now,
+            [
+                "http.response.status_code": "\(status)", "sunny.request": exchange.id,
+                "sunny.merchant": merchant,
+            ], isError: status >= 500)
+        let caller = exchange.request.header("traceparent").flatMap { TraceContext(header: $0) }
+        var context = tracer.context(
+            of: timeline.payment ?? exchange.id, below: caller, route: route, merchant: merchant)
+        context.isSampled = tracer.take(
+            timeline, as: context, parent: caller?.span, at: loop.wallTime)
+        exchange.trace = context
     }
 
     private func serve(_ exchange: inout Exchange) async throws(APIError) -> Answer {
@@ -97,6 +136,9 @@ public actor MerchantService {
         // Known before the authentication, so that rejections are counted by route too.
         exchange.route = Route(method: request.method, segments: segments)
         let caller = try await caller(of: request, until: exchange.deadline)
+        exchange.merchant = caller.merchant
+        exchange.timeline?.addWait(
+            "receive and authenticate", from: request.receivedAt, to: loop.now)
         guard let route = exchange.route else { throw RequestPath.unrecognized(request) }
         try callerLimits.take(caller, at: loop.now)
         try authorize(caller, for: route.endpoint)
@@ -138,6 +180,11 @@ struct Exchange: Sendable {
     var route: Route?
     /// What was ordered to go wrong.
     var fault: OrderedFault?
+    /// Nil until the caller is known.
+    var merchant: MerchantID?
+    /// Nil while traces are off.
+    var timeline: Timeline?
+    var trace: TraceContext?
 
     init(request: APIRequest, id: String, deadline: MonotonicInstant) {
         self.request = request
@@ -198,6 +245,7 @@ struct Exchange: Sendable {
         if let shouldRetry = answer.shouldRetry {
             list.append(("Stripe-Should-Retry", shouldRetry ? "true" : "false"))
         }
+        if let trace { list.append(("traceparent", trace.header)) }
         if let location = answer.location { list.append(("Location", location)) }
         return APIResponse(status: answer.status, headers: list, body: answer.body)
     }

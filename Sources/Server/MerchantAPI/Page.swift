@@ -1,4 +1,4 @@
-import COpenAPI
+import CDocuments
 import Environment
 import Gateway
 import Payments

@@ -4125,7 +4125,7 @@ components:
               payment_intent_authentication_failure, payment_intent_invalid_parameter,
               payment_intent_unexpected_state, processing_error, rate_limit, resource_missing,
               secret_key_required, setup_intent_authentication_failure,
-              setup_intent_unexpected_state, url_invalid
+              setup_intent_unexpected_state, url_invalid, duplicate_of_adopted_payment
             ]
         decline_code:
           type: string

@@ -19,11 +19,15 @@ public enum UnreadyReason: Hashable, Sendable {
     case vaultUnavailable(VaultError)
     /// A new member has not compared its keyring with a peer's.
     case keysUnconfirmed
+    /// The cluster was restored, and is not open yet.
+    case closed
+    case awaitsFounder(String)
 }
 
 extension Node {
     /// Empty while the node takes payments, and everything that was committed is in its replicas.
     public func unreadyReasons() async -> [UnreadyReason] {
+        if let awaitedFounder { return [.awaitsFounder(awaitedFounder)] }
         var reasons: [UnreadyReason] = []
         if let failure = await vault.failure { reasons.append(.vaultUnavailable(failure)) }
         if !cluster.maySeal { reasons.append(.keysUnconfirmed) }
@@ -40,6 +44,7 @@ extension Node {
         var behind: [GroupID] = []
         for host in await allHosts where await host.isBehind { behind.append(host.group) }
         if !behind.isEmpty { reasons.append(.behind(groups: behind)) }
+        if await cluster.isClosed { return reasons + [.closed] }
         let linkGaps = router.linkGaps()
         if !linkGaps.isEmpty { reasons.append(.noLink(linkGaps)) }
         return reasons

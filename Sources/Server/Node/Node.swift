@@ -1,7 +1,9 @@
+import Archive
 public import Cluster
 public import Environment
 package import Gateway
 import Journal
+import Keyring
 public import MerchantAPI
 public import Payments
 package import Primitives
@@ -27,7 +29,7 @@ public actor Node: LoopActor {
     nonisolated var links: LinkDirectory { router.links }
     private let writer: StateWriter
     private let journal: Journal
-    private let store: StateStore
+    let store: StateStore
     let hosts: [ShardHost]
     package let cluster: ClusterNode
     let keeper: TopologyKeeper
@@ -46,6 +48,19 @@ public actor Node: LoopActor {
     nonisolated let random: any RandomSource
     let onNotice: @Sendable (NodeNotice) -> Void
     var isStopping = false
+    package nonisolated let pages: PeerPages
+    let halt: any NodeHalt
+    let writeWorker: any BlockingWorker
+    /// Nil without a destination.
+    let backupOptions: BackupOptions?
+    package var backupRun: BackupRun?
+    /// Nil unless the node starts closed.
+    private let closedBy: RestoreMark?
+    private let restored: [AppliedState]
+    let hasRunShards: Bool
+    /// The founder whose restore is not compared yet.
+    var awaitedFounder: String?
+    static let sealerFact = "sealer"
 
     /// Recovers journal and state and puts the node together. Blocks: before the loop carries load.
     ///
@@ -72,6 +87,12 @@ public actor Node: LoopActor {
         let promises = try start.promises(in: log, of: seat)
         unmarked = start.unmarked
         covering = start.covering
+        (restored, closedBy) = (start.restored, stored.isClosed ? stored.restoreMark : nil)
+        hasRunShards = log.groups.contains {
+            $0.key.rawValue < configuration.shardCount && $0.value.lastIndex > 1
+        }
+        (halt, writeWorker) = (environment.halt, environment.writeWorker)
+        backupOptions = environment.archive.map { _ in configuration.backup }
         damagedShardCounts = (covering.count, start.recovering.count)
         journalStarts = start.configurations.keys.reduce(into: [:]) { starts, group in
             starts[group] = log.groups[group]?.compactedUpTo ?? 0
@@ -95,6 +116,7 @@ public actor Node: LoopActor {
             settings: SharedSettings(configuration),
             seed: environment.random.next())
         self.cluster = cluster
+        pages = PeerPages(cluster, mark: stored.restoreMark)
         let parts = HostParts(
             node: cluster, journal: journal, start: start, stored: stored, snapshots: snapshots,
             environment: environment)
@@ -119,9 +141,11 @@ public actor Node: LoopActor {
             links: configuration.links, options: configuration.gateway, cards: cards,
             webhooks: environment.webhooks.map {
                 WebhookParts(sender: $0, render: EventRendering.body)
-            }, exchange: environment.exchange, loop: environment.loop, network: environment.network,
+            }, exchange: environment.exchange,
+            archive: Self.archiveParts(configuration, environment), loop: environment.loop,
+            network: environment.network,
             random: environment.random,
-            metrics: GatewayMetrics(metrics),
+            metrics: GatewayMetrics(metrics, tracer: environment.tracer),
             home: { [cluster] in cluster.topology.rule(of: $0)?.home },
             onLinksOwned: { onNotice(.linksOwned(region: $0, term: $1)) },
             onNotice: { onNotice(.gateway($0)) })
@@ -141,7 +165,8 @@ public actor Node: LoopActor {
             guide: NodeGuide(
                 jurisdiction: configuration.jurisdiction, cluster: cluster,
                 hasOthers: configuration.hasOtherJurisdictions),
-            webhooks: environment.webhooks, random: environment.random, limits: configuration.api)
+            webhooks: environment.webhooks, random: environment.random, limits: configuration.api,
+            metrics: metrics, tracer: environment.tracer)
     }
 
     private let storedIndexes: [GroupID: LogIndex]
@@ -178,6 +203,22 @@ public actor Node: LoopActor {
         return sum
     }
 
+    private static func archiveParts(
+        _ configuration: NodeConfiguration, _ environment: NodeEnvironment
+    ) -> ArchiveParts? {
+        guard let (objects, logs, bases) = environment.archive else { return nil }
+        let keys = environment.vault.keys
+        return ArchiveParts(
+            objects: SealedStore(
+                objects: objects, cluster: configuration.backup.cluster, sealer: keys,
+                random: environment.random), logWorker: logs, baseWorker: bases,
+            state: environment.store, files: environment.fileSystem,
+            spool: configuration.dataDirectory + "/snapshots",
+            interval: configuration.backup.interval,
+            retention: Int64(configuration.keyPolicy.backupDays) * CivilDay.milliseconds,
+            keysInUse: { keys.keyring.versionsInUse }, halt: environment.halt)
+    }
+
     private static func prepareSnapshots(
         _ configuration: NodeConfiguration, _ environment: NodeEnvironment
     ) throws(NodeStartError) -> SnapshotStorage {
@@ -198,7 +239,6 @@ public actor Node: LoopActor {
     private static func refuseKey(
         _ log: RecoveredLog, _ environment: NodeEnvironment
     ) throws(NodeStartError) {
-        let sealerFact = "sealer"
         var own = ByteWriter()
         own.writeFixed(environment.sealer.fingerprint)
         do {
@@ -283,7 +323,17 @@ public actor Node: LoopActor {
 
     /// Joins the shards' elections, connects the links, and serves afterwards.
     public func start() async {
+        cluster.onLoop { [closedBy] in $0.isClosed = closedBy != nil }
+        let syncs = metrics.histogram(
+            "sunny_journal_sync_seconds", "From the write of a batch to the end of its sync.")
+        journal.onLoop {
+            $0.syncObserver = { syncs.observe(microseconds: $0.wholeNanoseconds / 1000) }
+        }
         // Ahead of everything that the groups write.
+        for position in restored {
+            journal.append(position.group, entries: [], hardState: HardState(term: position.term)) {
+            }
+        }
         for position in unmarked {
             journal.compact(
                 position.group, upTo: position.index, term: position.term,
@@ -310,14 +360,20 @@ public actor Node: LoopActor {
         await startVault()
         await keeper.start()
         await transfers.start()
-        await router.start()
+        await cluster.answer(for: ClusterNode.pageGroup, by: pages)
+        if closedBy == nil { await router.start() }
         await cluster.start()
+        if let closedBy { _ = Task { await self.startRestored(closedBy) } }
+        if let hours = backupOptions?.everyHours, hours > 0 {
+            _ = Task { await self.scheduleBackups(everyHours: hours) }
+        }
         _ = Task { await self.adoptFileAccounts() }
     }
 
     /// Signs off, writes everything back and syncs. Not needed for safety, only for a quick start.
     public func stop() async {
         isStopping = true
+        await router.stopArchiving()
         await cluster.prepareToStop()
         await rotation.stop()
         await handOver()

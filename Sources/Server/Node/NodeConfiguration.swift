@@ -21,6 +21,7 @@ public struct NodeConfiguration: Sendable {
     /// How often state is written back and synced.
     public var writing = StateWriter.Options()
     public var keyPolicy = KeyPolicy()
+    public var backup = BackupOptions()
     /// The versions of the cluster that this node supports.
     public var versions = SupportedVersions.current
     /// How long nodes may be away before the log entries that they lack are compacted.

@@ -4,6 +4,7 @@ public import Gateway
 public import Journal
 public import Primitives
 public import StateStore
+public import Telemetry
 
 /// An event of a node, for its log.
 public enum NodeNotice: Sendable {
@@ -18,6 +19,7 @@ public enum NodeNotice: Sendable {
     case stateDamaged(GroupID, what: String)
     case gateway(GatewayNotice)
     case vault(VaultNotice)
+    case backupEnded(id: String, failure: String?)
     /// The shard's state was repaired by a copy from this member.
     case stateRepaired(GroupID, from: MemberID)
 }
@@ -49,6 +51,11 @@ public struct NodeEnvironment: Sendable {
     public let webhooks: (any WebhookSender)?
     /// The folders of acquirers and banks.
     public let exchange: ExchangeParts?
+    /// The destination of backups, with a thread for logs and one for base copies.
+    public var archive:
+        (objects: any ObjectStore, logs: any BlockingWorker, bases: any BlockingWorker)?
+    /// Nil while traces are off.
+    public var tracer: Tracer?
     /// Called on the loop.
     public let onNotice: @Sendable (NodeNotice) -> Void
 

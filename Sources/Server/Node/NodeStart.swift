@@ -11,9 +11,15 @@ struct StoredShards: Sendable {
     private(set) var installed: [GroupID: InstalledState] = [:]
     /// The groups' members, where they are not the first ones.
     let configurations: [GroupID: [UInt8]]
+    /// Nil unless the cluster began with a restore.
+    let restoreMark: RestoreMark?
+    let isClosed: Bool
 
     init(_ store: StateStore) throws(StateStoreError) {
         configurations = try store.configurations()
+        restoreMark = try store.fact(RestoreMark.fact).flatMap { try? RestoreMark(encoded: $0) }
+        let opened = try store.fact(RestoreMark.openedFact)
+        isClosed = restoreMark != nil && opened == nil
         for state in try store.appliedStates() { applied[state.group] = state }
         for state in try store.installedStates() { installed[state.applied.group] = state }
     }
@@ -37,6 +43,8 @@ struct NodeStart {
     private(set) var unmarked: [AppliedState] = []
     /// The members of the groups where they start.
     private(set) var configurations: [GroupID: Configuration] = [:]
+    /// Restored states whose log has not begun: each is a snapshot without a mark.
+    private(set) var restored: [AppliedState] = []
     /// States that cover damage, in the order of their groups.
     private(set) var covering: [AppliedState] = []
 
@@ -47,7 +55,15 @@ struct NodeStart {
         }
         for group in shards + [ClusterNode.metaGroup] + links {
             configurations[group] = try Self.configuration(of: group, stored, seat)
-            let part = log.groups[group]
+            var part = log.groups[group]
+            if part == nil, stored.isClosed, let first = stored.installed[group]?.applied,
+                first.index == 1
+            {
+                part = RecoveredLog.Group(
+                    hardState: HardState(term: first.term), compactedUpTo: 0, compactedTerm: 0,
+                    entries: [])
+                restored.append(first)
+            }
             groups[group] = part
             let state = stored.applied[group]
             if let installed = stored.installed[group]?.applied, let part,

@@ -1,4 +1,5 @@
 public import Environment
+import Webhooks
 
 // How the values of a configuration file are written.
 
@@ -135,6 +136,20 @@ extension SocketAddress {
         case "0.0.0.0": !other.host.contains(":")
         case "localhost": ["127.0.0.1", "::1"].contains(other.host)
         default: false
+        }
+    }
+}
+
+extension ConfigurationSection {
+    func optionalPath(_ key: String, from folder: String) throws(CommandFailure) -> String? {
+        has(key) ? try path(key, from: folder) : nil
+    }
+
+    /// Nil without the key.
+    func url(_ key: String) throws(CommandFailure) -> String? {
+        guard has(key) else { return nil }
+        return try value(key, expecting: "a URL with http:// or https://") {
+            WebhookAddress($0) == nil ? nil : $0
         }
     }
 }

@@ -24,6 +24,15 @@ public indirect enum ConfigurationTree: Hashable, Sendable, Encodable {
         public let value: ConfigurationTree
     }
 
+    /// A mapping of the texts that are there, and of more.
+    static func texts(
+        _ texts: [(String, String?)], and more: KeyValuePairs<String, ConfigurationTree> = [:]
+    ) -> ConfigurationTree {
+        .mapping(
+            texts.compactMap { key, text in text.map { Pair(key: key, value: .text($0)) } }
+                + more.map(Pair.init))
+    }
+
     /// Lines of YAML, which the reader of configuration files takes.
     public var yaml: String { lines(0).joined(separator: "\n") }
 
@@ -128,6 +137,9 @@ extension NodeFile {
             let mode: ConfigurationTree = ["hold_period": .text(Self.text(period))]
             pairs.append(ConfigurationTree.Pair(key: "test_mode", value: mode))
         }
+        for case (let key, let tree?) in [
+            ("backup", backup?.tree), ("monitoring", monitoring?.tree), ("traces", traces?.tree),
+        ] { pairs.append(ConfigurationTree.Pair(key: key, value: tree)) }
         return .mapping(pairs)
     }
 
@@ -165,7 +177,9 @@ extension NodeFile {
         ]
         guard case .mapping(let pairs) = effective else { return effective }
         return .mapping(
-            pairs.map { ConfigurationTree.Pair(key: $0.key, value: own[$0.key] ?? $0.value) })
+            pairs.filter { $0.key != "monitoring" }.map {
+                ConfigurationTree.Pair(key: $0.key, value: own[$0.key] ?? $0.value)
+            })
     }
 
     /// Whose law holds in a region, as far as the file knows it; otherwise this node's.
@@ -385,7 +399,7 @@ extension NodeFile {
     }
 
     /// As the file writes times.
-    private static func text(_ duration: Duration) -> String {
+    static func text(_ duration: Duration) -> String {
         let parts = duration.components
         let milliseconds = parts.seconds * 1000 + parts.attoseconds / 1_000_000_000_000_000
         if milliseconds % 60_000 == 0 { return "\(milliseconds / 60_000)min" }

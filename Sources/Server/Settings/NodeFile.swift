@@ -1,6 +1,7 @@
 public import Cluster
 public import Environment
 import Gateway
+import Keyring
 import MerchantAPI
 public import Node
 public import NodeTLS
@@ -76,6 +77,9 @@ public struct NodeFile: Sendable {
     public let webhooks: Webhooks
     public let operators: Operators
     public let vault: VaultSetting
+    package let backup: BackupPart?
+    package let monitoring: MonitoringPart?
+    package let traces: TracePart?
     public let configuration: NodeConfiguration
     /// In the order of the file.
     public let merchants: [Merchant]
@@ -95,7 +99,8 @@ public struct NodeFile: Sendable {
             file: path, text: text,
             keys: [
                 "cluster", "environment", "node", "listen", "insecure_listen", "vault", "links",
-                "merchants", "fees", "test_mode", "webhooks", "operators", "banks",
+                "merchants", "fees", "test_mode", "webhooks", "operators", "banks", "backup",
+                "monitoring", "traces",
             ])
         let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
         let node = try root.section(
@@ -138,6 +143,15 @@ public struct NodeFile: Sendable {
             root, node, cluster.plan, merchants.entries, folder)
         configuration.gateway.balanceLimits = merchants.limits
         configuration.keyPolicy = vault.policy
+        backup = try BackupPart(
+            root, folder: folder, cluster: cluster.name, backupDays: vault.policy.backupDays)
+        configuration.backup = backup?.options ?? BackupOptions()
+        monitoring = try MonitoringPart(
+            root, folder: folder,
+            besides: [
+                httpAddress, adminAddress, https?.address, peerListener ?? cluster.plan.own.address,
+            ])
+        traces = try TracePart(root, folder: folder)
         self.configuration = configuration
     }
 

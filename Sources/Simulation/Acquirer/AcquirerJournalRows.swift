@@ -51,6 +51,9 @@ package enum AcquirerJournalRows {
             entry.trace?.description, entry.reference, entry.responseCode?.description,
             entry.at.milliseconds,
         ])
+        guard entry.direction == .received, let merchant = entry.merchant else { return }
+        try database.cachedStatement(sql: "INSERT INTO particulars VALUES (?, ?, ?, ?)").execute(
+            arguments: [database.lastInsertedRowID, merchant, entry.amount, entry.transmitted])
     }
 
     static func transactions(_ database: Database) throws -> [AcquirerTransaction] {

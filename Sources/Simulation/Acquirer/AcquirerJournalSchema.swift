@@ -16,6 +16,8 @@ import GRDB
 ///     -- transaction_id: what it changed or made; null when it was refused. Never changes.
 /// messages (sequence, direction, mti, terminal, stan, rrn, response_code, at)
 ///     -- Every message in and every answer that was to be sent out. Only appended to.
+/// particulars (sequence, merchant, amount, transmitted)
+///     -- DE 42, DE 4 and DE 7 of a message in. Older journals get the table when they open.
 /// ```
 ///
 /// Amounts are minor units of `currency`, the three digits of ISO 4217; times are milliseconds
@@ -28,6 +30,16 @@ enum AcquirerJournalSchema {
 
     /// Makes the tables in a new file and checks those of an old one.
     static func prepare(_ database: Database) throws {
+        try prepareFirstTables(database)
+        try database.execute(
+            sql: """
+                CREATE TABLE IF NOT EXISTS particulars (
+                    sequence INTEGER PRIMARY KEY, merchant TEXT, amount INTEGER, transmitted TEXT
+                ) STRICT
+                """)
+    }
+
+    private static func prepareFirstTables(_ database: Database) throws {
         let found = try Int64.fetchOne(database, sql: "PRAGMA user_version") ?? 0
         let tableCount = try Int64.fetchOne(
             database, sql: "SELECT count(*) FROM sqlite_schema")

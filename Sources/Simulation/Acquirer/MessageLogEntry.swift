@@ -21,10 +21,17 @@ public struct MessageLogEntry: Hashable, Sendable {
     /// DE 39; nil for requests and advices.
     public let responseCode: ResponseCode?
     public let at: Timestamp
+    /// DE 42, DE 4 and DE 7, which a restored gateway needs to adopt the message.
+    let merchant: String?
+    let amount: UInt64?
+    let transmitted: String?
 
     init(_ direction: Direction, _ message: Message, at: Timestamp) {
         self.direction = direction
         messageType = message.type
+        merchant = message.trimmedText(.merchant)
+        amount = message.number(.amount)
+        transmitted = message.transmissionTime?.description
         terminal = message.trimmedText(.terminal)
         trace = message.trace
         reference = message.trimmedText(.retrievalReferenceNumber)

@@ -5,7 +5,7 @@ public import Settings
 /// before anything is started.
 public enum ScenarioFile {
     /// More is no scenario but a soak test.
-    private static let durationMax = Duration.seconds(600)
+    private static let durationMax = Duration.seconds(3600)
     private static let stepCountMax = 50
     /// Payments a second with a spike. The simulator and one machine's processes take no more.
     private static let peakMax = 500

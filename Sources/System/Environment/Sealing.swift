@@ -15,6 +15,8 @@ public enum SealingUse: Hashable, Sendable {
     case entries(GroupID, term: Term, keyID: UInt32)
     /// The rows of a group's state, written by one life of a node.
     case rows(GroupID, life: UInt64)
+    /// One object of a backup, which draws its salt and its number.
+    case archive(salt: UInt64)
 }
 
 /// Makes the keys that the shards of a jurisdiction are sealed under. In a node, over its vault.

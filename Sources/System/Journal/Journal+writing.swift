@@ -82,6 +82,7 @@ extension Journal {
         case .durable(let report):
             phase = .idle
             count(report, gathering)
+            syncObserver?(loop.now - begun)
             if report.isReserveHeld {
                 accept()
             } else {

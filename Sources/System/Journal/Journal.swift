@@ -94,6 +94,9 @@ public actor Journal: LoopActor {
         return (journal, log)
     }
 
+    /// Gets the time of each batch, from its write to the end of its sync.
+    package var syncObserver: (@Sendable (Duration) -> Void)?
+
     /// Makes entries and hard state of a group durable, both in one batch.
     ///
     /// An entry replaces the group's entry of that index, and all behind it. The entries must be

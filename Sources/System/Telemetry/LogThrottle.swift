@@ -7,13 +7,17 @@ public struct LogThrottle<Key: Hashable & Sendable>: Sendable {
     private struct Past: Sendable {
         var toldAt: MonotonicInstant
         var heldBackCount: Int
+        var toldCount = 1
     }
 
     private let interval: Duration
+    private let burst: Int
     private var past: [Key: Past] = [:]
 
     /// - Precondition: there are few keys: they are kept for ever.
-    public init(interval: Duration) {
+    /// - Parameter burst: the lines of a key within one interval.
+    public init(interval: Duration, burst: Int = 1) {
+        self.burst = burst
         self.interval = interval
     }
 
@@ -21,6 +25,10 @@ public struct LogThrottle<Key: Hashable & Sendable>: Sendable {
     /// too.
     public mutating func admit(_ key: Key, at now: MonotonicInstant) -> Int? {
         if let found = past[key], now - found.toldAt < interval {
+            guard found.toldCount >= burst else {
+                past[key]!.toldCount += 1
+                return 0
+            }
             past[key]!.heldBackCount += 1
             return nil
         }

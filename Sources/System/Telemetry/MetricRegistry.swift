@@ -82,6 +82,23 @@ public final class MetricRegistry: Sendable {
         return Gauge(registry: self, name: name)
     }
 
+    /// Declares a metric with the values of this moment, in a registry that serves one reading.
+    public func report(_ name: String, _ help: String, by label: String, _ values: [String: Int]) {
+        var metric = Metric(
+            help: help, kind: name.hasSuffix("_total") ? .counter : .gauge,
+            labels: label.isEmpty ? [] : [label])
+        for (key, value) in values { metric.values[label.isEmpty ? [] : [key]] = Int64(value) }
+        declare(name, metric)
+    }
+
+    public func report(_ name: String, _ help: String, _ value: some BinaryInteger) {
+        report(name, help, by: "", ["": Int(clamping: value)])
+    }
+
+    public func report(_ name: String, _ help: String, _ isTrue: Bool) {
+        report(name, help, isTrue ? 1 : 0)
+    }
+
     /// Declares a histogram; `name` ends in `_seconds`.
     public func histogram(_ name: String, _ help: String, labels: String...) -> Histogram {
         declare(name, Metric(help: help, kind: .histogram, labels: labels))
@@ -101,23 +118,17 @@ public final class MetricRegistry: Sendable {
     }
 
     private func change(_ name: String, _ labels: LabelValues, _ body: (inout Int64) -> Void) {
-        metrics.withLock { metrics in
-            guard var metric = metrics.removeValue(forKey: name) else { return }
-            let key = metric.values.key(for: labels)
-            body(&metric.values[key, default: 0])
-            metrics[name] = metric
-        }
+        metrics.withLock { $0[name]?.values.change(labels, from: 0, body) }
     }
 
     private func observe(_ name: String, _ labels: LabelValues, _ microseconds: Int64) {
-        metrics.withLock { metrics in
-            guard var metric = metrics.removeValue(forKey: name) else { return }
-            let bounds = Self.bucketsMicroseconds
-            let bucket = bounds.firstIndex { microseconds <= $0 } ?? bounds.count
-            let key = metric.distributions.key(for: labels)
-            metric.distributions[key, default: Distribution()].counts[bucket] += 1
-            metric.distributions[key]?.sumMicroseconds += microseconds
-            metrics[name] = metric
+        let bounds = Self.bucketsMicroseconds
+        let bucket = bounds.firstIndex { microseconds <= $0 } ?? bounds.count
+        metrics.withLock {
+            $0[name]?.distributions.change(labels, from: Distribution()) {
+                $0.counts[bucket] += 1
+                $0.sumMicroseconds += microseconds
+            }
         }
     }
 
@@ -185,9 +196,11 @@ public final class MetricRegistry: Sendable {
 }
 
 extension Dictionary where Key == LabelValues {
-    /// The labels themselves, or `other` for each once the bound is reached.
-    fileprivate func key(for labels: LabelValues) -> LabelValues {
-        if self[labels] != nil || count < MetricRegistry.seriesCountMax { return labels }
-        return labels.map { _ in "other" }
+    /// Changes a series; a new one is `other` once the bound is reached.
+    fileprivate mutating func change(
+        _ labels: LabelValues, from first: @autoclosure () -> Value, _ body: (inout Value) -> Void
+    ) {
+        let fits = count < MetricRegistry.seriesCountMax || self[labels] != nil
+        body(&self[fits ? labels : labels.map { _ in "other" }, default: first()])
     }
 }

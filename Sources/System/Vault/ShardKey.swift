@@ -6,7 +6,7 @@ import Primitives
 ///
 ///     data key ── HKDF ──▶ shard key ── HKDF: the use ──▶ key of the use
 ///     use    = "entries" ‖ group u32 ‖ term u64 ‖ key id u32, or "rows" ‖ group u32 ‖ life u64,
-///              little-endian
+///              or "archive" ‖ salt u64, little-endian
 ///     sealed = AES-256-GCM(key of the use, nonce: 32 zero bits and the number, big-endian)
 ///              ‖ tag of 16 bytes
 ///
@@ -53,6 +53,9 @@ extension SealingUse {
             writer.writeRaw(Array("rows".utf8))
             writer.writeFixed(group.rawValue)
             writer.writeFixed(life)
+        case .archive(let salt):
+            writer.writeRaw(Array("archive".utf8))
+            writer.writeFixed(salt)
         }
         return writer.bytes
     }

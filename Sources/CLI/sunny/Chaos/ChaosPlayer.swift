@@ -14,6 +14,8 @@ struct ChaosPlayer: Sendable {
     let options: [String]
     var foreign: ForeignCluster?
     var isTraced = false
+    var oldRelease: String?
+    var metricsFile: String?
 
     private typealias Progress = @Sendable (Duration, String) -> Void
 
@@ -99,7 +101,11 @@ struct ChaosPlayer: Sendable {
     ) throws -> ChaosObservation {
         let trace: (@Sendable (String) -> Void)? =
             isTraced ? { @Sendable line in Console.print(line) } : nil
-        return try SimulatedChaos.run(scenario, onTraceLine: trace, onProgress: progress)
+        let scrapes = metricsFile.map { _ in SimulatedScrapes() }
+        let seen = try SimulatedChaos.run(
+            scenario, onTraceLine: trace, onProgress: progress, scrapes: scrapes)
+        if let metricsFile, let scrapes { try Files.write(scrapes.text, to: metricsFile) }
+        return seen
     }
 
     private func playWithProcesses(
@@ -113,7 +119,8 @@ struct ChaosPlayer: Sendable {
         defer { network.close() }
         let cluster =
             try foreign.map { try ProcessCluster(attachingTo: $0.folder) }
-            ?? ProcessCluster(scenario.cluster, in: place.folder, on: network)
+            ?? ProcessCluster(
+                scenario.cluster, in: place.folder, on: network, oldRelease: oldRelease)
         defer { cluster.rigging?.probe.close() }
         let chaos = try ProcessChaos(scenario, cluster)
         chaos.run.onProgress = progress
@@ -132,7 +139,7 @@ struct ChaosPlayer: Sendable {
             foreign?.arguments ?? (backend == .simulated ? [] : ["--backend", backend.rawValue])
         let words =
             ["sunny", "chaos", "run", scenario.path ?? scenario.name, "--seed", "\(scenario.seed)"]
-            + stage + options
+            + stage + options + (oldRelease.map { ["--old-release", $0] } ?? [])
         return words.map(Self.shellWord).joined(separator: " ")
     }
 

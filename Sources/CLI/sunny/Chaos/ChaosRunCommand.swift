@@ -73,6 +73,14 @@ struct ChaosRunCommand: ParsableCommand {
 
     @Flag(help: "Print every step of the simulated world. With one scenario only.")
     var trace = false
+    @Option(
+        help: "Another sunny, which nodes 1, 3, 5 and 7 run. Real processes only.",
+        completion: .file())
+    var oldRelease: String?
+    @Option(
+        help: "Write the nodes' metrics to this file. With one simulated scenario only.",
+        completion: .file())
+    var metrics: String?
 
     @OptionGroup var scenarios: ScenarioOption
     @OptionGroup var reports: ChaosReportOption
@@ -87,6 +95,13 @@ struct ChaosRunCommand: ParsableCommand {
         guard running.dir == nil || backend == nil && jobs == nil && !all else {
             throw ValidationError("--dir goes without --backend, --jobs and --all")
         }
+        guard oldRelease == nil || backend ?? .simulated != .simulated else {
+            throw ValidationError("--old-release goes with --backend proxy or host")
+        }
+        guard
+            metrics == nil
+                || names.count == 1 && backend ?? .simulated == .simulated && running.dir == nil
+        else { throw ValidationError("--metrics goes with one simulated scenario") }
         guard (1...64).contains(jobs ?? 1) else { throw ValidationError("--jobs takes 1 to 64") }
     }
 
@@ -100,7 +115,8 @@ struct ChaosRunCommand: ParsableCommand {
         }
         let player = ChaosPlayer(
             output: reports.output, backend: backend ?? (foreign == nil ? .simulated : .proxy),
-            options: scenarios.arguments, foreign: foreign, isTraced: trace)
+            options: scenarios.arguments, foreign: foreign, isTraced: trace, oldRelease: oldRelease,
+            metricsFile: metrics)
         try reports.report(try player.play(all ? player.possible(of: wanted) : wanted, jobs: jobs))
     }
 }

@@ -20,13 +20,14 @@ struct ClusterCommand: ParsableCommand {
             ClusterStatusCommand.self, ClusterMembersCommand.self, ClusterShardsCommand.self,
             ClusterTransferCommand.self, ClusterDrainCommand.self, ClusterRemoveCommand.self,
             ClusterJoinCommand.self, ClusterFlagsCommand.self, ClusterVersionCommand.self,
-            ClusterWaitCommand.self, ClusterOperatorCommand.self,
+            ClusterWaitCommand.self, ClusterOperatorCommand.self, ClusterUpgradeCommand.self,
+            ClusterRecoverCommand.self,
         ])
 }
 
 /// Names the node to ask.
 struct AdminOption: ParsableArguments {
-    @Option(help: "The admin address of the node to ask, such as 127.0.0.1:8081.")
+    @Option(help: "The node's admin address, such as 127.0.0.1:8081. [default: $SUNNY_ADMIN]")
     var admin: String?
 
     @Option(help: "The configuration file of the node to ask.", completion: .file())
@@ -43,9 +44,11 @@ struct AdminOption: ParsableArguments {
     var operatorFolder: String?
 
     func validate() throws {
-        guard [admin, config, dir].count(where: { $0 != nil }) == 1 else {
+        let count = [admin, config, dir].count { $0 != nil }
+        guard count == 1 || count == 0 && environmentValue("SUNNY_ADMIN") != nil else {
             throw ValidationError(
-                "name the node to ask: --admin HOST:PORT, --config FILE, or --dir DEMO")
+                "name the node to ask: --admin HOST:PORT, --config FILE, or --dir DEMO; "
+                    + "or set SUNNY_ADMIN")
         }
     }
 
@@ -68,9 +71,12 @@ struct AdminOption: ParsableArguments {
             }
             return address
         }
-        guard let admin, let argument = AddressArgument(argument: admin) else {
+        guard let text = admin ?? environmentValue("SUNNY_ADMIN"),
+            let argument = AddressArgument(argument: text)
+        else {
             throw CommandFailure(
-                .usage, "--admin must be an address", remedy: "such as 127.0.0.1:8081")
+                .usage, "\(admin == nil ? "SUNNY_ADMIN" : "--admin") must be an address",
+                remedy: "such as 127.0.0.1:8081")
         }
         return argument.address
     }
@@ -81,7 +87,10 @@ struct AdminOption: ParsableArguments {
     /// One of the node's admin pages.
     func page<Page: Decodable>(_ name: String) throws(CommandFailure) -> Page {
         let address = try address()
-        guard let answer = try? LocalHTTP.get("/admin/" + name, from: address) else {
+        guard
+            let answer = try? LocalHTTP.get(
+                "/admin/" + name, from: address, seconds: name == "cluster" ? 5 : 30)
+        else {
             throw noAnswer(address)
         }
         guard answer.status != 503 else {
@@ -104,12 +113,13 @@ struct AdminOption: ParsableArguments {
 
     /// Requests a change below one of the node's admin pages.
     func change(
-        _ name: String, _ query: String, remedy: String
+        _ name: String, _ query: String, body: String = "", remedy: String
     ) throws(CommandFailure) -> ChangeAnswer {
         let address = try address()
         let target = "/admin/\(name)/\(query)"
         let headers = try signature(of: target)
-        guard let answer = try? LocalHTTP.post(target, to: address, headers: headers) else {
+        guard let answer = try? LocalHTTP.post(target, to: address, headers: headers, body: body)
+        else {
             throw noAnswer(address)
         }
         let found = ChangeAnswer(String(decoding: answer.body, as: UTF8.self))
@@ -125,6 +135,13 @@ struct AdminOption: ParsableArguments {
                 remedy: answer.status == 401 ? OperatorFolder.remedy : remedy)
         }
         return found
+    }
+
+    /// A page of any node, by way of the asked one; nil when one of them does not give it.
+    func page(_ name: String, of node: String) -> [UInt8]? {
+        let answer = try? LocalHTTP.get(
+            "/admin/peer?" + PercentCoding.query([("node", node), ("page", name)]), from: address())
+        return answer?.status == 200 ? answer?.body : nil
     }
 
     /// Throws unless the cluster has a node of that name.
@@ -154,7 +171,7 @@ extension ClusterPage {
     }
 }
 
-struct ClusterStatusCommand: ParsableCommand {
+struct ClusterStatusCommand: WatchableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status", abstract: "Show the cluster's status, as one node sees it.",
         discussion: """
@@ -167,6 +184,7 @@ struct ClusterStatusCommand: ParsableCommand {
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
+    @OptionGroup var watching: WatchOption
 
     func run() throws {
         let page = try node.page()
@@ -175,7 +193,7 @@ struct ClusterStatusCommand: ParsableCommand {
     }
 }
 
-struct ClusterMembersCommand: ParsableCommand {
+struct ClusterMembersCommand: WatchableCommand {
     static let configuration = CommandConfiguration(
         commandName: "members", abstract: "List the nodes.",
         discussion: """
@@ -185,6 +203,7 @@ struct ClusterMembersCommand: ParsableCommand {
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
+    @OptionGroup var watching: WatchOption
 
     func run() throws {
         let page = try node.page()
@@ -192,7 +211,7 @@ struct ClusterMembersCommand: ParsableCommand {
     }
 }
 
-struct ClusterShardsCommand: ParsableCommand {
+struct ClusterShardsCommand: WatchableCommand {
     static let configuration = CommandConfiguration(
         commandName: "shards", abstract: "List the shards and their leaders.",
         discussion: """
@@ -202,6 +221,7 @@ struct ClusterShardsCommand: ParsableCommand {
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
+    @OptionGroup var watching: WatchOption
 
     func run() throws {
         let page = try node.page()

@@ -58,7 +58,9 @@ enum ClusterText {
             table.add(member.name, member.versions.map { "version \($0)" } ?? "not heard lately")
         }
         let version = page.version.map { "\($0)" } ?? "1"
-        let holder = page.heldBackBy.map { "; \($0) holds it back" } ?? ""
+        let holder =
+            page.heldBackBy.map { "; \($0) holds it back" }
+            ?? (page.isUpgrading ? "; held until sunny cluster upgrade --confirm" : "")
         return "the cluster works in version \(version)\(holder)\n\n\(table.text)"
     }
 

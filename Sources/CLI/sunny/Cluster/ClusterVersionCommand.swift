@@ -33,6 +33,8 @@ struct ClusterVersionCommand: ParsableCommand {
         if raise {
             _ = try node.change(
                 "version?raise=true", remedy: "sunny cluster version lists what the nodes support")
+            // A raised version ends the way back.
+            if try node.page().isUpgrading { try node.setUpgradeHold(false) }
         }
         let page = try node.page()
         let supported = page.members.reduce(into: [:]) { $0[$1.name] = $1.versions }

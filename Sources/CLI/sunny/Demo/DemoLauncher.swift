@@ -13,6 +13,8 @@ struct DemoLauncher: Sendable {
     let isSupervised: Bool
     /// Variables for the nodes' processes, by the nodes' ids.
     var environments: [String: [String: String]] = [:]
+    /// The programs of nodes that run another release.
+    var programs: [String: String] = [:]
 
     /// How long a start may take: a long journal is to be read.
     private static let startSecondsMax = 60
@@ -102,7 +104,8 @@ struct DemoLauncher: Sendable {
         Console.progress("starting \(id)")
         let process = try DemoProcess.start(
             id, ["node", "--config", configuration] + supervision(ports),
-            mark: configuration, log: folder.log(of: id), environment: environments[id] ?? [:])
+            mark: configuration, log: folder.log(of: id), environment: environments[id] ?? [:],
+            program: programs[id])
         onSpawn(process.pid)
         let addresses = try waitForAddresses(of: process, ports)
         guard let http = addresses["http"], let https = addresses["https"],

@@ -14,7 +14,7 @@ struct DemoProcess: Sendable {
     /// the terminal reaches this process only. Output goes to the end of `log`.
     static func start(
         _ id: String, _ arguments: [String], mark: String, log: String,
-        environment added: [String: String] = [:]
+        environment added: [String: String] = [:], program: String? = nil
     ) throws(CommandFailure) -> DemoProcess {
         var actions = posix_spawn_file_actions_t()
         posix_spawn_file_actions_init(&actions)
@@ -33,7 +33,7 @@ struct DemoProcess: Sendable {
         posix_spawnattr_setflags(
             &attributes, Int16(newSession | POSIX_SPAWN_SETSIGMASK))
         // The link of the child itself: it works even after the file has been replaced by a build.
-        let program = "/proc/self/exe"
+        let program = program ?? "/proc/self/exe"
         let name = Files.absolute(program)
         let environment = ProcessInfo.processInfo.environment.merging(added) { $1 }
             .map { "\($0.key)=\($0.value)" }

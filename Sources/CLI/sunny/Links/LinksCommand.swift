@@ -18,7 +18,7 @@ struct LinksCommand: ParsableCommand {
         ])
 }
 
-struct LinksListCommand: ParsableCommand {
+struct LinksListCommand: WatchableCommand {
     static let configuration = CommandConfiguration(
         commandName: "list", abstract: "Show the links of every region.",
         discussion: """
@@ -31,6 +31,7 @@ struct LinksListCommand: ParsableCommand {
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
+    @OptionGroup var watching: WatchOption
 
     func run() throws {
         let page = try node.links()

@@ -2,7 +2,9 @@ import AdminPages
 import ArgumentParser
 import Cluster
 import Gateway
+import Glibc
 import HSM
+import MerchantAPI
 import Node
 import NodeTLS
 import Settings
@@ -18,7 +20,7 @@ struct ConfigCommand: ParsableCommand {
               sunny config check ClusterConfigs/single.yaml
               sunny config show ClusterConfigs/single.yaml
             """,
-        subcommands: [ConfigCheckCommand.self, ConfigShowCommand.self])
+        subcommands: [ConfigCheckCommand.self, ConfigShowCommand.self, ConfigExampleCommand.self])
 }
 
 struct ConfigCheckCommand: ParsableCommand {
@@ -34,7 +36,7 @@ struct ConfigCheckCommand: ParsableCommand {
             something is wrong.
             """)
 
-    @Argument(help: "The file.", completion: .file())
+    @Argument(help: "The file, or - for standard input.", completion: .file())
     var file: String
 
     @Flag(help: "Skip the certificate, on another machine than the node's.")
@@ -94,6 +96,7 @@ struct ConfigCheckCommand: ParsableCommand {
             }
         }
         try require(.write, node.configuration.dataDirectory)
+        _ = try node.monitoring?.tokenFile.flatMap { Files.exists($0) ? $0 : nil }.map(Files.token)
     }
 
     private static func text(_ found: Findings) -> String {
@@ -117,7 +120,7 @@ struct ConfigShowCommand: ParsableCommand {
             Paths are as the node opens them. Digests of keys are printed as ***. The text is YAML.
             """)
 
-    @Argument(help: "The file.", completion: .file())
+    @Argument(help: "The file, or - for standard input.", completion: .file())
     var file: String
 
     @OptionGroup var output: OutputOption
@@ -128,10 +131,40 @@ struct ConfigShowCommand: ParsableCommand {
     }
 }
 
+struct ConfigExampleCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "example",
+        abstract: "Print the configuration of a single node, with every key explained.",
+        discussion: """
+            EXAMPLE:
+              sunny config example >node.yaml
+              sunny config example | sunny config check -
+            """)
+
+    @OptionGroup var output: OutputOption
+
+    func run() {
+        output.tell(["yaml": exampleConfiguration], String(exampleConfiguration.dropLast()))
+    }
+}
+
 /// Reads a configuration file from the disk.
 enum ConfigurationFile {
+    /// More than a configuration may have, for an endless input.
+    private static let inputByteCountMax = 64 << 20
+
+    private static func standardInput() -> [UInt8]? {
+        var (bytes, buffer) = ([UInt8](), [UInt8](repeating: 0, count: 64 << 10))
+        while bytes.count < inputByteCountMax {
+            let count = Glibc.read(STDIN_FILENO, &buffer, buffer.count)
+            guard count > 0 else { return count == 0 ? bytes : nil }
+            bytes += buffer[..<count]
+        }
+        return nil
+    }
+
     static func read(_ path: String) throws(CommandFailure) -> NodeFile {
-        guard let bytes = Files.read(path) else {
+        guard let bytes = path == "-" ? standardInput() : Files.read(path) else {
             if let missing = Permissions.missing(.read, path) {
                 throw CommandFailure(
                     .badConfiguration, missing.what, at: path, remedy: missing.remedy)

@@ -68,6 +68,7 @@ extension NodeProcess {
             logger.info("listening", metadata: ["for": "peers", "at": "\(address)"])
             warnOfCertificate()
         }
+        await node.pages.use { await peerPage($0) }
         await node.start()
     }
 

@@ -1,4 +1,5 @@
 import AdminPages
+import CProcess
 import Cluster
 import Environment
 import Gateway
@@ -21,7 +22,10 @@ struct NodeProcess: Sendable {
     let loop: UVLoop
     let node: Node
     let metrics: MetricRegistry
+    /// Nil while traces are off.
+    let tracer: Tracer?
     let logger: Logger
+    let started = CivilClock.now
     /// Nil for a node that is alone, as `connections`.
     let channels: TLSChannels?
     let connections: PeerConnections?
@@ -58,8 +62,13 @@ struct NodeProcess: Sendable {
         }
         self.lock = lock
         let vault = try VaultFiles.open(file)
+        sunny_allow_paced_writes()
         store = try Self.openStore(folder)
         metrics = MetricRegistry()
+        tracer = file.traces.map { Tracer($0.sampling, seed: SystemRandom().next()) }
+        let objects = try file.backup?.open()
+        // They are not joined at the end: a bucket may hang, and an object is whole or absent.
+        let archivists: [WorkerThread]
         do {
             let loop = try UVLoop(name: "node")
             try loop.start()
@@ -70,6 +79,13 @@ struct NodeProcess: Sendable {
                 "journal", "state writer", "state reader", "vault", "snapshots", "folders",
             ].map {
                 try WorkerThread(name: $0, loop: loop, yields: $0 == "state writer")
+            }
+            workers[1].submit {
+                sunny_pace_writes_of_this_thread()
+            } then: { _ in
+            }
+            archivists = try (objects == nil ? [] : ["archive", "backup"]).map {
+                try WorkerThread(name: $0, loop: loop, yields: $0 == "backup")
             }
             certificateWorker =
                 file.credentials?.signer == nil
@@ -89,7 +105,7 @@ struct NodeProcess: Sendable {
             logger: logger)
         let notices = NoticeLog(logger, loop: loop)
         let webhooks = try Self.makeWebhookSender(file)
-        let environment = NodeEnvironment(
+        var environment = NodeEnvironment(
             loop: loop, network: network, connections: connections, fileSystem: PosixFileSystem(),
             journalWorker: workers[0], writeWorker: workers[1], readWorker: workers[2],
             snapshotWorker: workers[4],
@@ -98,6 +114,8 @@ struct NodeProcess: Sendable {
             halt: ProcessHalt(), webhooks: webhooks,
             exchange: ExchangeParts(files: PosixExchange(), worker: workers[5], loop: loop),
             onNotice: { notices.tell($0) })
+        environment.archive = objects.map { ($0, archivists[0], archivists[1]) }
+        environment.tracer = tracer
         do throws(NodeStartError) {
             node = try Node(file.configuration, seat, in: environment, metrics: metrics)
         } catch {

@@ -11,7 +11,7 @@ import Settings
 import Synchronization
 import Transport
 
-/// A node that serves: its two listeners in front of it, from the first address to the last answer.
+/// A node that serves: its listeners in front of it, from the first address to the last answer.
 final class NodeService: Sendable {
     private let process: NodeProcess
     private let group: ServiceGroup
@@ -27,10 +27,16 @@ final class NodeService: Sendable {
         self.process = process
         self.logger = logger
         let https = process.file.https
-        let names: Set = https == nil ? ["http", "admin"] : ["http", "https", "admin"]
+        var names: Set = https == nil ? ["http", "admin"] : ["http", "https", "admin"]
+        let monitoring = try process.file.monitoring.map(Self.listener)
+        if monitoring != nil { names.insert("monitoring") }
+        try process.startExport()
         let addresses = BoundAddresses(names: names) { bound in
             for (name, address) in bound.sorted(by: { $0.key > $1.key }) {
-                let scheme = name == "https" ? "https" : "http"
+                let hasTLS =
+                    name == "https"
+                    || name == "monitoring" && monitoring?.options.certificate != nil
+                let scheme = hasTLS ? "https" : "http"
                 logger.info(
                     "listening", metadata: ["for": "\(name)", "at": "\(scheme)://\(address)"])
             }
@@ -46,9 +52,10 @@ final class NodeService: Sendable {
                 options: options, role: .merchants(endpoint),
                 allowsInsecure: process.file.allowsInsecure, logger: logger
             ) { addresses.add("http", $0) }
+            let pages = Self.adminEndpoint(process)
             let administration = try IngressServer(
                 options: .forOperators(process.file.adminAddress),
-                role: .administration(Self.adminEndpoint(process)), logger: logger
+                role: .administration(pages), logger: logger
             ) { addresses.add("admin", $0) }
             var services = [administration, merchants]
             if let https, let certificate = process.ingressCertificate {
@@ -59,6 +66,13 @@ final class NodeService: Sendable {
                     try IngressServer(
                         options: secured, role: .merchants(endpoint), logger: logger
                     ) { addresses.add("https", $0) })
+            }
+            if let (options, token) = monitoring {
+                services.append(
+                    try IngressServer(
+                        options: options, role: .monitoring(pages, token: token),
+                        allowsInsecure: true, logger: logger
+                    ) { addresses.add("monitoring", $0) })
             }
             // Shut down from the last to the first.
             var configuration = ServiceGroupConfiguration(
@@ -122,120 +136,27 @@ final class NodeService: Sendable {
         Task { [group] in await group.triggerGracefulShutdown() }
     }
 
+    private static func listener(_ part: MonitoringPart) throws(CommandFailure) -> (
+        options: IngressOptions, token: [UInt8]?
+    ) {
+        var options = IngressOptions.forOperators(part.address)
+        if let certificate = part.certificate, let key = part.key {
+            do throws(IngressCertificate.Failure) {
+                options.certificate = try IngressCertificate(
+                    certificate: certificate, key: key, clientAuthorities: part.clientAuthorities)
+            } catch {
+                throw CommandFailure(
+                    .badConfiguration, "\(error)", remedy: "look at the files under monitoring")
+            }
+        }
+        return (options, try part.tokenFile.map(Files.token).map { Array($0.utf8) })
+    }
+
     private static func merchantEndpoint(_ process: NodeProcess) -> MerchantEndpoint {
         MerchantEndpoint(
             service: process.node.service, now: { [loop = process.loop] in loop.now },
             metrics: process.metrics)
     }
-
-    private static func adminEndpoint(_ process: NodeProcess) -> AdminEndpoint {
-        let file = process.file
-        let desk = OperatorDesk(
-            node: process.node,
-            gate: OperatorGate(
-                cluster: file.clusterName, node: file.configuration.name,
-                authorities: file.operators.authorities, now: { CivilClock.now }),
-            isRequired: file.operators.areRequired)
-        return AdminEndpoint(
-            metrics: process.metrics,
-            supplement: { await NodeMetricsText.text(process.served) },
-            lagNanoseconds: { [loop = process.loop] in loop.lagNanoseconds },
-            unreadyReasons: { [node = process.node] in
-                ReadinessText.lines(await node.unreadyReasons())
-            },
-            dumps: [
-                "/admin/payments": { [node = process.node] in
-                    guard let lines = await node.paymentLines({ JSON.line(PaymentRecord($0)) })
-                    else { return nil }
-                    return { await lines.next() }
-                },
-                "/admin/payouts": { [node = process.node] in
-                    guard let lines = await node.payoutLines({ JSON.line(PayoutRecord($0)) }) else {
-                        return nil
-                    }
-                    return { await lines.next() }
-                },
-            ],
-            sections: [
-                "cluster": .init(
-                    page: { _ in Array((JSON.text(await ClusterPage(process.served)) + "\n").utf8)
-                    },
-                    change: { [node = process.node] request in
-                        guard let change = ClusterChange(request.name, request.parameters) else {
-                            return noSuchChange
-                        }
-                        return await desk.change(AdminChange(request), .open) {
-                            let (status, text) = await change.perform(on: node)
-                            return (status, text, nil)
-                        }
-                    }),
-                "links": .init(
-                    page: { [node = process.node] _ in
-                        Array((JSON.text(await LinksPage(node)) + "\n").utf8)
-                    },
-                    change: { [node = process.node] request in
-                        guard let change = LinkRequest(request.name, request.parameters) else {
-                            return noSuchChange
-                        }
-                        return await desk.change(AdminChange(request), .open) {
-                            let (status, text) = await change.perform(on: node)
-                            return (status, text, nil)
-                        }
-                    }),
-                "merchants": .init(
-                    page: { [node = process.node] _ in
-                        await MerchantsPage(node).map { Array((JSON.text($0) + "\n").utf8) }
-                    },
-                    change: { [node = process.node] request in
-                        guard let change = MerchantChange(request.name, request.parameters) else {
-                            return noSuchChange
-                        }
-                        return await desk.change(AdminChange(request), .named) {
-                            await change.perform(on: node)
-                        }
-                    }),
-                "vault": .init(
-                    page: { [node = process.node] _ in
-                        Array((JSON.text(VaultPage(await node.vaultStatus())) + "\n").utf8)
-                    },
-                    change: { [node = process.node] request in
-                        guard let change = VaultChange(request.name, request.parameters) else {
-                            return noSuchChange
-                        }
-                        return await desk.change(AdminChange(request), .named) {
-                            let (status, text) = await change.perform(on: node)
-                            return (status, text, nil)
-                        }
-                    }),
-                "settlement": .init(
-                    page: {
-                        await SettlementPage(process.node, $0).map {
-                            Array((JSON.text($0) + "\n").utf8)
-                        }
-                    },
-                    change: { request in
-                        await desk.change(AdminChange(request), .named) {
-                            await SettlementChange.perform(
-                                request.name, request.parameters, on: process.node)
-                        }
-                    }),
-                "payout-plan": .init(page: {
-                    await PayoutPlanPage(process.node, $0).map {
-                        Array((JSON.text($0) + "\n").utf8)
-                    }
-                }),
-                "payment": .init(page: { [node = process.node] parameters in
-                    await PaymentStories(parameters, node).map {
-                        Array((JSON.text($0) + "\n").utf8)
-                    }
-                }),
-                "audit": .init(page: { _ in
-                    await AuditPage(process.served).map { Array((JSON.text($0) + "\n").utf8) }
-                }),
-            ])
-    }
-
-    private static let noSuchChange = (400, "no such change, or a parameter is missing\n")
 
     /// The lifecycle library logs each step; the important ones are logged here.
     private static func quiet(_ logger: Logger) -> Logger {
@@ -255,15 +176,6 @@ final class NodeService: Sendable {
                 .unavailable, "\(error)",
                 remedy: "name another address under listen, or end the process that has this one")
         }
-    }
-}
-
-extension AdminChange {
-    fileprivate init(_ request: AdminEndpoint.Section.Request) {
-        self.init(
-            target: request.target, name: request.name, parameters: request.parameters,
-            certificate: request.header(OperatorProof.certificateHeader),
-            signature: request.header(OperatorProof.signatureHeader))
     }
 }
 

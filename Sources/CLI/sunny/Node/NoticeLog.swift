@@ -43,6 +43,10 @@ final class NoticeLog: Sendable {
             tell(notice)
         case .vault(let notice):
             tell(notice)
+        case .backupEnded(let id, nil):
+            logger.info("backup completed", metadata: ["backup": "\(id)"])
+        case .backupEnded(let id, let reason?):
+            logger.error("backup failed", metadata: ["backup": "\(id)", "reason": "\(reason)"])
         case .stateDamaged(let group, let what):
             logger.error(
                 "stored state damaged; fetching a copy from a peer",
@@ -125,6 +129,9 @@ final class NoticeLog: Sendable {
             logger.error(
                 "outgoing file not written",
                 metadata: ["source": "\(source)", "reason": "\(reason)"])
+        case .archiveFailed(let reason):
+            guard failures.withLock({ $0.admit("archive", at: loop.now) }) != nil else { return }
+            logger.error("log not archived", metadata: ["reason": "\(reason)"])
         case .endpointDisabled(let endpoint, let merchant):
             logger.warning(
                 "webhook endpoint disabled after days of failures",

@@ -149,6 +149,23 @@ struct PaymentsExplainCommand: ParsableCommand {
             of \(payment.merchant), \(payment.isLive ? "live" : "test") mode
 
             \(table.text)\(cut)
-            """
+            """ + (payment.traces ?? []).map { "\n\n" + text($0) }.joined()
+    }
+
+    private static func text(_ trace: TraceStory) -> String {
+        func time(_ microseconds: Int64) -> String {
+            "\(microseconds / 1000).\(microseconds / 100 % 10) ms"
+        }
+        var table = TextTable("FROM", "TOOK", "NODE", "SPAN")
+        for span in trace.spans {
+            let words =
+                [span.name] + (span.isError ? ["FAILED"] : [])
+                + span.facts.map { $0.replacing("sunny.", with: "") }
+            table.add(
+                time(span.startMicroseconds), time(span.microseconds), span.node,
+                String(repeating: "  ", count: span.depth) + words.joined(separator: " "))
+        }
+        return "trace \(trace.traceId), \(CivilText.text(Timestamp(milliseconds: trace.begun)))\n"
+            + table.text
     }
 }

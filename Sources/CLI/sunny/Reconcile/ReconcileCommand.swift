@@ -18,7 +18,7 @@ struct ReconcileCommand: ParsableCommand {
               sunny reconcile --admin 127.0.0.1:8081 --journal acquirer=acquirer.sqlite
 
             Of a demo, or of any nodes and acquirers; nodes that hold only some of the shards have \
-            to be named all, with an --admin each. Changes nothing.
+            to be named all, with an --admin each. Changes nothing, except with --adopt.
 
             Exit code 0 when all sides say the same; 1 when they contradict each other anywhere \
             (a break); 75 when they do not, and payments are still in flight after --wait; 69 when \
@@ -48,7 +48,25 @@ struct ReconcileCommand: ParsableCommand {
     @Option(help: "How many seconds to wait for requests in flight.")
     var wait = 60
 
-    func validate() throws {
+    @Flag(help: "Take over what has happened since a restore, and open the cluster.")
+    var adopt = false
+    @Flag(help: "Open it even though some of that does not fit.")
+    var acceptConflicts = false
+    @Option(
+        name: .customLong("operator"),
+        help: "For --adopt, the folder with your certificate. [default: $SUNNY_OPERATOR]",
+        completion: .directory)
+    var operatorFolder: String?
+
+    mutating func validate() throws {
+        guard adopt || !acceptConflicts else {
+            throw ValidationError("--accept-conflicts goes with --adopt")
+        }
+        if dir == nil, admin.isEmpty,
+            let usual = environmentValue("SUNNY_ADMIN").flatMap(AddressArgument.init)
+        {
+            admin = [usual]
+        }
         guard (0...3600).contains(wait) else {
             throw ValidationError("--wait takes 0 to 3600 seconds")
         }
@@ -63,6 +81,7 @@ struct ReconcileCommand: ParsableCommand {
     func run() throws {
         let sides = try sides()
         let end = CivilClock.now.advanced(byMilliseconds: Int64(wait) * 1000)
+        if adopt { return try adopt(sides, until: end) }
         var report = try compare(sides, until: end)
         // Work in flight resolves by itself; a break may exist only for a moment.
         while report.verdict != .balanced, CivilClock.now < end {
@@ -88,6 +107,31 @@ struct ReconcileCommand: ParsableCommand {
         case .inFlight: throw ExitCode(ExitStatus.tryAgain.rawValue)
         case .broken: throw ExitCode(ExitStatus.failed.rawValue)
         }
+    }
+
+    private func adopt(_ sides: Sides, until end: Timestamp) throws {
+        let node = try AdminOption.parse(
+            (dir.map { ["--dir", $0] } ?? ["--admin", "\(admin[0].address)"])
+                + (operatorFolder.map { ["--operator", $0] } ?? []))
+        let report: Adoption.Report
+        do {
+            var adoption = try Adoption(
+                node, acquirers: sides.journals.map(AdoptionJournal.init),
+                banks: sides.banks.map(AdoptionJournal.init))
+            report = try adoption.run(acceptsConflicts: acceptConflicts) {
+                try compare(sides, until: end).breaks.filter { $0.kind == .missingWithUs }.map {
+                    "\($0.acquirer) \($0.reference): \($0.detail)"
+                }
+            }
+        } catch {
+            throw error as? CommandFailure
+                ?? CommandFailure(
+                    .unavailable, "a journal cannot be read: \(error)",
+                    remedy:
+                        "name the files that sunny acquirer and sunny bank of this release write")
+        }
+        output.tell(report, report.text)
+        guard report.isOpen else { throw ExitCode(ExitStatus.failed.rawValue) }
     }
 
     private static let pauseMicroseconds: UInt32 = 500_000

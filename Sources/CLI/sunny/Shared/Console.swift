@@ -10,6 +10,11 @@ enum Console {
 
     static func complain(_ line: String) { write(line + "\n", to: STDERR_FILENO) }
 
+    /// Empties the screen, where standard output is one.
+    static func clear() {
+        if isatty(STDOUT_FILENO) == 1 { write("\u{1B}[H\u{1B}[J", to: STDOUT_FILENO) }
+    }
+
     /// Prints progress while a person waits.
     static func progress(_ line: String) {
         if isInteractive { complain(line) }
@@ -63,5 +68,27 @@ struct TextTable {
             }
             return cells.joined(separator: "  ")
         }.joined(separator: "\n")
+    }
+}
+
+/// A variable of the environment; nil for an empty one too.
+func environmentValue(_ name: String) -> String? {
+    getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
+}
+
+/// Counts the bytes of long work, and tells a person who waits once a second.
+struct ByteProgress {
+    private(set) var count = 0
+    private var toldAt = ContinuousClock.now
+
+    mutating func add(_ more: Int, _ what: @autoclosure () -> String) {
+        count += more
+        guard ContinuousClock.now - toldAt >= .seconds(1) else { return }
+        toldAt = .now
+        Console.progress("\(what()): \(Self.text(count))")
+    }
+
+    static func text(_ count: Int) -> String {
+        count < 10_000_000 ? "\((count + 999) / 1000) kB" : "\(count / 1_000_000) MB"
     }
 }

@@ -10,6 +10,21 @@ enum Files {
         FileManager.default.contents(atPath: path).map { Array($0) }
     }
 
+    /// The one word in a file, which goes into a header.
+    static func token(in path: String) throws(CommandFailure) -> String {
+        let words = String(decoding: read(path) ?? [], as: UTF8.self).split {
+            $0.isWhitespace || $0 == "\u{FEFF}"
+        }
+        guard words.count == 1, words[0].count >= 16,
+            words[0].utf8.allSatisfy({ (0x21...0x7E).contains($0) })
+        else {
+            throw CommandFailure(
+                .badConfiguration, "there is no readable token of at least 16 characters", at: path,
+                remedy: "make one: openssl rand -hex 32")
+        }
+        return String(words[0])
+    }
+
     static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
     /// The names in a folder, sorted.

@@ -2,6 +2,8 @@ import AdminPages
 import ArgumentParser
 import Logging
 import Primitives
+import Synchronization
+import Telemetry
 
 /// How a log is written.
 enum LogFormat: String, ExpressibleByArgument, CaseIterable {
@@ -33,25 +35,34 @@ struct LineLog: LogHandler {
         set { metadata[key] = newValue }
     }
 
+    /// The last lines of this process, for `sunny logs`.
+    private static let recent = Mutex(Ring<LogLine>(countMax: 10_000))
+    /// By the place in the code. Writing blocks the caller, which may be the node's loop.
+    private static let flood = Mutex(LogThrottle<String>(interval: .seconds(1), burst: 200))
+    private static let begun = (instant: ContinuousClock.now, name: time())
+
     func log(event: LogEvent) {
-        var fields = metadata.merging(event.metadata ?? [:]) { _, new in new }
-        let process = fields.removeValue(forKey: "process").map { "\($0)" } ?? ""
-        let time = Self.time()
-        let sorted = fields.sorted { $0.key < $1.key }
-        let line: String
-        switch format {
-        case .text:
-            let pairs = sorted.map { " \($0.key)=\($0.value)" }.joined()
-            line = "\(time) \(event.level) \(process): \(event.message)\(pairs)"
-        case .json:
-            var object = [
-                "time": time, "level": "\(event.level)", "process": process,
-                "message": "\(event.message)",
-            ]
-            for (key, value) in sorted where object[key] == nil { object[key] = "\(value)" }
-            line = String(decoding: JSON.line(object), as: UTF8.self)
+        let now = MonotonicInstant(nanoseconds: 0) + (ContinuousClock.now - Self.begun.instant)
+        guard
+            let heldBack = Self.flood.withLock({ $0.admit("\(event.file):\(event.line)", at: now) })
+        else { return }
+        var fields = metadata.merging(event.metadata ?? [:]) { _, new in new }.mapValues { "\($0)" }
+        if heldBack > 0 { fields["not_logged"] = "\(heldBack)" }
+        let process = fields.removeValue(forKey: "process") ?? ""
+        let line = LogLine(
+            time: Self.time(), level: "\(event.level)", process: process,
+            message: "\(event.message)", fields: fields)
+        Self.recent.withLock { $0.append(line) }
+        Console.complain(line.text(format))
+    }
+
+    /// - Parameter number: of the first line; a negative one counts from the end.
+    static func page(from number: Int) -> LogPage {
+        let page = recent.withLock {
+            $0.page(from: number < 0 ? $0.next + number : number, count: LogPage.lineCountMax)
         }
-        Console.complain(line)
+        return LogPage(
+            begun: begun.name, lines: page.elements, next: page.next, lostCount: page.lostCount)
     }
 
     /// As ISO 8601 has it, in milliseconds.
@@ -68,4 +79,36 @@ struct LineLog: LogHandler {
         let digits = String(number)
         return String(repeating: "0", count: max(0, width - digits.count)) + digits
     }
+}
+
+struct LogLine: Codable {
+    let time: String
+    let level: String
+    let process: String
+    let message: String
+    let fields: [String: String]
+
+    func text(_ format: LogFormat) -> String {
+        switch format {
+        case .text:
+            "\(time) \(level) \(process): \(message)"
+                + fields.sorted(by: <).map { " \($0)=\($1)" }.joined()
+        case .json:
+            String(
+                decoding: JSON.line(
+                    fields.merging([
+                        "time": time, "level": level, "process": process, "message": message,
+                    ]) { $1 }), as: UTF8.self)
+        }
+    }
+}
+
+struct LogPage: Codable {
+    static let lineCountMax = 1000
+
+    /// Differs between the starts of a node, each of which counts from 0.
+    let begun: String
+    let lines: [LogLine]
+    let next: Int
+    let lostCount: Int
 }

@@ -20,14 +20,13 @@ enum LocalHTTP {
         try exchange("GET", path, "", with: address, seconds: seconds)
     }
 
-    /// Without a body. A node needs up to ten seconds to find that a change cannot be decided, and
+    /// A node needs up to ten seconds to find that a change cannot be decided, and
     /// as long to find that it cannot be logged: the timeout is longer.
     static func post(
-        _ path: String, to address: SocketAddress, headers: [(name: String, value: String)] = []
+        _ path: String, to address: SocketAddress, headers: [(name: String, value: String)] = [],
+        body: String = ""
     ) throws(Failure) -> Answer {
-        let fields = headers.map { "\($0.name): \($0.value)\r\n" }.joined()
-        return try exchange(
-            "POST", path, "Content-Length: 0\r\n" + fields, with: address, seconds: 25)
+        try call("POST", path, body, to: address, headers: headers)
     }
 
     /// A request of a merchant's program, with a body as of a form.

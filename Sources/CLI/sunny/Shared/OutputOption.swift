@@ -21,7 +21,7 @@ struct OutputOption: ParsableArguments {
     }
 
     @Option(
-        name: .customLong("output"),
+        name: [.customShort("o"), .customLong("output")],
         help: "The output format, also of errors: text or json.")
     var format = Format.text
 
@@ -49,8 +49,10 @@ struct OutputOption: ParsableArguments {
     /// Whether JSON was requested, also on an otherwise wrong command line.
     static var isJSONAsked: Bool {
         let words = CommandLine.arguments
-        return words.contains("--output=json")
-            || zip(words, words.dropFirst()).contains { $0 == ("--output", "json") }
+        return words.contains("--output=json") || words.contains("-o=json")
+            || zip(words, words.dropFirst()).contains {
+                ["--output", "-o"].contains($0) && $1 == "json"
+            }
     }
 }
 

@@ -59,7 +59,7 @@ struct SupervisionOptions: ParsableArguments {
 }
 
 /// Runs `body` on a thread that is never joined.
-private func startThread(_ body: @escaping @Sendable () -> Void) {
+func startThread(_ body: @escaping @Sendable () -> Void) {
     final class Box: Sendable {
         let body: @Sendable () -> Void
         init(_ body: @escaping @Sendable () -> Void) { self.body = body }

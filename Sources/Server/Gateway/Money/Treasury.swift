@@ -123,7 +123,7 @@ actor Treasury: LoopActor {
     /// Starts the chores, or repeats them after the present pass.
     func wake() {
         hasChores = true
-        guard !isWorking else { return }
+        guard !isWorking, !shard.onLoop({ $0.isClosed }) else { return }
         isWorking = true
         _ = Task {
             while hasChores, !shard.hasEnded {

@@ -113,7 +113,8 @@ actor KeyRotation: LoopActor, AskHandler {
         guard cluster.maySeal, await vault.noteVersion() else { return false }
         guard cluster.version >= .fourth, cluster.time.isKnown else { return !keyring.isRotating }
         let now = cluster.time.timestamp
-        let goal = policy.goal(of: keyring, at: now)
+        let needed = keyring.versions.count > 1 ? await resealer.oldestKeyOfBackups(at: now) : .max
+        let goal = policy.goal(of: keyring, at: now, needed: needed)
         if heard.count == peers.count {
             // Counting begins once no node makes more to count.
             if heard.allSatisfy({ $0.keyring.sealing.number == keyring.sealing.number }) {
@@ -146,7 +147,10 @@ actor KeyRotation: LoopActor, AskHandler {
     }
 
     private func stage(at now: Timestamp) async {
-        guard !keyring.isRotating, await vault.failure == nil else { return }
+        // The original of a closed cluster may have given the next number to another key.
+        guard !keyring.isRotating, await !cluster.isClosed, await vault.failure == nil else {
+            return
+        }
         let made = await vault.use { [random] vault throws(VaultError) in
             try vault.makeKey(random: random)
         }

@@ -1,3 +1,4 @@
+import Archive
 import Cluster
 import Environment
 import Gateway
@@ -60,6 +61,14 @@ actor Resealer: LoopActor {
             resealer.isRunning = true
             _ = Task { await resealer.run() }
         }
+    }
+
+    /// The oldest version that a recorded backup needs.
+    func oldestKeyOfBackups(at now: Timestamp) async -> UInt32 {
+        UInt32(
+            clamping: await router.recordedBackups().joined().filter { $0.expires > now }.map(
+                \.oldestKey
+            ).min() ?? .max)
     }
 
     private func run() async {

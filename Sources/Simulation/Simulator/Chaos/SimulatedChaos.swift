@@ -9,7 +9,7 @@ public enum SimulatedChaos {
     ///   - onProgress: called once a second of the scenario, with its time.
     public static func run(
         _ scenario: ChaosScenario, onTraceLine: (@Sendable (String) -> Void)? = nil,
-        onProgress: (@Sendable (Duration, String) -> Void)? = nil
+        onProgress: (@Sendable (Duration, String) -> Void)? = nil, scrapes: SimulatedScrapes? = nil
     ) throws -> ChaosObservation {
         var parameters = WorldParameters()
         parameters.escapes = .failRun
@@ -19,7 +19,7 @@ public enum SimulatedChaos {
             return try World.simulate(seed: scenario.seed, parameters: parameters) { world in
                 let stage = try SimulatedStage(world, scenario)
                 stage.run.onProgress = onProgress
-                let seen = try stage.play()
+                let seen = try stage.play(scrapes)
                 box.seen = seen
                 return seen
             }
@@ -76,12 +76,13 @@ private final class SimulatedStage {
             ? SimulatedShop(gateway, roundCount: 3, seed: derivedSeed(world.seed, "shop")) : nil
     }
 
-    func play() throws -> ChaosObservation {
+    func play(_ scrapes: SimulatedScrapes?) throws -> ChaosObservation {
         do {
             guard try prepare() else {
                 return run.observation(violations: ["the cluster did not start"])
             }
             run.start()
+            scrapes?.start(gateway, run)
             while !run.isOver { try world.run(for: .milliseconds(500)) }
             return run.observation(violations: try settle())
         } catch let failure as WorldFailure {

@@ -59,6 +59,8 @@ final class SimulatedNode: @unchecked Sendable {
     private var promises = StatePromises()
     /// The node that runs now; nil while it is down.
     private(set) var running: Node?
+    /// Of its last start.
+    private(set) var parts: (configuration: NodeConfiguration, vault: NodeVault)?
     /// Whether it has a seat in the cluster.
     private(set) var hasJoined = false
     /// Whether the cluster has refused a second process.
@@ -182,7 +184,7 @@ final class SimulatedNode: @unchecked Sendable {
             keys = vault.keys
             let (name, watch) = (process.name, watch)
             let state = try openState(incarnation)
-            let environment = NodeEnvironment(
+            var environment = NodeEnvironment(
                 loop: incarnation.loop,
                 network: watch?.network(incarnation.network, of: name) ?? incarnation.network,
                 connections: try connections(incarnation, seat),
@@ -207,6 +209,10 @@ final class SimulatedNode: @unchecked Sendable {
                     default: break
                     }
                 })
+            environment.archive = folders.map {
+                ($0.archive, incarnation.makeWorker(), incarnation.makeWorker())
+            }
+            parts = (configuration, vault)
             let node = try Node(configuration, seat, in: environment)
             running = node
             hasJoined = true
@@ -280,6 +286,7 @@ final class SimulatedNode: @unchecked Sendable {
         if settings.folders != nil {
             configuration.gateway.sources = SimulatedFolders.sources
             configuration.gateway.fees = MoneyChecks.fees
+            configuration.backup.interval = .seconds(2)
         }
         configuration.keyPolicy = keyPolicy
         configuration.versions = versions

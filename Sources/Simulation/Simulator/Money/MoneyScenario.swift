@@ -6,6 +6,7 @@ import Gateway
 import Node
 import Payments
 import Primitives
+import Telemetry
 
 /// One seeded month of a shop on three nodes: days of the test clock pass amid payments, refunds,
 /// disputes and payouts, while processes die and files are lost, cut and doubled.
@@ -37,6 +38,9 @@ private final class MoneyRun: @unchecked Sendable {
     private let bankJournal: FileJournal
     private let shop: MoneyShop
     private var dayCount: Int64 = 0
+    private var aimedCount = 0
+    /// The backups that were begun after the faults.
+    private var lastBackups: Set<String> = []
 
     private static let faultMilliseconds: Int64 = 14_000
 
@@ -78,9 +82,14 @@ private final class MoneyRun: @unchecked Sendable {
                 "P2 a break of kind \($0.kind) at \($0.id): \($0.subject): \($0.detail)"
             }
         }
+        try backUp()
         found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
         var counts = Dictionary(
             (theirs + banked).map { ($0.kind.rawValue, 1) }, uniquingKeysWith: +)
+        let restored = try folders.archive.check(against: gateway.nodes[0])
+        found += restored.violations
+        counts["restored_from_first_backup"] = restored.isFirst ? 1 : 0
+        counts["killed_amid_lines"] = aimedCount
         counts["fault"] = faults.counts.values.reduce(folders.faultCount, +)
         counts["sale_decided_by_file"] = books.payments.count {
             $0.effects.contains { if case .withdrawn = $0.state { true } else { false } }
@@ -99,17 +108,19 @@ private final class MoneyRun: @unchecked Sendable {
         for _ in 0..<Self.faultMilliseconds / 250 {
             shop.act()
             try world.run(for: .milliseconds(Int64.random(in: 0...500, using: &world.random)))
-            disturb()
+            try disturb(faults)
         }
         return faults
     }
 
-    private func disturb() {
+    private func disturb(_ faults: GatewayFaults) throws {
         switch Int.random(in: 0..<50, using: &world.random) {
         case 0...8:
             dayCount += 1
             begin { [dayCount] in try await $0.setTestClock(lead: dayCount * CivilDay.milliseconds)
             }
+            if dayCount.isMultiple(of: 3) { try killAmidLines(faults) }
+        case 15: begin { [dayCount] in $0.beginBackup(isFull: dayCount.isMultiple(of: 2)) }
         case 9:
             bank.crash(.kill)
             bank.restart()
@@ -127,6 +138,46 @@ private final class MoneyRun: @unchecked Sendable {
         }
     }
 
+    /// Kills the node that next commits an entry after a file with sales was read: chance seldom meets
+    /// the milliseconds in which its lines are taken in.
+    private func killAmidLines(_ faults: GatewayFaults) throws {
+        func commits() -> [Int64?] {
+            gateway.nodes.map { $0.running?.metrics.value("sunny_proposals_total") }
+        }
+        let reads = folders.saleReadCount
+        guard
+            try world.run(
+                limit: world.elapsed + .milliseconds(500), until: { folders.saleReadCount > reads })
+        else { return }
+        for _ in 0..<Int.random(in: 0...2, using: &world.random) {
+            let before = commits()
+            _ = try world.run(limit: world.elapsed + .milliseconds(50)) { commits() != before }
+        }
+        let before = commits()
+        guard
+            try world.run(
+                limit: world.elapsed + .milliseconds(200), until: { commits() != before }),
+            faults.membership.isAtRest,
+            let place = zip(before.indices, commits()).first(where: { before[$0] != $1 })?.0,
+            gateway.isRunning(place)
+        else { return }
+        gateway.nodes[place].crash(.kill)
+        gateway.nodes[place].restart()
+        aimedCount += 1
+    }
+
+    /// Makes sure of one whole backup, and lets the archive and the stores catch up.
+    private func backUp() throws {
+        _ = try operate { node in
+            if case .done? = node.backupRun?.state, self.lastBackups.contains(node.backupRun!.id) {
+                return []
+            }
+            if let id = node.beginBackup() { self.lastBackups.insert(id) }
+            throw MoneyObstacle.noLeader
+        }
+        try world.run(for: .seconds(3))
+    }
+
     private var plan: PayoutPlan {
         PayoutPlan(owner: MerchantMode(merchant: gateway.merchant, isLive: false))
     }
@@ -134,7 +185,7 @@ private final class MoneyRun: @unchecked Sendable {
     /// Mends everything, and lets the last deadline and the last payout pass.
     private func rest(_ faults: GatewayFaults) throws {
         faults.stop()
-        folders.isFaulty = false
+        (folders.isFaulty, folders.archive.isFaulty) = (false, false)
         try wait("the shop's requests") { shop.openCount == 0 && faults.membership.isAtRest }
         try pass(days: 1)
         try wait("the messages to the acquirer") {

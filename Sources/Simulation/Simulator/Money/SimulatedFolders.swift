@@ -17,9 +17,14 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
     private var folders: [Substring: [Substring: (revision: Int64, bytes: [UInt8])]] = [:]
     private var writeCount: Int64 = 0
     var isFaulty = true
+    let archive: SimulatedArchive
+    /// Reads of files with sales.
+    private(set) var saleReadCount = 0
     private(set) var faultCount = 0
 
     init(_ world: World) {
+        archive = SimulatedArchive(world)
+
         self.world = world
         random = SeededRandom(seed: derivedSeed(world.seed, "folders"))
     }
@@ -45,7 +50,10 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
     func revision(of path: String) -> [Int64]? { self[path].map { [$0.revision] } }
 
     func read(_ path: String, at offset: Int, count: Int) -> [UInt8] {
-        Array((self[path]?.bytes ?? []).dropFirst(offset).prefix(count))
+        if path.contains("/in/"), self[path]?.bytes.firstRange(of: "\nsale,".utf8) != nil {
+            saleReadCount += 1
+        }
+        return Array((self[path]?.bytes ?? []).dropFirst(offset).prefix(count))
     }
 
     func list(_ path: String) -> [String] {

@@ -32,3 +32,7 @@ const char *sunny_build_swift(void);
 /// From now on, the calling thread wipes every block that it frees, and the other threads those of
 /// the size of a connection's buffers.
 void sunny_wipe_freed_memory(void);
+
+// Lets threads spread SQLite's writes evenly over time. Before any database is opened.
+void sunny_allow_paced_writes(void);
+void sunny_pace_writes_of_this_thread(void);

@@ -42,7 +42,8 @@ final class ProcessCluster: Sendable {
 
     /// Starts everything, and returns when payments are taken.
     init(
-        _ cluster: ChaosCluster, in folder: DemoFolder, on network: any ChaosNetwork
+        _ cluster: ChaosCluster, in folder: DemoFolder, on network: any ChaosNetwork,
+        oldRelease: String?
     ) throws(CommandFailure) {
         let library = try FaultLibrary(in: folder.path)
         var launcher = DemoLauncher(folder: folder, isSupervised: true)
@@ -58,6 +59,7 @@ final class ProcessCluster: Sendable {
             let node = ChaosMachine.node(number)
             try ClusterFiles.allowFirstStart(in: "\(folder.path)/\(node.name)")
             launcher.environments[node.name] = try library.environment(of: node.name, at: node.host)
+            if number.isMultiple(of: 2) { launcher.programs[node.name] = oldRelease }
             try network.on(node) { () throws(CommandFailure) in
                 started.append(try launcher.startNode(number, of: &settings))
             }

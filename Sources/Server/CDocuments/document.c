@@ -1,4 +1,4 @@
-#include "openapi.h"
+#include "documents.h"
 
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
@@ -9,3 +9,9 @@ static const unsigned char document[] = {
 const unsigned char *sunny_openapi_start(void) { return document; }
 
 const unsigned long sunny_openapi_size = sizeof document;
+
+static const unsigned char example[] = {
+#embed "../../../ClusterConfigs/single.yaml"
+    , 0};
+
+const unsigned char *sunny_example_configuration(void) { return example; }

@@ -1,0 +1,67 @@
+import AdminPages
+
+/// A node's metrics at one moment, or their growth between two.
+struct Vitals {
+    /// By name with labels.
+    private var values: [String: Double] = [:]
+
+    init() {}
+
+    init(_ exposition: [UInt8]) {
+        for line in String(decoding: exposition, as: UTF8.self).split(separator: "\n")
+        where line.first != "#" {
+            guard let space = line.lastIndex(of: " ") else { continue }
+            values[String(line[..<space])] = Double(line[space...].dropFirst()).flatMap {
+                $0.magnitude < 1e18 ? $0 : nil
+            }
+        }
+    }
+
+    /// The sum of a metric's series that have a label.
+    func sum(_ name: String, _ label: String = "") -> Double {
+        values.reduce(0) {
+            $1.key.prefix { $0 != "{" } == name && (label.isEmpty || $1.key.contains(label))
+                ? $0 + $1.value : $0
+        }
+    }
+
+    /// A counter that has fallen has begun anew.
+    func since(_ before: Vitals) -> Vitals {
+        var growth = self
+        for (key, old) in before.values where old <= values[key] ?? 0 { growth.values[key]? -= old }
+        return growth
+    }
+
+    var requestCount: Int { Int(sum("sunny_http_request_seconds_count")) }
+
+    var errorCount: Int { Int(sum("sunny_http_request_seconds_count", "5xx")) }
+
+    /// The bound of the bucket that has the 99th percentile; 0 without requests.
+    var p99Milliseconds: Double {
+        var counts: [Double: Double] = [:]
+        for (key, count) in values where key.hasPrefix("sunny_http_request_seconds_bucket") {
+            if let bound = key.split(separator: "\"").dropLast().last.flatMap({ Double($0) }),
+                bound.isFinite
+            {
+                counts[bound, default: 0] += count
+            }
+        }
+        guard requestCount > 0 else { return 0 }
+        return 1000
+            * (counts.filter { $0.value >= 0.99 * Double(requestCount) }.keys.min() ?? counts.keys
+                .max() ?? 0)
+    }
+}
+
+extension AdminOption {
+    /// By node; without those that do not answer, and peers of an older release.
+    func vitals(of cluster: ClusterPage) -> [String: Vitals] {
+        cluster.members.reduce(into: [:]) { found, member in
+            let text =
+                member.link == .own
+                ? try? LocalHTTP.get("/metrics", from: address()).body
+                : page("metrics", of: member.name)
+            found[member.name] = text.map(Vitals.init)
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package import Archive
+import Clearing
+import Gateway
+package import Node
+import Payments
+import Primitives
+import Settings
+import Vault
+
+/// `/admin/backups`: the backups that the cluster has recorded, and the last one that this node began.
+package struct BackupPage: Codable, Sendable {
+    package struct Backup: Codable, Sendable {
+        package let id: String
+        package let at: String
+        package let expires: String
+        /// The oldest and the newest version of the data key that it needs.
+        package let keys: [Int]
+
+        package init(_ record: BackupRecord) {
+            id = record.id
+            at = CivilText.text(record.stamp)
+            expires = CivilText.text(record.expires)
+            keys = [record.oldestKey, record.newestKey]
+        }
+    }
+
+    package struct Run: Codable, Sendable {
+        package let id: String
+        /// Of new base copies; 0 for an incremental backup.
+        package let copiedBytes: Int
+        /// Nil until it is done.
+        package var at: String?
+        package var failure: String?
+    }
+
+    package let backups: [Backup]
+    package private(set) var run: Run?
+
+    package init(_ node: Node) async {
+        let last = await node.backupRun
+        backups = await node.recordedBackups().map(Backup.init)
+        guard let last else { return }
+        run = Run(id: last.id, copiedBytes: last.byteCounts.values.reduce(0, +))
+        if case .done(let stamp) = last.state { run?.at = CivilText.text(stamp) }
+        if case .failed(let reason) = last.state { run?.failure = reason }
+    }
+
+    /// `POST /admin/backups/create`.
+    package static func create(_ parameters: [String: String], on node: Node) async
+        -> MerchantChange.Result
+    {
+        let keep = parameters["keep"].map { Int64($0) ?? 0 }
+        guard keep ?? 1 > 0 else { return (400, "keep is a number of milliseconds\n", nil) }
+        guard let id = await node.beginBackup(keep: keep, isFull: parameters["full"] == "true")
+        else { return (409, "another backup is being made\n", nil) }
+        return (200, id + "\n", nil)
+    }
+}
+
+/// `/admin/restore`: where a restored cluster is on its way back to work.
+package struct RestorePage: Codable, Sendable {
+    /// The answer to a step of an adoption.
+    package struct Step: Codable, Sendable {
+        package var isWorking = false
+        package var count = 0
+        package var conflicts: [String] = []
+    }
+
+    /// In milliseconds since 1970; nil for a cluster that was never restored.
+    package private(set) var restoredTo: Int64?
+    package private(set) var closedShards: [Int] = []
+    package let links: [String]
+    package let banks: [String]
+    /// The longest silence of a link that is signed on.
+    package let echoMilliseconds: Int64
+
+    /// A step returns before its caller's timeout.
+    private static let pollCountMax = 100
+
+    /// Nil while a shard does not answer.
+    package init?(_ node: Node, _ configuration: NodeConfiguration) async {
+        links = configuration.links.map(\.name)
+        banks = node.sources.filter(\.isBank).map(\.name)
+        echoMilliseconds = configuration.links.map(\.echoInterval.wholeMilliseconds).max() ?? 0
+        for shard in 0..<configuration.shardCount {
+            guard case .restoration(let found) = await node.ask(.restoration, of: shard) else {
+                return nil
+            }
+            guard let found else { continue }
+            restoredTo = min(restoredTo ?? .max, found.stamp.milliseconds)
+            if found.openedAt == nil { closedShards.append(shard) }
+        }
+    }
+
+    /// `POST /admin/restore/STEP?shard=N&digest=…`. The digest puts the body, a `BackupAsk` in hex,
+    /// under the operator's signature.
+    package static func perform(_ parameters: [String: String], _ body: [UInt8], on node: Node)
+        async -> MerchantChange.Result
+    {
+        guard parameters["digest"] == Hexadecimal.text(sha256Digest(of: body)),
+            let bytes = Hexadecimal.bytes(String(decoding: body, as: UTF8.self)),
+            let ask = try? BackupAsk(encoded: bytes), ask.isOfAdoption,
+            let shard = parameters["shard"].flatMap({ Int($0) }),
+            (0..<(await node.shardCount)).contains(shard)
+        else { return (400, "this is not a step of sunny reconcile --adopt\n", nil) }
+        var step = Step(isWorking: true)
+        for _ in 0..<pollCountMax where step.isWorking {
+            switch await node.ask(ask, of: shard) {
+            case .done(let count, let conflicts): step = Step(count: count, conflicts: conflicts)
+            case .failed(let reason): return (409, reason + "\n", nil)
+            case .working, .stamp, .restoration: await node.pause(for: .milliseconds(50))
+            }
+        }
+        return (200, String(decoding: JSON.line(step), as: UTF8.self) + "\n", nil)
+    }
+}
+
+extension BackupAsk {
+    fileprivate var isOfAdoption: Bool {
+        switch self {
+        case .checkOriginal, .takeOver, .adopt, .open: true
+        case .lastBackup, .prepare, .finish, .restoration: false
+        }
+    }
+}

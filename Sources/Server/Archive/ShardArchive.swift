@@ -1,0 +1,168 @@
+import Cluster
+import Environment
+package import Primitives
+package import StateStore
+
+/// The backups and the archived log of one shard. Every call blocks.
+///
+///     shard-N/backups/ID.EXPIRY                    manifests
+///     shard-N/base/ID-PART.EXPIRY                  rows
+///     shard-N/log/HISTORY-FIRST-LAST.EXPIRY        entries; those of two leaders may overlap
+///     shard-N/heads/HISTORY                        `ArchiveHead`
+///     shard-N/successors/HISTORY                   the history of the copy that has taken over
+///
+/// A history is one line of a shard's life; a restore begins another. An object's name has its expiry
+/// in seconds, never before that of a backup that needs it: removing needs no key and no lock.
+package struct ShardArchive: Sendable {
+    package let group: GroupID
+    private let store: SealedStore
+    /// The version that objects are written in.
+    private let version: ClusterVersion
+
+    /// The payload of an object: its sync or upload holds up other work for some ten milliseconds.
+    package static let partByteCount = 2 << 20
+
+    package init(group: GroupID, store: SealedStore, version: ClusterVersion = .sixth) {
+        self.group = group
+        self.store = store
+        self.version = version
+    }
+
+    private func path(_ name: String) -> String { "shard-\(group.rawValue)/\(name)" }
+
+    private func put(_ bytes: [UInt8], as name: String) throws {
+        try store.put(bytes, as: path(name), version: version)
+    }
+
+    private func list(_ folder: String) throws -> [(name: String, stem: String, expires: Int64)] {
+        try store.list(path(folder)).compactMap { name in
+            let parts = name.split(separator: ".")
+            guard parts.count == 2, let expires = Int64(parts[1]) else { return nil }
+            return (path("\(folder)/\(name)"), String(parts[0]), expires)
+        }
+    }
+
+    package func removeExpired(at now: Timestamp) throws {
+        for folder in ["backups", "base", "log"] {
+            for object in try list(folder) where object.expires < now.seconds {
+                try store.remove(object.name)
+            }
+        }
+    }
+
+    // MARK: Manifests and heads
+
+    package func write(_ manifest: BackupManifest) throws {
+        try put(
+            manifest.encoded, as: "backups/\(manifest.record.id).\(manifest.record.expires.seconds)"
+        )
+    }
+
+    /// The manifests that have not expired, by id; all of them without `id`.
+    package func manifests(at now: Timestamp, id: String?) throws -> [String: Result<
+        BackupManifest, any Error
+    >] {
+        try list("backups").filter { $0.expires >= now.seconds && $0.stem == id ?? $0.stem }.reduce(
+            into: [:]) { found, object in
+                found[object.stem] = Result {
+                    try BackupManifest(encoded: store.require(object.name))
+                }
+            }
+    }
+
+    package func write(_ head: ArchiveHead, of history: String) throws {
+        try put(head.encoded, as: "heads/\(history)")
+    }
+
+    package func head(of history: String) throws -> ArchiveHead? {
+        try store.get(path("heads/\(history)")).map { try ArchiveHead(encoded: $0) }
+    }
+
+    package func write(successor: String, of history: String) throws {
+        try put(Array(successor.utf8), as: "successors/\(history)")
+    }
+
+    package func successor(of history: String) throws -> String? {
+        try store.get(path("successors/\(history)")).map { String(decoding: $0, as: UTF8.self) }
+    }
+
+    // MARK: Rows
+
+    private func name(ofPart number: Int, _ base: BaseCopy) -> String {
+        "base/\(base.name)-\(number).\(base.expires.seconds)"
+    }
+
+    package static func part(of rows: [AggregateRow]) -> [UInt8] {
+        var writer = ByteWriter(capacity: partByteCount)
+        for row in rows { writer.write(row) }
+        return writer.takeBytes()
+    }
+
+    package func write(part: [UInt8], _ number: Int, of base: BaseCopy) throws {
+        try put(part, as: name(ofPart: number, base))
+    }
+
+    package func hasAllParts(of base: BaseCopy) throws -> Bool {
+        Set(try list("base").map(\.name)).isSuperset(
+            of: (0..<base.partCount).map { path(name(ofPart: $0, base)) })
+    }
+
+    package func rows(ofPart number: Int, of base: BaseCopy) throws -> [AggregateRow] {
+        var reader = ByteReader(try store.require(path(name(ofPart: number, base))))
+        var rows: [AggregateRow] = []
+        while reader.remainingCount > 0 { rows.append(try reader.readRow(of: group)) }
+        return rows
+    }
+
+    // MARK: The log
+
+    /// One object of the log.
+    package struct Segment: Sendable {
+        fileprivate let name: String
+        package let indexes: ClosedRange<LogIndex>
+    }
+
+    /// - Precondition: the entries are consecutive, and there are some.
+    package func write(_ entries: [LogEntry], of history: String, expires: Timestamp) throws {
+        var writer = ByteWriter()
+        for entry in entries where entry.kind == .command {
+            writer.fields(entry.index, entry.term)
+            writer.writeFixed(entry.keyID)
+            writer.write(entry.payload)
+        }
+        try put(
+            writer.bytes,
+            as: "log/\(history)-\(entries[0].index)-\(entries.last!.index).\(expires.seconds)")
+    }
+
+    /// The segments with entries behind an index, in their order.
+    package func segments(of history: String, after index: LogIndex) throws -> [Segment] {
+        try list("log").compactMap { object in
+            let parts = object.stem.split(separator: "-")
+            guard parts.count == 3, parts[0] == history, let first = LogIndex(parts[1]),
+                let last = LogIndex(parts[2]), first <= last, last > index
+            else { return nil }
+            return Segment(name: object.name, indexes: first...last)
+        }.sorted { $0.indexes.lowerBound < $1.indexes.lowerBound }
+    }
+
+    /// A segment's commands behind an index, in plain text.
+    package func commands(in segment: Segment, after index: LogIndex) throws -> [(
+        index: LogIndex, payload: [UInt8]
+    )] {
+        var reader = ByteReader(try store.require(segment.name))
+        var sealing = EntrySealing(group, store.sealer, seed: 0)
+        var commands: [(index: LogIndex, payload: [UInt8])] = []
+        while reader.remainingCount > 0 {
+            let entry = LogEntry(
+                index: try reader.field(), term: try reader.field(), kind: .command,
+                keyID: try reader.readFixed(UInt32.self), payload: try reader.readBytes())
+            guard entry.index > index else { continue }
+            guard let payload = sealing.open(entry) else {
+                throw ArchiveError("\(segment.name) needs a key that the keyring does not have")
+            }
+            commands.append((entry.index, payload))
+        }
+        return commands
+    }
+}

@@ -1,0 +1,192 @@
+import Archive
+import Clearing
+import Cluster
+import Payments
+import Primitives
+import StateStore
+import Vault
+
+// Adopts the money that has moved since the restored moment.
+
+extension Adopter {
+    /// The facts of one entry.
+    private static let factCountMax = 256
+
+    func adopt(_ records: [AcquirerRecord], _ payouts: [BankOrder]) async throws -> BackupAnswer {
+        await readMerchants()
+        var (count, conflicts) = (0, [String]())
+        var (facts, changed) = ([ShardEvent](), Set<PaymentID>())
+        for record in records {
+            let known = await payment(of: record)
+            // A payment with two attempts has two records.
+            if facts.count >= Self.factCountMax || known.map({ changed.contains($0) }) == true {
+                try await shard.commit(facts)
+                (facts, changed) = ([], [])
+            }
+            do throws(ClearingError) {
+                let more = try await adopt(record, known)
+                guard !more.isEmpty else { continue }
+                facts += more
+                count += 1
+                if let known { changed.insert(known) }
+            } catch { conflicts.append("\(record.link) \(record.reference): \(error)") }
+        }
+        if !facts.isEmpty { try await shard.commit(facts) }
+        for order in payouts {
+            do { if try await adopt(order) { count += 1 } } catch let error as ClearingError {
+                conflicts.append("\(order.bank) \(order.line.reference): \(error)")
+            }
+        }
+        return .done(count: count, conflicts: conflicts)
+    }
+
+    private func payment(of record: AcquirerRecord) async -> PaymentID? {
+        let key = AggregateKey.attempt(
+            link: record.link, reference: record.reference, in: replica.group)
+        return if case .attempt(let place)? = await replica.fetch(key) { place.payment } else {
+            nil
+        }
+    }
+
+    private func adopt(_ record: AcquirerRecord, _ id: PaymentID?) async throws(ClearingError)
+        -> [ShardEvent]
+    {
+        guard let link = shard.links?.options(of: record.link) else {
+            throw ClearingError("there is no such link")
+        }
+        let known: Payment? = if let id { await replica.payment(id) } else { nil }
+        guard
+            let merchant = known?.merchant
+                ?? merchants.first(where: { $0.stem.text.prefix(15) == record.merchant }),
+            merchant.stem.text.hasPrefix(record.merchant)
+        else { throw ClearingError("its merchant is unknown, or another") }
+        let context = DecisionContext(
+            now: await shard.now(isLive: link.isLive), link: link.name,
+            fees: await shard.account(merchant)?.settings.fees ?? shard.options.fees,
+            offer: shard.options.offer(isLive: link.isLive), currencies: link.currencies)
+        if let known {
+            return facts(
+                of: try PaymentAdoption(of: known, to: record, in: context), base: known.version)
+        }
+        let creation = try record.creation(
+            for: MerchantMode(merchant: merchant, isLive: link.isLive), in: context,
+            random: shard.random)
+        let method = PaymentMethod(
+            id: creation.method!.id, merchant: merchant, isLive: link.isLive, created: creation.at,
+            card: creation.method!.card, sealedCard: [], billing: BillingDetails(), metadata: [],
+            owner: .detached)
+        return [.methodCreated(method)]
+            + facts(
+                of: try PaymentAdoption(of: Payment(creation), to: record, in: context), base: 0,
+                after: [.created(creation)])
+    }
+
+    private func facts(of adoption: PaymentAdoption, base: UInt64, after first: [PaymentEvent] = [])
+        -> [ShardEvent]
+    {
+        guard !adoption.events.isEmpty else { return [] }
+        let payment = adoption.payment
+        let requests = adoption.events.compactMap { event -> PaymentCommand? in
+            switch event {
+            case .attemptStarted(let start)
+            where [.succeeded, .requiresCapture].contains(payment.status.name):
+                .confirm(method: start.method)
+            case .captured(let capture): .capture(amount: capture.amount)
+            case .refundCreated(let refund):
+                .refund(amount: refund.amount, reason: nil, metadata: [])
+            default: nil
+            }
+        }
+        return [.payment(PaymentScope(payment), base: base, events: first + adoption.events)]
+            + requests.compactMap { $0.likeness(on: payment) }.map {
+                .backup(.adopted(request: $0, payment.id))
+            }
+    }
+
+    /// A lost payout becomes one by hand; the balance follows once the acquirers' files are read again.
+    private func adopt(_ order: BankOrder) async throws -> Bool {
+        guard let id = PayoutID(order.line.reference),
+            id.stem.slot.shard(of: replica.host.shardCount) == Int(replica.group.rawValue)
+        else { return false }
+        let payout: Payout
+        if let known = await replica.payout(id) {
+            payout = known
+        } else {
+            payout = try Payout.create(
+                id, try await terms(of: order, id),
+                metadata: [MetadataEntry(key: "sunny_adopted", value: order.bank)], payable: .max
+            ).get()
+            try await shard.commit([payout.fact(after: nil)])
+        }
+        guard
+            case .success(let sent) = payout.decide(
+                .send, at: await shard.now(isLive: payout.terms.owner.isLive))
+        else { return false }
+        try await shard.commit([sent.fact(after: payout)])
+        return true
+    }
+
+    /// A bank knows no merchants: the slot of the id tells, and among several the account.
+    private func terms(of order: BankOrder, _ id: PayoutID) async throws -> PayoutTerms {
+        guard let bank = shard.options.sources.first(where: { $0.name == order.bank }),
+            let currency = Currency(code: order.line.currency)
+        else { throw ClearingError("its bank or its currency is unknown") }
+        let number = order.line.item.split(separator: "-").joined(separator: "/")
+        var plans: [PayoutPlan] = []
+        for merchant in merchants where merchant.stem.slot == id.stem.slot {
+            plans.append(
+                await replica.plan(of: MerchantMode(merchant: merchant, isLive: bank.isLive)))
+        }
+        if plans.count > 1 { plans.removeAll { $0.account(for: currency)?.number != number } }
+        guard plans.count == 1 else { throw ClearingError("it fits \(plans.count) merchants") }
+        let now = await shard.now(isLive: bank.isLive)
+        let created = order.line.due?.advanced(by: -2).start ?? now
+        let account =
+            plans[0].accounts.first { $0.number == number }
+            ?? BankAccount(
+                stem: id.stem, number: number, holder: "Unknown", currency: nil,
+                usableFrom: CivilDay(created))
+        return PayoutTerms(
+            owner: plans[0].owner, amount: Money(minorUnits: order.line.amount, currency: currency),
+            created: created, bank: bank.name, destination: account, period: nil, description: nil)
+    }
+}
+
+extension PaymentCommand {
+    /// The same for a request and its retry; nil where repeating moves no money twice.
+    fileprivate func likeness(on payment: Payment) -> String? {
+        let amount = payment.terms.amount
+        func charge(_ method: PaymentMethodSnapshot?) -> String? {
+            method.map {
+                "\(objectOwner(payment.merchant, isLive: payment.isLive)) \(amount.minorUnits) \(amount.currency.code) \($0.card.lastFour)"
+            }
+        }
+        let text: String? =
+            switch self {
+            case .confirm(let method, _, _): charge(method ?? payment.method)
+            case .authenticated(_, _?): charge(payment.method)
+            case .capture(let amount?, _): "\(payment.id) capture \(amount)"
+            case .refund(let amount?, _, _): "\(payment.id) refund \(amount)"
+            default: nil
+            }
+        // The ids of rows are not sealed.
+        return text.map {
+            String(
+                decoding: sha256Digest(of: Array($0.utf8)).prefix(20).map {
+                    Base62.alphabet[Int($0) % 62]
+                }, as: UTF8.self)
+        }
+    }
+}
+
+extension ShardGateway {
+    /// The adopted payment that a command may repeat, for as long as its lost key would have lasted.
+    func adopted(like command: PaymentCommand, on payment: Payment) async -> PaymentID? {
+        guard let openedAt,
+            nextStamp() < openedAt.advanced(byMilliseconds: IdempotencyRecord.lifetimeMilliseconds),
+            let request = command.likeness(on: payment),
+            case .backup(.adopted(_, let id))? = await replica.fetch(.backup(request, in: group))
+        else { return nil }
+        return id
+    }
+}

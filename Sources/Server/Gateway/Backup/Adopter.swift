@@ -1,0 +1,200 @@
+import Archive
+import Clearing
+import Cluster
+import Environment
+import Payments
+import Primitives
+
+/// Takes a restored shard back to work, for one term. No payment's actor runs while it is closed.
+///
+///     take over   the original is silent ─▶ fence it ─▶ its later revocations and erasures
+///     adopt       the acquirers' records and the banks' payouts
+///     open        traces jump ─▶ the open work begins
+actor Adopter: LoopActor {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+
+    let shard: ShardGateway
+    nonisolated let replica: Replica<GatewayMachine>
+    private let archiver: Archiver?
+    /// Those with an account, or with events.
+    private(set) var merchants: [MerchantID] = []
+    private var takeover: BackupAnswer?
+    private var lane = Mailbox()
+
+    /// Beyond the messages that leave no record at an acquirer, such as verifications of cards.
+    private static let traceJump: UInt64 = 10_000_000
+
+    init(_ shard: ShardGateway, archiver: Archiver?) {
+        self.shard = shard
+        self.archiver = archiver
+        replica = shard.replica
+        loop = shard.loop
+    }
+
+    func answer(_ ask: BackupAsk) async throws -> BackupAnswer {
+        if lane.tryEnter() != .entered { await loop.suspend { lane.wait($0) } }
+        defer { lane.leave() }
+        guard var restoration = await replica.restoration(), restoration.openedAt == nil else {
+            return .done(count: 0, conflicts: [])
+        }
+        switch (ask, restoration.phase) {
+        case (.checkOriginal, _): _ = try await silentHistories(restoration)
+        case (.takeOver, _): return pollTakeover(restoration)
+        case (.adopt(let records, let payouts), .adopting): return try await adopt(records, payouts)
+        case (.open, .adopting):
+            restoration.phase = .open(since: await shard.nextStamp())
+            try await shard.commit([
+                .jumped(eras: 0, traces: Self.traceJump), .backup(.restoration(restoration)),
+            ])
+            await shard.begin()
+        default: throw ArchiveError("the cluster is closed until sunny reconcile --adopt has run")
+        }
+        return .done(count: 0, conflicts: [])
+    }
+
+    func readMerchants() async {
+        guard merchants.isEmpty else { return }
+        var found = Set(await replica.feedOwners().map(\.merchant))
+        for case .record(.account(let account)) in await replica.allAggregates(.account) {
+            found.insert(account.id)
+        }
+        merchants = found.sorted()
+    }
+
+    private func pollTakeover(_ restoration: Restoration) -> BackupAnswer {
+        let working = BackupAnswer.working(byteCount: 0)
+        guard let answer = takeover else {
+            takeover = working
+            _ = Task {
+                do { takeover = try await takeOver(restoration) } catch {
+                    takeover = .failed("\(error)")
+                }
+            }
+            return working
+        }
+        if answer != working { takeover = nil }
+        return answer
+    }
+
+    /// The original's history, and those of earlier copies that have succeeded it.
+    private func silentHistories(_ restoration: Restoration) async throws -> [String] {
+        guard !restoration.history.isEmpty else { return [] }
+        guard let archiver else {
+            throw ArchiveError("the original has an archive: name it under backup.destination")
+        }
+        let own = await replica.catalog().history
+        var histories: [String] = []
+        var next: String? = restoration.history
+        while let history = next, history != own, !histories.contains(history) {
+            let head = try await archiver.run { try $0.head(of: history) }
+            if let head, await shard.nextStamp() < head.silentFrom {
+                throw ArchiveError("the original still runs: it has just written to the archive")
+            }
+            histories.append(history)
+            next = try await archiver.run { try $0.successor(of: history) }
+        }
+        return histories
+    }
+
+    private func takeOver(_ restoration: Restoration) async throws -> BackupAnswer {
+        let histories = try await silentHistories(restoration)
+        var (count, conflicts) = (0, [String]())
+        if let archiver, let last = histories.last {
+            if await replica.catalog().history.isEmpty { try await shard.beginHistory() }
+            let own = await replica.catalog().history
+            try await archiver.run { try $0.write(successor: own, of: last) }
+            for history in histories {
+                // The log of a copy begins behind its restored state.
+                let start = history == restoration.history ? restoration.index : 1
+                if try await !carry(history, after: start, archiver, &count) {
+                    conflicts.append(
+                        "the archived log has a gap: revocations and erasures in it are lost")
+                }
+            }
+        }
+        if restoration.phase == .restored {
+            var next = restoration
+            next.phase = .adopting
+            try await shard.commit([
+                .jumped(eras: max(1, histories.count), traces: 0), .backup(.restoration(next)),
+            ])
+        }
+        merchants = []
+        guard case .done(_, let more) = try await adopt([], try await readFolders()) else {
+            throw ArchiveError.leaderChanged
+        }
+        return .done(count: count, conflicts: conflicts + more)
+    }
+
+    /// False when a part of the log is missing.
+    private func carry(
+        _ history: String, after start: LogIndex, _ archiver: Archiver, _ count: inout Int
+    ) async throws -> Bool {
+        var (index, isWhole) = (start, true)
+        let end = try await archiver.run { try $0.head(of: history)?.index ?? 0 }
+        for segment in try await archiver.run(
+            isLong: true, { try $0.segments(of: history, after: start) })
+        {
+            if segment.indexes.lowerBound > index + 1 { isWhole = false }
+            let events = try await archiver.run(isLong: true) { [index] archive in
+                try archive.commands(in: segment, after: index).flatMap {
+                    try ShardEntry(encoded: $0.payload).events.filter(\.outlivesRestore)
+                }
+            }
+            for event in events {
+                try await shard.commit([event.carried])
+                count += 1
+            }
+            index = max(index, segment.indexes.upperBound)
+        }
+        return isWhole && index >= end
+    }
+
+    /// Sets the test clock, and returns the orders that lie in the banks' folders: no journal has those.
+    private func readFolders() async throws -> [BankOrder] {
+        guard let exchange = shard.exchange else { return [] }
+        var orders: [BankOrder] = []
+        for source in shard.options.sources {
+            let (lead, lines) = try await exchange.run { files -> (Int64?, [ClearingLine]) in
+                func read(_ path: String) throws -> [String] {
+                    guard try files.revision(of: path) != nil else { return [] }
+                    return String(decoding: try files.read(path, at: 0, count: 4096), as: UTF8.self)
+                        .split(whereSeparator: \.isNewline).map(String.init)
+                }
+                let names = try files.list(source.folder.outgoing).filter {
+                    $0.hasPrefix(PayoutKind.prefix)
+                }
+                return (
+                    try read(source.folder.clock).first.flatMap { Int64($0) },
+                    try names.flatMap { try read("\(source.folder.outgoing)/\($0)") }.compactMap {
+                        try? ClearingLine(text: $0)
+                    }
+                )
+            }.get()
+            if let lead, !source.isLive {
+                _ = await shard.setTestClock(lead: min(lead, ClearingFolder.clockLeadMax))
+            }
+            orders += lines.map { BankOrder(bank: source.name, line: $0) }
+        }
+        return orders
+    }
+}
+
+extension ShardEvent {
+    /// Whether a restore must not undo it: keys, secrets and bank accounts, and withdrawn consent.
+    var outlivesRestore: Bool {
+        switch self {
+        case .erased, .recordChanged(.account, _), .recordChanged(.endpoint, _),
+            .recordChanged(.money(.plan), _):
+            true
+        case .recordChanged(.method(let method), _): method.owner == .detached
+        case .recordChanged(let record, _): record.isDeleted
+        default: false
+        }
+    }
+
+    fileprivate var carried: ShardEvent {
+        if case .recordChanged(let record, _) = self { .recordCarried(record) } else { self }
+    }
+}

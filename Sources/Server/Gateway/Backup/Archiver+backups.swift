@@ -1,0 +1,203 @@
+import Archive
+import Cluster
+import Environment
+import Primitives
+import StateStore
+
+// A shard's part in a backup.
+//
+//   prepare ─▶ a base copy, unless the last one will do ─▶ a stamp
+//   finish at the greatest stamp of all shards ─▶ log ─▶ manifest ─▶ record ─▶ expired objects go
+
+extension Archiver {
+    struct Job {
+        enum Phase {
+            case working
+            case prepared(BaseCopy, expires: Timestamp)
+            case done
+            case failed(String)
+        }
+
+        let id: String
+        var phase = Phase.working
+        var byteCount = 0
+        var firstIndex: LogIndex = 0
+    }
+
+    /// A restore replays at most a week of log, in milliseconds.
+    private static let baseAgeMax: Int64 = 7 * 86_400_000
+    /// Entries that are replayed in seconds, and so are no reason for a base copy.
+    private static let entryCountMin = 100_000
+
+    func lastBackup(_ gateway: ShardGateway) async throws -> Timestamp {
+        let (head, catalog) = (try await ship(gateway), await replica.catalog())
+        guard let base = catalog.base, base.index >= head.wholeAfter,
+            let last = catalog.backups.last, last.expires > head.stamp
+        else { return Timestamp(milliseconds: 0) }
+        return last.stamp
+    }
+
+    func prepare(_ id: String, keep: Int64?, isFull: Bool, _ gateway: ShardGateway) async
+        -> BackupAnswer
+    {
+        guard keep ?? 0 <= parts.retention else {
+            return .failed("keys are kept for vault.backup_days, and no backup longer")
+        }
+        if job?.id != id {
+            if case .working? = job?.phase { return .failed("another backup is being made") }
+            job = Job(id: id)
+            work { try await $0.findBase(id, keep: keep, isFull: isFull, gateway) }
+        }
+        return await answer(gateway)
+    }
+
+    func finish(_ id: String, at stamp: Timestamp, _ gateway: ShardGateway) async -> BackupAnswer {
+        guard job?.id == id else { return .failed("\(ArchiveError.leaderChanged)") }
+        if case .prepared(let base, let expires)? = job?.phase {
+            let record = BackupRecord(
+                id: id, stamp: stamp, expires: expires, oldestKey: base.oldestKey,
+                newestKey: Int(parts.keysInUse().upperBound))
+            work { try await $0.complete(record, base, gateway) }
+        }
+        return await answer(gateway)
+    }
+
+    private func answer(_ gateway: ShardGateway) async -> BackupAnswer {
+        switch job!.phase {
+        case .working: .working(byteCount: job!.byteCount)
+        case .prepared: .stamp(await gateway.nextStamp())
+        case .done: .done(count: job!.byteCount, conflicts: [])
+        case .failed(let reason): .failed(reason)
+        }
+    }
+
+    private func work(_ step: @escaping @Sendable (isolated Archiver) async throws -> Job.Phase) {
+        job?.phase = .working
+        _ = Task {
+            let phase: Job.Phase
+            do { phase = try await step(self) } catch { phase = .failed("\(error)") }
+            job?.phase = phase
+        }
+    }
+
+    private func findBase(_ id: String, keep: Int64?, isFull: Bool, _ gateway: ShardGateway)
+        async throws -> Job.Phase
+    {
+        let head = try await ship(gateway)
+        job?.firstIndex = head.index
+        let expires = head.stamp.advanced(byMilliseconds: keep ?? parts.retention)
+        let needed = head.stamp.advanced(
+            byMilliseconds: keep ?? parts.retention - min(Self.baseAgeMax, parts.retention / 2))
+        if !isFull, let last = await replica.catalog().base, last.expires >= needed,
+            last.index >= head.wholeAfter,
+            head.index < last.index + LogIndex(max(Self.entryCountMin, last.rowCount / 2)),
+            try await run(isLong: true, { try $0.hasAllParts(of: last) })
+        {
+            return .prepared(last, expires: min(expires, last.expires))
+        }
+        let base = BaseCopy(
+            name: id, expires: expires, oldestKey: Int(parts.keysInUse().lowerBound))
+        return .prepared(try await copy(base), expires: expires)
+    }
+
+    /// The rows go to this disk first: their transaction holds up the store's checkpoints, and must not
+    /// wait for a bucket.
+    private func copy(_ empty: BaseCopy) async throws -> BaseCopy {
+        let spool = Spool(parts: parts, group: replica.group)
+        do {
+            let base = try await run(isLong: true) { _ in try spool.fill(empty) }
+            for number in 0..<base.partCount {
+                let byteCount = try await run(isLong: true) { archive in
+                    let part = try spool.take(number)
+                    try archive.write(part: part, number, of: base)
+                    return part.count
+                }
+                job?.byteCount += byteCount
+            }
+            return base
+        } catch {
+            try await run(isLong: true) { _ in try spool.clear() }
+            throw error
+        }
+    }
+
+    private func complete(_ record: BackupRecord, _ base: BaseCopy, _ gateway: ShardGateway)
+        async throws -> Job.Phase
+    {
+        // An entry that is later than the stamp marks the backup's end.
+        while await gateway.nextStamp() <= record.stamp, !gateway.hasEnded {
+            await loop.sleep(for: .milliseconds(10))
+        }
+        var catalog = await replica.catalog()
+        catalog.backups = catalog.backups.filter { $0.expires > record.stamp } + [record]
+        catalog.base = base
+        guard catalog.backups.count <= BackupCatalog.countMax else {
+            throw ArchiveError(
+                "there are \(BackupCatalog.countMax) backups; wait until some expire")
+        }
+        try await gateway.commit([])
+        let head = try await ship(gateway)
+        guard head.wholeAfter <= base.index else {
+            throw ArchiveError("the log grew faster than it was archived")
+        }
+        let manifest = BackupManifest(
+            record: record, cluster: node.seat.cluster.rawValue,
+            shardCount: replica.host.shardCount, history: catalog.history, base: base,
+            firstIndex: job?.firstIndex ?? 0, lastIndex: head.index)
+        try await run { try $0.write(manifest) }
+        try await gateway.commit([.backup(.catalog(catalog))])
+        // Only now: a wrong clock leaves this backup at least.
+        try await run(isLong: true) { try $0.removeExpired(at: record.stamp) }
+        return .done
+    }
+}
+
+/// The parts of a base copy on this node's disk. Every call blocks.
+private struct Spool {
+    let parts: ArchiveParts
+    let group: GroupID
+
+    private var prefix: String { "backup-\(group.rawValue)-" }
+
+    private func path(_ number: Int) -> String { "\(parts.spool)/\(prefix)\(number)" }
+
+    func fill(_ empty: BaseCopy) throws -> BaseCopy {
+        var base = empty
+        var failure: (any Error)?
+        _ = try parts.state.export(group, countMax: 8192, byteCountMax: ShardArchive.partByteCount)
+        { applied, rows in
+            base.index = applied.index
+            guard !rows.isEmpty else { return true }
+            do {
+                let (part, file) = (
+                    ShardArchive.part(of: rows),
+                    try parts.files.open(path(base.partCount), create: true)
+                )
+                defer { file.close() }
+                try file.write(part, at: 0)
+                // Gigabytes that the system writes at once would stall the journal.
+                try file.synchronize()
+                base.partCount += 1
+                base.rowCount += rows.count
+                base.byteCount += part.count
+            } catch { failure = error }
+            return failure == nil
+        }
+        if let failure { throw failure }
+        return base
+    }
+
+    func take(_ number: Int) throws -> [UInt8] {
+        let file = try parts.files.open(path(number), create: false)
+        defer { file.close() }
+        let part = try file.read(at: 0, count: file.byteCount())
+        try parts.files.remove(path(number))
+        return part
+    }
+
+    func clear() throws {
+        for name in try parts.files.list(parts.spool) where name.hasPrefix(prefix) {
+            try parts.files.remove("\(parts.spool)/\(name)")
+        }
+    }
+}

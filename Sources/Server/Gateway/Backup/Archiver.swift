@@ -1,0 +1,202 @@
+package import Archive
+import Cluster
+package import Environment
+import Primitives
+package import StateStore
+
+/// A node's way to its backups.
+package struct ArchiveParts: Sendable {
+    let objects: SealedStore
+    /// Base copies have a thread of their own, so that logs go on meanwhile.
+    let logWorker: any BlockingWorker
+    let baseWorker: any BlockingWorker
+    let state: StateStore
+    let files: any FileSystem
+    /// A folder that is emptied at every start.
+    let spool: String
+    let interval: Duration
+    /// How long backups are kept, in milliseconds.
+    let retention: Int64
+    let keysInUse: @Sendable () -> ClosedRange<UInt32>
+    let halt: any NodeHalt
+
+    package init(
+        objects: SealedStore, logWorker: any BlockingWorker, baseWorker: any BlockingWorker,
+        state: StateStore, files: any FileSystem, spool: String, interval: Duration,
+        retention: Int64, keysInUse: @escaping @Sendable () -> ClosedRange<UInt32>,
+        halt: any NodeHalt
+    ) {
+        self.objects = objects
+        self.logWorker = logWorker
+        self.baseWorker = baseWorker
+        self.state = state
+        self.files = files
+        self.spool = spool
+        self.interval = interval
+        self.retention = retention
+        self.keysInUse = keysInUse
+        self.halt = halt
+    }
+}
+
+/// Copies a shard's log to the archive while this node leads it. A follower reads the archive's head,
+/// and keeps the later entries, so that the next leader leaves no gap.
+actor Archiver: LoopActor {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+
+    nonisolated let parts: ArchiveParts
+    nonisolated let replica: Replica<GatewayMachine>
+    nonisolated let node: ClusterNode
+    /// The backup that is being made.
+    var job: Job?
+    private var lane = Mailbox()
+    /// As this node last wrote it.
+    private var written: (term: Term, head: ArchiveHead)?
+    /// The start of the rounds that have not succeeded.
+    private var behindSince: MonotonicInstant?
+    private var isStopped = false
+
+    /// The longest delay of a revocation or an erasure, and of a new leader's first round.
+    private static let tick = Duration.milliseconds(250)
+    private static let entryCountMax = 8192
+
+    init(_ parts: ArchiveParts, replica: Replica<GatewayMachine>, node: ClusterNode) {
+        self.parts = parts
+        self.replica = replica
+        self.node = node
+        loop = node.loop
+    }
+
+    /// How long this leader has been trying to archive.
+    var lag: Duration { behindSince.map { loop.now - $0 } ?? .zero }
+
+    func start(_ current: @escaping @Sendable (isolated Archiver) async -> ShardGateway?) {
+        keepLog(after: 0)
+        _ = Task {
+            var due = loop.now
+            while !isStopped {
+                await loop.sleep(for: Self.tick)
+                let gateway = await current(self)
+                guard await gateway?.takeUrgency() == true || loop.now >= due else { continue }
+                due = loop.now + (node.version < .sixth ? .zero : parts.interval)
+                await runRound(gateway)
+            }
+        }
+    }
+
+    /// Archives the last entries of a node that ends, unless the archive is in trouble.
+    func stop(_ gateway: ShardGateway?) async {
+        isStopped = true
+        if gateway != nil, lag < .seconds(1) { await runRound(gateway) }
+    }
+
+    private func runRound(_ gateway: ShardGateway?) async {
+        guard let gateway, node.version >= .sixth, await !gateway.isClosed else {
+            behindSince = nil
+            return await follow()
+        }
+        behindSince = behindSince ?? loop.now
+        do { try await ship(gateway) } catch {
+            if !gateway.hasEnded { gateway.onNotice(.archiveFailed(reason: "\(error)")) }
+        }
+    }
+
+    private func keepLog(after index: LogIndex?) {
+        replica.host.onLoop { $0.archivedIndex = index }
+    }
+
+    private func follow() async {
+        let history = await replica.catalog().history
+        guard !history.isEmpty, replica.host.isReplica else { return keepLog(after: nil) }
+        let (known, applied) = replica.host.onLoop { ($0.archivedIndex ?? 0, $0.applied) }
+        guard known < applied else { return }
+        keepLog(after: (try? await run { try $0.head(of: history) })?.index ?? known)
+    }
+
+    /// The result of `work` on a worker.
+    func run<Value: Sendable>(
+        isLong: Bool = false, _ work: @escaping @Sendable (ShardArchive) throws -> Value
+    ) async throws -> Value {
+        let archive = ShardArchive(
+            group: replica.group, store: parts.objects, version: node.version)
+        return try await (isLong ? parts.baseWorker : parts.logWorker).run(on: loop) {
+            Result { try work(archive) }
+        }.get()
+    }
+
+    /// Archives everything that is committed.
+    @discardableResult
+    func ship(_ gateway: ShardGateway) async throws -> ArchiveHead {
+        if lane.tryEnter() != .entered { await loop.suspend { lane.wait($0) } }
+        defer { lane.leave() }
+        var head = try await currentHead(gateway)
+        let catalog = await replica.catalog()
+        head.stamp = await gateway.nextStamp()
+        guard await replica.host.readBarrier(), gateway.mayAct else {
+            throw ArchiveError.leaderChanged
+        }
+        // A base copy that begins now is of the stored state, which is a little older.
+        let expires = max(
+            head.stamp.advanced(byMilliseconds: parts.retention + 3_600_000),
+            catalog.base?.expires ?? head.stamp)
+        let end = await replica.host.applied
+        while head.index < end, case let entries = await nextEntries(after: head.index),
+            let first = entries.first
+        {
+            try await run { try $0.write(entries, of: catalog.history, expires: expires) }
+            if first.index > head.index + 1 { head.wholeAfter = first.index - 1 }
+            head.index = first.index + LogIndex(entries.count) - 1
+            written = (gateway.term, head)
+        }
+        head.silentFrom = await gateway.nextStamp().advanced(
+            byMilliseconds: 3 * parts.interval.wholeMilliseconds)
+        try await run { [head] in try $0.write(head, of: catalog.history) }
+        (written, behindSince) = ((gateway.term, head), nil)
+        keepLog(after: head.index)
+        return head
+    }
+
+    private func nextEntries(after index: LogIndex) async -> [LogEntry] {
+        var byteCount = 0
+        return await replica.host.appliedEntries(after: index, count: Self.entryCountMax).prefix {
+            entry in
+            defer { byteCount += entry.payload.count }
+            return byteCount < ShardArchive.partByteCount
+        }
+    }
+
+    /// Begins a history where there is none to continue.
+    private func currentHead(_ gateway: ShardGateway) async throws -> ArchiveHead {
+        let history = await replica.catalog().history
+        if !history.isEmpty {
+            guard try await run({ try $0.successor(of: history) }) == nil else {
+                parts.halt.halt(
+                    "a restored copy has taken over from this cluster, which must not run again")
+                throw ArchiveError.leaderChanged
+            }
+            if let written, written.term == gateway.term { return written.head }
+            let head = try await run { try $0.head(of: history) } ?? ArchiveHead()
+            // Otherwise the data folder was put back to an earlier day.
+            if await replica.host.applied >= head.index { return head }
+        }
+        try await gateway.beginHistory()
+        return ArchiveHead()
+    }
+}
+
+extension ArchiveError {
+    static let leaderChanged = ArchiveError("the shard got another leader")
+}
+
+extension ShardGateway {
+    func commit(_ events: [ShardEvent]) async throws {
+        guard await proposeCertainly(events) else { throw ArchiveError.leaderChanged }
+    }
+
+    func beginHistory() async throws {
+        var catalog = await replica.catalog()
+        (catalog.history, catalog.base) = (String(chance(), radix: 36), nil)
+        try await commit([.backup(.catalog(catalog))])
+    }
+}

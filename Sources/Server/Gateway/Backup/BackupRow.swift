@@ -1,0 +1,178 @@
+public import Archive
+import Cluster
+package import Environment
+public import Payments
+public import Primitives
+package import StateStore
+
+/// A row about backups or a restore. From version 6 of the cluster on.
+public enum BackupRow: Hashable, Sendable {
+    case catalog(BackupCatalog)
+    case restoration(Restoration)
+    /// A movement of money whose idempotency key was lost, by what a retry would ask for.
+    case adopted(request: String, PaymentID)
+}
+
+/// The backups of a shard's present history.
+public struct BackupCatalog: Hashable, Sendable {
+    /// Empty until a leader draws it.
+    package var history = ""
+    /// The newest base copy.
+    public var base: BaseCopy?
+    /// Oldest first.
+    package var backups: [BackupRecord] = []
+
+    /// Hourly backups for half a year; the row stays below the size of an entry.
+    static let countMax = 4400
+
+    package init() {}
+}
+
+/// The origin of a restored shard, and its way back to work.
+///
+///     restored ─ take over ─▶ adopting ─ open ─▶ open
+public struct Restoration: Hashable, Sendable {
+    package enum Phase: Hashable, Sendable {
+        case restored
+        /// The original is fenced, and its revocations and erasures are here.
+        case adopting
+        case open(since: Timestamp)
+    }
+
+    /// The original's history; empty where it had no archive.
+    package let history: String
+    /// An entry of it that is in the state; later ones may be missing.
+    package let index: LogIndex
+    /// Idempotency keys from here on are lost.
+    package var stamp: Timestamp
+    package var phase = Phase.restored
+
+    package init(history: String, index: LogIndex, stamp: Timestamp) {
+        self.history = history
+        self.index = index
+        self.stamp = stamp
+    }
+
+    package var openedAt: Timestamp? { if case .open(let since) = phase { since } else { nil } }
+}
+
+extension AggregateKind {
+    static let backup = AggregateKind(rawValue: 35)
+}
+
+extension AggregateKey {
+    static func backup(_ id: String, in group: GroupID) -> AggregateKey {
+        AggregateKey(group: group, kind: .backup, id: id)
+    }
+}
+
+extension BackupRow {
+    func key(in group: GroupID) -> AggregateKey {
+        switch self {
+        case .catalog: .backup("catalog", in: group)
+        case .restoration: .backup("restoration", in: group)
+        case .adopted(let request, _): .backup(request, in: group)
+        }
+    }
+}
+
+extension Restoration {
+    /// The origin in a stopped node's state; nil for a shard that it has never written.
+    package init?(of group: GroupID, in store: StateStore, sealer: any Sealer) throws {
+        guard let applied = try store.appliedState(of: group) else { return nil }
+        var sealing = RowSealing(group, sealer, life: 0)
+        var (history, stamp) = ("", Timestamp(milliseconds: 0))
+        for row in try store.load([.shard(group), .backup("catalog", in: group)]) {
+            guard let clear = sealing.open(row) else {
+                throw ArchiveError("the data is sealed under keys that this vault does not have")
+            }
+            let aggregate = try GatewayAggregate(row: clear)
+            if case .shard(let facts) = aggregate { stamp = facts.stamp }
+            if case .backup(.catalog(let catalog)) = aggregate { history = catalog.history }
+        }
+        self.init(history: history, index: applied.index, stamp: stamp)
+    }
+}
+
+extension Replica where Machine == GatewayMachine {
+    func catalog() async -> BackupCatalog {
+        if case .backup(.catalog(let found))? = await fetch(.backup("catalog", in: group)) {
+            found
+        } else {
+            BackupCatalog()
+        }
+    }
+
+    func restoration() async -> Restoration? {
+        if case .backup(.restoration(let found))? = await fetch(.backup("restoration", in: group)) {
+            found
+        } else {
+            nil
+        }
+    }
+}
+
+extension BackupRow: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .catalog(let catalog): writer.fields(0, catalog)
+        case .restoration(let restoration): writer.fields(1, restoration)
+        case .adopted(let request, let payment): writer.fields(2, request, payment)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .catalog(try reader.field())
+        case 1: self = .restoration(try reader.field())
+        case 2: self = .adopted(request: try reader.field(), try reader.field())
+        default: throw .invalid(what: "row about backups", offset: start)
+        }
+    }
+}
+
+extension BackupCatalog: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(history, base, backups)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        history = try reader.field()
+        base = try reader.field()
+        backups = try reader.field()
+    }
+}
+
+extension Restoration.Phase: BinaryCodable {
+    package func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .restored: writer.fields(0)
+        case .adopting: writer.fields(1)
+        case .open(let since): writer.fields(2, since)
+        }
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .restored
+        case 1: self = .adopting
+        case 2: self = .open(since: try reader.field())
+        default: throw .invalid(what: "phase of a restore", offset: start)
+        }
+    }
+}
+
+extension Restoration: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(history, index, stamp, phase)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        history = try reader.field()
+        index = try reader.field()
+        stamp = try reader.field()
+        phase = try reader.field()
+    }
+}

@@ -1,0 +1,117 @@
+package import Clearing
+package import Primitives
+
+/// A request to a shard's leader about backups or a restore. Each may be repeated; long work is asked
+/// for until it is done.
+package enum BackupAsk: Hashable, Sendable {
+    /// The stamp of the last backup that the archived log continues; 0 without one.
+    case lastBackup
+    /// Makes sure of a base copy, and gives a stamp that is not before it.
+    case prepare(id: String, keep: Int64?, isFull: Bool)
+    case finish(id: String, stamp: Timestamp)
+    case restoration
+    /// Fails while the original shows signs of life in the archive.
+    case checkOriginal
+    case takeOver
+    case adopt([AcquirerRecord], payouts: [BankOrder])
+    case open
+
+    /// Its first byte, which no other ask of a merchant shard has.
+    private static let mark: UInt8 = 0xC2
+
+    var message: [UInt8] { [Self.mark] + encoded }
+
+    /// Nil for other messages.
+    init?(message: [UInt8]) {
+        guard message.first == Self.mark, let ask = try? Self(encoded: Array(message.dropFirst()))
+        else { return nil }
+        self = ask
+    }
+}
+
+/// A payout as its bank has it.
+package struct BankOrder: Hashable, Sendable {
+    package let bank: String
+    package let line: ClearingLine
+
+    package init(bank: String, line: ClearingLine) {
+        self.bank = bank
+        self.line = line
+    }
+}
+
+package enum BackupAnswer: Hashable, Sendable {
+    case working(byteCount: Int)
+    case stamp(Timestamp)
+    /// Counts bytes of a backup, or the objects that were adopted.
+    case done(count: Int, conflicts: [String])
+    case restoration(Restoration?)
+    case failed(String)
+}
+
+extension BackupAsk: BinaryCodable {
+    package func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .lastBackup: writer.fields(0)
+        case .prepare(let id, let keep, let isFull): writer.fields(1, id, keep, isFull)
+        case .finish(let id, let stamp): writer.fields(2, id, stamp)
+        case .restoration: writer.fields(3)
+        case .checkOriginal: writer.fields(4)
+        case .takeOver: writer.fields(5)
+        case .adopt(let records, let payouts): writer.fields(6, records, payouts)
+        case .open: writer.fields(7)
+        }
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .lastBackup
+        case 1:
+            self = .prepare(
+                id: try reader.field(), keep: try reader.field(), isFull: try reader.field())
+        case 2: self = .finish(id: try reader.field(), stamp: try reader.field())
+        case 3: self = .restoration
+        case 4: self = .checkOriginal
+        case 5: self = .takeOver
+        case 6: self = .adopt(try reader.field(), payouts: try reader.field())
+        case 7: self = .open
+        default: throw .invalid(what: "ask about backups", offset: start)
+        }
+    }
+}
+
+extension BankOrder: BinaryCodable {
+    package func encode(to writer: inout ByteWriter) {
+        writer.fields(bank, line)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodingError) {
+        bank = try reader.field()
+        line = try reader.field()
+    }
+}
+
+extension BackupAnswer: BinaryCodable {
+    package func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .working(let count): writer.fields(0, count)
+        case .stamp(let stamp): writer.fields(1, stamp)
+        case .done(let count, let conflicts): writer.fields(2, count, conflicts)
+        case .restoration(let restoration): writer.fields(3, restoration)
+        case .failed(let reason): writer.fields(4, reason)
+        }
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .working(byteCount: try reader.field())
+        case 1: self = .stamp(try reader.field())
+        case 2: self = .done(count: try reader.field(), conflicts: try reader.field())
+        case 3: self = .restoration(try reader.field())
+        case 4: self = .failed(try reader.field())
+        default: throw .invalid(what: "answer about backups", offset: start)
+        }
+    }
+}

@@ -1,0 +1,29 @@
+import HTTPTypes
+import Hummingbird
+import Vault
+
+/// Health and metrics for the network. Without the token, health is a bare status, as most load
+/// balancers send no header.
+struct MonitoringResponder: HTTPResponder {
+    let admin: AdminResponder
+    /// Nil where client certificates decide.
+    let token: [UInt8]?
+
+    func respond(to request: Request, context: ConnectionContext) async throws -> Response {
+        guard ["/livez", "/readyz", "/metrics"].contains(request.uri.path) else {
+            return .text(.notFound, "no such page: /livez, /readyz, /metrics\n")
+        }
+        let given = request.headers[.authorization] ?? ""
+        // The time of comparing digests says nothing about the token.
+        guard let token,
+            !(given.lowercased().hasPrefix("bearer ")
+                && sha256Digest(of: token) == sha256Digest(of: Array(given.utf8.dropFirst(7))))
+        else { return try await admin.respond(to: request, context: context) }
+        guard request.uri.path == "/metrics" else {
+            return .text(try await admin.respond(to: request, context: context).status, "")
+        }
+        var refusal = Response.text(.unauthorized, "send the token: Authorization: Bearer\n")
+        refusal.headers[.wwwAuthenticate] = "Bearer"
+        return refusal
+    }
+}

@@ -1,0 +1,123 @@
+package import Archive
+import Cluster
+import Environment
+package import Gateway
+package import Primitives
+
+/// The periods of a node's backups.
+public struct BackupOptions: Hashable, Sendable {
+    /// The cluster's name, which is its folder at the destination.
+    public var cluster = ""
+    /// The pause between two rounds of archiving: the most that a disaster loses.
+    public var interval = Duration.seconds(10)
+    /// The age at which the last backup is followed by another; 0 for none.
+    public var everyHours = 24
+
+    public init() {}
+}
+
+/// A backup that this node coordinates.
+package struct BackupRun: Sendable {
+    package enum State: Sendable {
+        case running
+        case done(Timestamp)
+        case failed(String)
+    }
+
+    package let id: String
+    package var state = State.running
+    /// The bytes of base copies so far, by shard.
+    package var byteCounts: [Int: Int] = [:]
+}
+
+extension Node {
+    private static let pollPause = Duration.milliseconds(50)
+    private static let scheduleInterval = Duration.seconds(60)
+
+    package var shardCount: Int { hosts.count }
+
+    /// The answer of a shard's leader.
+    package func ask(_ ask: BackupAsk, of shard: Int) async -> BackupAnswer {
+        guard cluster.version >= .sixth else {
+            return .failed("backups need version 6 of the cluster: sunny cluster version")
+        }
+        let answer = await router.ask(ask, of: shard)
+        return if case .failed(let reason) = answer { .failed("shard \(shard): \(reason)") } else {
+            answer
+        }
+    }
+
+    /// The backups that this node's replicas know and that have not expired, oldest first.
+    package func recordedBackups() async -> [BackupRecord] {
+        let all = await router.recordedBackups().joined().filter { $0.expires > now }
+        let merged = Dictionary(all.map { ($0.id, $0) }) { one, other in
+            BackupRecord(
+                id: one.id, stamp: one.stamp, expires: max(one.expires, other.expires),
+                oldestKey: min(one.oldestKey, other.oldestKey),
+                newestKey: max(one.newestKey, other.newestKey))
+        }
+        return merged.values.sorted { ($0.stamp, $0.id) < ($1.stamp, $1.id) }
+    }
+
+    /// Begins a backup, and returns its id; nil while another one runs here.
+    ///
+    /// - Parameter keep: in milliseconds; nil for as long as its keys are kept.
+    @discardableResult
+    package func beginBackup(keep: Int64? = nil, isFull: Bool = false) -> String? {
+        if case .running? = backupRun?.state { return nil }
+        let id = "\(CivilDay(now))-\(Base62.random(6, from: random).lowercased())"
+        backupRun = BackupRun(id: id)
+        _ = Task {
+            do {
+                let stamp =
+                    try await askAll(.prepare(id: id, keep: keep, isFull: isFull)).max() ?? now
+                _ = try await askAll(.finish(id: id, stamp: stamp))
+                backupRun?.state = .done(stamp)
+                onNotice(.backupEnded(id: id, failure: nil))
+            } catch {
+                backupRun?.state = .failed("\(error)")
+                onNotice(.backupEnded(id: id, failure: "\(error)"))
+            }
+        }
+        return id
+    }
+
+    /// Asks each shard until it is done, and returns their stamps. They work side by side.
+    private func askAll(_ question: BackupAsk) async throws -> [Timestamp] {
+        var (open, stamps) = (Array(hosts.indices), [Timestamp]())
+        while true {
+            for shard in exchange(&open, with: []) {
+                switch await ask(question, of: shard) {
+                case .working(let byteCount):
+                    backupRun?.byteCounts[shard] = byteCount
+                    open.append(shard)
+                case .done(let byteCount, _): backupRun?.byteCounts[shard] = byteCount
+                case .stamp(let stamp): stamps.append(stamp)
+                case .failed(let reason): throw ArchiveError(reason)
+                case .restoration: throw ArchiveError("shard \(shard) answered another question")
+                }
+            }
+            if open.isEmpty { return stamps }
+            await loop.sleep(for: Self.pollPause)
+        }
+    }
+
+    /// The leader of the first shard begins a backup when the last one is old, or a log has a gap.
+    func scheduleBackups(everyHours hours: Int) async {
+        var due = loop.now
+        while !isStopping {
+            await loop.sleep(for: .seconds(1))
+            guard loop.now >= due, hosts[0].servingTerm != nil, cluster.version >= .sixth,
+                await !cluster.isClosed
+            else { continue }
+            due = loop.now + Self.scheduleInterval
+            if let last = try? await askAll(.lastBackup).min(),
+                now.seconds - last.seconds >= hours * 3600
+            {
+                beginBackup()
+                // A base copy that fails is not repeated at once.
+                due = loop.now + Self.scheduleInterval * 10
+            }
+        }
+    }
+}

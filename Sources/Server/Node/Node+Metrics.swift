@@ -1,0 +1,110 @@
+import Archive
+import Cluster
+import Gateway
+import Journal
+import Keyring
+import MerchantAPI
+import Primitives
+import Telemetry
+import Topology
+
+// The metrics that are read from a node's parts when they are asked for, and so cost nothing between.
+
+extension Node {
+    /// In Prometheus' text format 0.0.4.
+    package func presentMetrics() async -> String {
+        let found = MetricRegistry()
+        await reportWork(found)
+        await reportCluster(found)
+        await reportVault(found)
+        let name = "sunny_api_requests_total"
+        let requests = await service.requestCounts.map {
+            "\(name){route=\"\($0.route)\",status_class=\"\($0.statusClass)xx\"} \($0.count)\n"
+        }
+        return found.exposition() + "# HELP \(name) Requests that the API answered.\n"
+            + "# TYPE \(name) counter\n" + requests.joined()
+    }
+
+    private func reportWork(_ found: MetricRegistry) async {
+        let work = workCounts
+        found.report("sunny_ready", "Whether /readyz answers 200.", await isReady())
+        found.report(
+            "sunny_api_requests_in_flight", "Requests without an answer yet.",
+            await service.requestsInFlight)
+        found.report("sunny_journal_syncs_total", "Syncs of the journal.", work.journalSyncs)
+        found.report(
+            "sunny_journal_bytes_total", "Bytes written to the journal.", work.journalBytes)
+        found.report("sunny_journal_entries_total", "Entries of the journal.", work.journalEntries)
+        found.report("sunny_state_statements_total", "SQL statements.", work.statements)
+        found.report("sunny_state_transactions_total", "SQL transactions.", work.transactions)
+    }
+
+    private func reportCluster(_ found: MetricRegistry) async {
+        let (status, backlog) = (await clusterStatus(), await router.backlog())
+        func sum(_ count: (ShardStatus) -> Int) -> Int {
+            status.groups.reduce(0) { $0 + count($1) }
+        }
+        func byPeer(_ value: (MemberID) -> Int) -> [String: Int] {
+            status.members.peers.reduce(into: [:]) { $0[$1.name] = value($1.id) }
+        }
+        let unfitness = status.unfit[cluster.seat.member]
+        found.report(
+            "sunny_cluster_version", "The version that the cluster works in.",
+            cluster.version.rawValue)
+        found.report("sunny_disk_full", "Whether writes find no room.", unfitness == .diskIsFull)
+        found.report(
+            "sunny_clock_off", "Whether the clock differs from the peers'.",
+            unfitness == .clockIsOff)
+        found.report(
+            "sunny_shards_led", "Shards that this node leads and serves.",
+            status.shards.count { $0.isServing })
+        found.report(
+            "sunny_shards_without_leader", "Shards of which no leader answers this node.",
+            await router.serviceGaps().count { $0.gap == .noLeader })
+        found.report(
+            "sunny_leader_changes_total", "New leaders of the shard that had the most.",
+            status.shards.map(\.leaderChangeCount).max() ?? 0)
+        found.report(
+            "sunny_state_windows_compared_total", "Checksums of the state compared with a peer's.",
+            sum(\.comparedWindowCount))
+        found.report(
+            "sunny_state_differences_total", "Windows in which a peer's state differs.",
+            sum(\.differenceCount))
+        found.report(
+            "sunny_peer_link_up", "Whether the connection to a peer is up.", by: "peer",
+            byPeer { status.connected.contains($0) ? 1 : 0 })
+        found.report(
+            "sunny_replication_lag_entries", "Entries that a peer lacks, of shards led here.",
+            by: "peer", byPeer { peer in sum { Int($0.lags[peer] ?? 0) } })
+        found.report(
+            "sunny_queue_size", "Work that waits.", by: "queue",
+            [
+                "payments": backlog.paymentCount, "proposals": sum(\.proposalCount),
+                "unapplied": sum { Int($0.commitIndex) - Int($0.appliedIndex) },
+                "unwritten": sum(\.unwrittenCount),
+            ])
+        found.report(
+            "sunny_reversals_open", "Reversals that no acquirer has acknowledged.",
+            backlog.reversalCount)
+        found.report(
+            "sunny_webhook_backlog", "Events that endpoints wait for.", backlog.webhookCount)
+        guard backupOptions != nil else { return }
+        let last =
+            await router.recordedBackups().map { $0.last?.stamp.seconds ?? 0 }.min() ?? now.seconds
+        found.report("sunny_backup_age_seconds", "The age of the last backup.", now.seconds - last)
+        found.report(
+            "sunny_archive_lag_seconds", "How long archiving has not succeeded.",
+            backlog.archiveLag.components.seconds)
+    }
+
+    private func reportVault(_ found: MetricRegistry) async {
+        let status = await vaultStatus()
+        let key = status.keyring.sealing
+        found.report(
+            "sunny_vault_up", "Whether cards can be sealed and opened.", status.failure == nil)
+        found.report("sunny_vault_key_version", "The version of the sealing key.", key.number)
+        found.report(
+            "sunny_vault_key_created_seconds", "Its creation, since 1970.", key.created.seconds)
+        found.report("sunny_vault_rotating", "Whether a rotation runs.", status.keyring.isRotating)
+    }
+}

@@ -1,0 +1,133 @@
+import Environment
+import NIOHTTP1
+package import Primitives
+import Settings
+import Vault
+import Webhooks
+
+/// Objects in a bucket of S3, addressed by path and signed with Signature Version 4.
+package struct S3Store: ObjectStore {
+    package struct Credentials: Sendable {
+        let id: String
+        let secret: String
+        let token: String?
+
+        package init(id: String, secret: String, token: String?) {
+            self.id = id
+            self.secret = secret
+            self.token = token
+        }
+    }
+
+    private let server: HTTPConnections
+    private let bucket: String
+    /// Empty, or with a slash at its end.
+    private let prefix: String
+    private let region: String
+    /// Asked for each request, as they may be renewed.
+    private let credentials: @Sendable () throws -> Credentials
+    private let now: @Sendable () -> Timestamp
+
+    /// - Parameter path: the bucket, and a prefix behind it.
+    package init(
+        path: String, endpoint: String, region: String, authorities: String?, timeout: Duration,
+        credentials: @escaping @Sendable () throws -> Credentials,
+        now: @escaping @Sendable () -> Timestamp
+    ) throws {
+        server = try HTTPConnections(url: endpoint, authorities: authorities, timeout: timeout)
+        let parts = path.split(separator: "/")
+        bucket = String(parts.first ?? "")
+        prefix = parts.dropFirst().map { $0 + "/" }.joined()
+        self.region = region
+        self.credentials = credentials
+        self.now = now
+    }
+
+    package func get(_ name: String) throws -> [UInt8]? { try send(.GET, prefix + name) }
+
+    package func put(_ bytes: [UInt8], as name: String) throws {
+        _ = try send(.PUT, prefix + name, body: bytes)
+    }
+
+    package func remove(_ name: String) throws { _ = try send(.DELETE, prefix + name) }
+
+    package func list(_ folder: String) throws -> [String] {
+        let start = "\(prefix)\(folder)/"
+        var names: [String] = []
+        var token: String?
+        repeat {
+            let query =
+                (token.map { [("continuation-token", $0)] } ?? []) + [
+                    ("list-type", "2"), ("prefix", start),
+                ]
+            let page = try send(.GET, nil, query) ?? []
+            let next = Self.texts(of: "NextContinuationToken", in: page).first
+            guard page.firstRange(of: "</ListBucketResult>".utf8) != nil,
+                next == nil || next != token
+            else { throw RemoteError(description: "the list of the bucket is cut") }
+            names += Self.texts(of: "Key", in: page).map { String($0.dropFirst(start.count)) }
+            token = next
+        } while token != nil
+        return names.filter { !$0.contains("/") }.sorted()
+    }
+
+    /// The contents of all elements of a name, which have no elements themselves.
+    private static func texts(of name: String, in document: [UInt8]) -> [String] {
+        document.split(separator: UInt8(ascii: "<")).filter { $0.starts(with: "\(name)>".utf8) }
+            .map {
+                String(decoding: $0.dropFirst(name.utf8.count + 1), as: UTF8.self).replacing(
+                    "&amp;", with: "&")
+            }
+    }
+
+    /// Nil for an object that does not exist.
+    ///
+    /// - Parameter query: sorted by name.
+    private func send(
+        _ method: HTTPMethod, _ key: String?, _ query: [(String, String)] = [], body: [UInt8] = []
+    ) throws -> [UInt8]? {
+        let path = "\(server.address.target)/\(bucket)/\(key ?? "")".split(separator: "/").map {
+            "/" + PercentCoding.encoded(String($0))
+        }.joined()
+        let text = PercentCoding.query(query)
+        let answer = try server.send(
+            method, text.isEmpty ? path : "\(path)?\(text)", signed(method, path, text, body), body)
+        if (200..<300).contains(answer.status) { return answer.body }
+        let code =
+            Self.texts(of: "Code", in: answer.body).first?.prefix(64).filter(\.isLetter) ?? ""
+        if code == "NoSuchKey", method != .PUT { return nil }
+        throw RemoteError(description: "the bucket \(bucket) answers \(answer.status) \(code)")
+    }
+
+    private func signed(_ method: HTTPMethod, _ path: String, _ query: String, _ body: [UInt8])
+        throws -> [(String, String)]
+    {
+        let (credentials, civil) = (try credentials(), CivilTime(now()))
+        let day = "\(civil.year * 10_000 + civil.month * 100 + civil.day)"
+        let time =
+            "\(day)T\(String(1_000_000 + civil.hour * 10_000 + civil.minute * 100 + civil.second).dropFirst())Z"
+        let digest = Hexadecimal.text(sha256Digest(of: body))
+        let headers =
+            [
+                ("host", server.address.authority), ("x-amz-content-sha256", digest),
+                ("x-amz-date", time),
+            ] + (credentials.token.map { [("x-amz-security-token", $0)] } ?? [])
+        let names = headers.map(\.0).joined(separator: ";")
+        let request = [
+            method.rawValue, path, query, headers.map { "\($0):\($1)\n" }.joined(), names, digest,
+        ].joined(separator: "\n")
+        let parts = [day, region, "s3", "aws4_request"]
+        let scope = parts.joined(separator: "/")
+        let text = [
+            "AWS4-HMAC-SHA256", time, scope,
+            Hexadecimal.text(sha256Digest(of: Array(request.utf8))),
+        ].joined(separator: "\n")
+        let signature = (parts + [text]).reduce(Array("AWS4\(credentials.secret)".utf8)) {
+            authenticationCode(of: Array($1.utf8), key: $0)
+        }
+        let authorization =
+            "AWS4-HMAC-SHA256 Credential=\(credentials.id)/\(scope), "
+            + "SignedHeaders=\(names), Signature=\(Hexadecimal.text(signature))"
+        return headers + [("authorization", authorization)]
+    }
+}
