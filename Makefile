@@ -9,8 +9,8 @@
 SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
-.PHONY: help setup build install package demo test wasm model mutants fuzz upgrade lint \
-  format bench chaos chaos-all chaos-figures clean
+.PHONY: help setup build install package image demo test wasm model mutants fuzz upgrade lint \
+  format bench chaos chaos-all chaos-figures chaos-mixed clean
 
 SUNNY_SCRATCH ?= .build
 SUNNY_VENV ?= .venv
@@ -24,8 +24,8 @@ SOURCES := Package.swift Sources Tests
 # The libraries that the package links, as pkg-config and apt call them, and what else is run.
 LIBRARIES := libuv openssl sqlite3
 PACKAGES := pkg-config libuv1-dev libssl-dev openssl libsqlite3-dev python3 python3-venv nodejs \
-  spin gcc libc6-dev debootstrap iproute2 nftables libsofthsm2-dev gdb
-TOOLS := node openssl spin cc strip ip ss nft gcore
+  spin gcc libc6-dev debootstrap iproute2 nftables libsofthsm2-dev gdb prometheus buildah
+TOOLS := node openssl spin cc strip ip ss nft gcore promtool buildah
 REQUIREMENTS := Tests/Clients/requirements.txt
 # The Stripe SDK of Debian 12, which test_old_client.py runs instead of the one in REQUIREMENTS.
 OLD_STRIPE := stripe==5.0.0
@@ -91,13 +91,17 @@ install: ## Install the built binary, its manual, completions and examples.
 package: build ## Make a Debian package, in the folder of built things.
 	Packaging/deb "$(BINARY)" "$(abspath $(SUNNY_SCRATCH))/package"
 
+image: build ## Make the container image sunny, in root's store of buildah.
+	$(AS_ROOT) Packaging/image "$(BINARY)" sunny
+
 demo: build ## Run three regions and two acquirers on this machine, to try out.
 	@"$(BINARY)" demo $(ARGS)
 
 test: setup $(SHOPS) lint wasm $(BUILD_INFO) ## Check the format, build everything, and run every test.
 	swift build $(SWIFT_FLAGS) --explicit-target-dependency-import-check error
 	swift test $(SWIFT_FLAGS) --disable-testable-imports
-	cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q
+	cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q \
+	  --numprocesses auto --dist loadfile
 
 # Payments without an operating system: the golden vectors, replayed by Node.js.
 WASM := $(abspath $(SUNNY_SCRATCH))/wasm
@@ -145,18 +149,24 @@ chaos-figures: build ## Measure times of recovery, and the availability of a yea
 fuzz: ## Mutate messages, FUZZ times for each handler.
 	SUNNY_FUZZ_COUNT=$(FUZZ) swift test $(SWIFT_FLAGS) --disable-testable-imports --filter Fuzz
 
-# The first release, built from this repository's history.
+# The first release and the last one, built from this repository's history.
 RELEASE := 65bbff1
-RELEASE_SCRATCH := $(abspath $(SUNNY_SCRATCH))/$(RELEASE)
+LAST_RELEASE := e20838a5
+RELEASES := $(abspath $(SUNNY_SCRATCH))/releases
 
-upgrade: build setup ## Replace nodes of the first release one at a time, under payments.
-	rm -rf "$(RELEASE_SCRATCH)/sources" && mkdir -p "$(RELEASE_SCRATCH)/sources"
-	git archive $(RELEASE) | tar -x -C "$(RELEASE_SCRATCH)/sources"
-	swift build -c release --package-path "$(RELEASE_SCRATCH)/sources" \
-	  --scratch-path "$(RELEASE_SCRATCH)/build" --product sunny
-	cd Tests/Clients && SUNNY_BIN="$(BINARY)" \
-	  SUNNY_RELEASED="$(RELEASE_SCRATCH)/build/release/sunny" \
-	  "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q test_upgrade.py
+$(RELEASES)/%/sunny:
+	rm -rf "$(@D)/sources" && mkdir -p "$(@D)/sources"
+	git archive $* | tar -x -C "$(@D)/sources"
+	swift build -c release --package-path "$(@D)/sources" --scratch-path "$(@D)/build" \
+	  --product sunny
+	cp "$(@D)/build/release/sunny" "$@"
+
+upgrade: $(RELEASES)/$(RELEASE)/sunny build setup ## Upgrade from RELEASE under payments, and go back.
+	cd Tests/Clients && SUNNY_BIN="$(BINARY)" SUNNY_RELEASED="$<" \
+	  "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q test_upgrade.py test_rolling_upgrade.py
+
+chaos-mixed: $(RELEASES)/$(LAST_RELEASE)/sunny build ## Play scenarios on this and the last release.
+	$(PLAY) $(PROXIED) lost-disk-rejoin all-nodes-killed --backend proxy --old-release "$<" $(ARGS)
 
 RUFF = "$(SUNNY_VENV)/bin/ruff"
 
@@ -173,10 +183,14 @@ bench: build setup ## Measure this machine.
 	@"$(BINARY)" bench $(ARGS)
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" bench_iso8583.py
 
-.PHONY: bench-settlement
+.PHONY: bench-settlement bench-operations
 bench-settlement: build setup ## Measure a settlement file of a million lines, and reconcile.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_settlement.py $(ARGS)
+
+bench-operations: build setup ## Measure the cost of telemetry and backups, and a restore.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  bench_operations.py $(ARGS)
 
 clean: ## Remove what was built.
 	swift package --scratch-path "$(SUNNY_SCRATCH)" clean

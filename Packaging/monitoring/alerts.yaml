@@ -1,0 +1,160 @@
+# Alert rules for Prometheus. They expect the job sunny, scraped every 15 seconds.
+groups:
+  - name: sunny
+    interval: 15s
+    rules:
+      - alert: SunnyNodeDown
+        expr: up{job="sunny"} == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer. Read the last line of its log."
+      - alert: SunnyNodeNotReady
+        expr: sunny_ready == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} takes no payments. /readyz says why."
+      - alert: SunnyShardWithoutLeader
+        expr: min by (job) (sunny_shards_without_leader) > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "No node reaches the leader of a shard. Start a majority of its nodes."
+      - alert: SunnyPeerUnreachable
+        expr: sunny_peer_link_up == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no connection to {{ $labels.peer }}."
+      - alert: SunnyLeadersChanging
+        expr: increase(sunny_leader_changes_total[5m]) > 8
+        labels: {severity: warning}
+        annotations:
+          summary: "A shard keeps changing its leader. Look at the network and the disks."
+      - alert: SunnyReplicaBehind
+        expr: sum by (job, peer) (sunny_replication_lag_entries) > 1000
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.peer }} lacks entries. Restart no other node."
+      - alert: SunnyRequestsFailing
+        expr: |
+          sum by (job) (rate(sunny_api_requests_total{status_class="5xx"}[1m]))
+          / sum by (job) (rate(sunny_api_requests_total[1m])) > 0.01
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "More than 1 % of requests fail. Run sunny cluster status."
+      - alert: SunnyRequestsSlow
+        expr: |
+          histogram_quantile(0.9, sum by (job, le) (rate(sunny_api_request_seconds_bucket[1m])))
+          > 2
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A tenth of the requests take more than 2 s. Their traces say where."
+      - alert: SunnyAcquirerDown
+        expr: max by (job, link, region) (sunny_link_up) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.link }} is not signed on in {{ $labels.region }}."
+      - alert: SunnyAcquirerSilent
+        expr: |
+          sum by (job, link) (rate(sunny_link_outcomes_total{outcome="unanswered"}[1m]))
+          / sum by (job, link) (rate(sunny_link_outcomes_total[1m])) > 0.05
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.link }} leaves messages unanswered. Consider sunny links drain."
+      - alert: SunnyAcquirerDeclining
+        expr: |
+          sum by (job, link) (rate(sunny_link_outcomes_total{outcome="declined"}[1m]))
+          / sum by (job, link) (rate(sunny_link_outcomes_total[1m])) > 0.8
+          and sum by (job, link) (rate(sunny_link_outcomes_total[1m])) > 0.5
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.link }} declines nearly everything."
+      - alert: SunnyReversalsOpen
+        expr: sum by (job) (sunny_reversals_open) > 0
+        for: 90s
+        labels: {severity: warning}
+        annotations:
+          summary: "Reversals wait for an acquirer, and customers may see charges meanwhile."
+      - alert: SunnyWebhookBacklog
+        expr: sum by (job) (sunny_webhook_backlog) > 250
+        for: 1m
+        labels: {severity: info}
+        annotations:
+          summary: "Events wait for merchants' endpoints."
+      - alert: SunnyDiskFull
+        expr: sunny_disk_full == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is full."
+      - alert: SunnyDiskSlow
+        expr: histogram_quantile(0.5, rate(sunny_journal_sync_seconds_bucket[1m])) > 0.1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A sync takes more than 100 ms at {{ $labels.instance }}."
+      - alert: SunnyClockOff
+        expr: sunny_clock_off == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the others. Set it."
+      - alert: SunnyVaultDown
+        expr: sunny_vault_up == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach its HSM, and rejects cards."
+      - alert: SunnyDiskLow
+        expr: sunny_disk_free_bytes / sunny_disk_size_bytes < 0.15
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is 85 % full."
+      - alert: SunnyBackupOld
+        expr: sunny_backup_age_seconds > 26 * 3600
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup is older than a day. Run sunny backup create."
+      - alert: SunnyArchiveBehind
+        expr: sunny_archive_lag_seconds > 120
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot archive its log. Its own log says why."
+      - alert: SunnyCertificateEnding
+        expr: sunny_certificate_end_seconds - time() < 6 * 3600
+        labels: {severity: critical}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} ends within six hours."
+      - alert: SunnyStatesDiffer
+        expr: increase(sunny_state_differences_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A replica differs from that of {{ $labels.instance }}."
+      - alert: SunnyRotationStuck
+        expr: sunny_vault_rotating == 1
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "A rotation of keys does not end. Run sunny vault status."
+      - alert: SunnyBreaks
+        expr: |
+          sunny_settlement_breaks + sunny_settlement_files_refused > 0
+          or sunny_reconcile_breaks > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The books and a partner disagree. Run sunny settlement breaks."
+      - alert: SunnyReconciliationOld
+        expr: time() - sunny_reconcile_completed_seconds > 26 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "sunny reconcile has not completed for a day."
