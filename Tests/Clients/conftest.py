@@ -7,16 +7,36 @@ A node holds a sixth of a gigabyte of disk for its journal before the first paym
 hundred nodes run here; therefore a folder goes with its test, unless the test has failed.
 """
 
+import ctypes
+import os
 import re
 import shutil
+import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from support.cards import find_card_numbers
 from support.demo import Demo
+from support.site import Site, running_site
+
+CLONE_NEWNET = 0x4000_0000
 
 # The folders that are given back, each with how many tests had failed when it was lent.
 RETURNED = pytest.StashKey[list[tuple[Path, int]]]()
+
+
+def pytest_xdist_auto_num_workers() -> int:
+    """Two files at a time, where each can have a network of its own."""
+    probe = subprocess.run(["unshare", "--net", "true"], capture_output=True, check=False)
+    return 2 if probe.returncode == 0 else 0
+
+
+def pytest_configure() -> None:
+    # Otherwise one worker could take the port of a node that another has just killed.
+    if "PYTEST_XDIST_WORKER" in os.environ:
+        assert ctypes.CDLL(None).unshare(CLONE_NEWNET) == 0
+        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
 
 
 @pytest.hookimpl(wrapper=True)
@@ -81,3 +101,10 @@ def new_demo(tmp_path: Path) -> Iterator[Demo]:
 def own_demo(module_path: Path) -> Iterator[Demo]:
     """A demo for the tests of one module, which may kill what it consists of."""
     yield from started(module_path / "own-demo")
+
+
+@pytest.fixture
+def site(tmp_path: Path) -> Iterator[Site]:
+    with running_site(tmp_path) as site:
+        yield site
+    assert not find_card_numbers(site.backups)

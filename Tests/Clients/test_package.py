@@ -1,5 +1,6 @@
-"""The Debian package on a bare Debian 12, where neither Swift nor a checkout is."""
+"""The package on a bare Debian 12 without Swift, the image, and the manifests for Kubernetes."""
 
+import base64
 import json
 import os
 import shutil
@@ -7,14 +8,19 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
+import kubernetes_validate
 import pytest
 import stripe
+import yaml
 from support import cards
-from support.demo import binary
+from support.demo import binary, run
 from support.made_cluster import free_ports
+from support.waiting import eventually
 
 ROOT = Path(__file__).resolve().parents[2]
 MIRROR = os.environ.get("DEBIAN_MIRROR", "http://deb.debian.org/debian")
+# A worker's own network has no way to the mirror.
+ONLINE = ["nsenter", "--net", f"--target={os.getppid()}"]
 
 
 class Machine:
@@ -37,7 +43,15 @@ def machine(module_path: Path) -> Iterator[Machine]:
         pytest.skip("needs root and debootstrap")
     root = module_path / "debian"
     subprocess.run(
-        ["debootstrap", "--variant=minbase", "--include=ca-certificates", "bookworm", root, MIRROR],
+        [
+            *ONLINE,
+            "debootstrap",
+            "--variant=minbase",
+            "--include=ca-certificates",
+            "bookworm",
+            root,
+            MIRROR,
+        ],
         check=True,
         capture_output=True,
     )
@@ -49,7 +63,8 @@ def machine(module_path: Path) -> Iterator[Machine]:
     subprocess.run(["mount", "-t", "proc", "proc", root / "proc"], check=True)
     try:
         files = sorted(path.name for path in (root / "packages").iterdir())
-        machine.run("apt-get", "install", "-y", "-qq", *[f"/packages/{name}" for name in files])
+        install = ["apt-get", "install", "-y", "-qq", *[f"/packages/{name}" for name in files]]
+        subprocess.run([*ONLINE, "chroot", root, *install], check=True)
         yield machine
     finally:
         subprocess.run(["umount", root / "proc"], check=True)
@@ -117,3 +132,91 @@ def test_manual_and_completions_are_there(machine: Machine) -> None:
     assert (share / "man/man1/sunny-cluster.1.gz").exists()
     completions = (share / "bash-completion/completions/sunny").read_text()
     assert "--config" in completions and "sunny" in completions
+    assert (share / "sunny/monitoring/alerts.yaml").exists()
+
+
+@pytest.fixture
+def manifests(tmp_path):
+    nodes = [f"--node={it}@{it[:2]}={it}.peers.sunny.svc:7001" for it in ("eu-0", "eu-1", "us-0")]
+    assert run("cluster", "init", tmp_path / "shop", "--production", *nodes).returncode == 0
+    assert run("vault", "init", "--config", tmp_path / "shop/eu-0/node.yaml").returncode == 0
+    render = [ROOT / "Packaging/kubernetes/render.py", tmp_path / "shop", "example.com/sunny:1"]
+    return list(yaml.safe_load_all(subprocess.check_output(render)))
+
+
+def test_the_manifests_fit_the_schemas_of_kubernetes(manifests):
+    for manifest in manifests:
+        kubernetes_validate.validate(manifest, "1.35", strict=True)
+    assert [it["spec"]["replicas"] for it in manifests if it["kind"] == "StatefulSet"] == [2, 1]
+
+
+def test_a_pod_of_the_image_starts_read_only_and_without_root(
+    machine, manifests, tmp_path, monkeypatch
+):
+    """As a kubelet would start it, in namespaces of its own."""
+    (tmp_path / "storage.conf").write_text(
+        f'[storage]\ndriver = "vfs"\ngraphroot = "{tmp_path}/images"\nrunroot = "{tmp_path}/run"\n'
+    )
+    monkeypatch.setenv("CONTAINERS_STORAGE_CONF", f"{tmp_path}/storage.conf")
+
+    def output(*words):
+        return subprocess.check_output(words, text=True, cwd=tmp_path).strip()
+
+    output(ROOT / "Packaging/image", binary(), "sunny", machine.root)
+    image = json.loads(output("buildah", "inspect", "--type=image", "sunny"))["OCIv1"]["config"]
+    root = Path(output("buildah", "mount", output("buildah", "from", "--pull-never", "sunny")))
+    secret, stateful = (
+        next(it for it in manifests if it["kind"] == kind) for kind in ("Secret", "StatefulSet")
+    )
+    pod = stateful["spec"]["template"]["spec"]
+    assert image["User"] == "{runAsUser}:{runAsGroup}".format(**pod["securityContext"]) != "0:0"
+
+    output(
+        *[
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "rsa:2048",
+            "-nodes",
+            "-subj",
+            "/CN=a",
+            "-keyout",
+            "key",
+            "-out",
+            "crt",
+        ]
+    )
+    volumes = {
+        "nodes/eu-0": base64.b64decode(secret["data"]["eu-0"]),
+        "first-start/yes": b"",
+        "monitoring/token": b"x" * 32,
+    }
+    volumes |= {f"https/tls.{it}": (tmp_path / it).read_bytes() for it in ("key", "crt")}
+    for name, content in volumes.items():
+        (root / "run/sunny" / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / "run/sunny" / name).write_bytes(content)
+    script = f"""
+        cd {root}; mkdir -p proc dev; ip link set lo up
+        mount --bind . .; cd {root}; mount --bind .{image["WorkingDir"]} .{image["WorkingDir"]}
+        mount -t proc proc proc; mount --bind /dev dev; mount -o remount,bind,ro {root}
+        POD=eu-0 exec chroot --userspec={image["User"]} . \
+          sh -c 'cd {image["WorkingDir"]}; exec "$@"' sh "$@"
+    """
+    inside = ["unshare", "--mount", "--net", "sh", "-ec", script, "sh"]
+    for _ in ("first start", "restart"):
+        output(*inside, *pod["initContainers"][0]["command"])
+        log = tmp_path / "log"
+        with (
+            log.open("w") as file,
+            subprocess.Popen(
+                inside + image["Entrypoint"] + pod["containers"][0]["args"], stderr=file
+            ) as node,
+        ):
+            try:
+                eventually(
+                    lambda log=log: "http://0.0.0.0:9464" in log.read_text(), what=f"see {log}"
+                )
+            finally:
+                node.terminate()
+        assert node.returncode == 0, log.read_text()

@@ -1,0 +1,90 @@
+"""S3 by `moto`, behind a front that checks signatures with `botocore` and misbehaves on order."""
+
+import logging
+import re
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+import requests
+from botocore.auth import S3SigV4Auth
+from botocore.awsrequest import AWSRequest
+from botocore.credentials import Credentials
+from moto.server import ThreadedMotoServer
+
+CREDENTIALS = Credentials("AKIDEXAMPLE", "a/secret+of=the/test", "a+token/==")
+REGION = "eu-central-1"
+
+
+class Front(ThreadingHTTPServer):
+    def __init__(self, behind: str):
+        super().__init__(("127.0.0.1", 0), _Handler)
+        self.behind = behind
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        # One for each request: "503", "cut", "silent", or None.
+        self.faults: Iterator[str | None] = iter(())
+        self.methods: set[str] = set()
+        self.wrong_signatures: list[str] = []
+
+
+class _Handler(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
+    server: Front
+
+    def is_signed(self, body: bytes) -> bool:
+        [(names, given)] = re.findall(
+            r"SignedHeaders=(.*), Signature=(.*)", self.headers["authorization"]
+        )
+        headers = {name: self.headers[name] for name in names.split(";")}
+        request = AWSRequest(self.command, self.server.url + self.path, headers, body)
+        request.context["timestamp"] = self.headers["x-amz-date"]
+        signer = S3SigV4Auth(CREDENTIALS, "s3", REGION)
+        text = signer.string_to_sign(request, signer.canonical_request(request))
+        expected = signer.signature(text, request), signer.payload(request), CREDENTIALS.token
+        return expected == (given, headers["x-amz-content-sha256"], headers["x-amz-security-token"])
+
+    def relay(self) -> None:
+        body = self.rfile.read(int(self.headers["content-length"]))
+        fault = next(self.server.faults, None)
+        self.server.methods.add(self.command)
+        if not self.is_signed(body):
+            self.server.wrong_signatures.append(self.path)
+            status, answer = 403, b"<Error><Code>SignatureDoesNotMatch</Code></Error>"
+        elif fault == "503":
+            status, answer = 503, b"<Error><Code>SlowDown</Code></Error>"
+        elif fault == "silent":
+            return
+        else:
+            # Short pages, so that lists are continued.
+            target = self.server.behind + self.path + ("&max-keys=2" if "?" in self.path else "")
+            found = requests.request(
+                self.command, target, data=body, headers=dict(self.headers), timeout=30
+            )
+            status, answer = found.status_code, found.content
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(answer)))
+        self.end_headers()
+        self.close_connection = fault == "cut"
+        self.wfile.write(answer[: len(answer) // 2] if fault == "cut" else answer)
+
+    do_GET = do_PUT = do_DELETE = relay
+
+    def log_message(self, *_: object) -> None:
+        pass
+
+
+@contextmanager
+def bucket_server(bucket: str) -> Iterator[Front]:
+    logging.getLogger("werkzeug").setLevel(logging.ERROR)
+    moto = ThreadedMotoServer("127.0.0.1", 0, verbose=False)
+    moto.start()
+    front = Front("http://{}:{}".format(*moto.get_host_and_port()))
+    threading.Thread(target=front.serve_forever, daemon=True).start()
+    try:
+        requests.put(f"{front.behind}/{bucket}", timeout=30).raise_for_status()
+        yield front
+    finally:
+        front.shutdown()
+        moto.stop()

@@ -1,0 +1,118 @@
+"""Each alert fires in its chaos scenario, as Prometheus evaluates it, and none in a quiet hour."""
+
+import json
+import subprocess
+from collections import defaultdict
+from pathlib import Path
+
+import pytest
+import yaml
+from support.chaos import SCENARIOS
+from support.demo import run
+
+RULES = Path(__file__).parents[2] / "Packaging/monitoring/alerts.yaml"
+
+# A scenario's faults are short, as a healed one should wake no operator: here they last.
+SCENARIO_ALERTS = {
+    "follower-killed": ["NodeDown", "PeerUnreachable", "ReplicaBehind"],
+    "majority-killed": ["ShardWithoutLeader", "NodeNotReady", "RequestsFailing"],
+    "leaders-killed-one-after-another": ["LeadersChanging"],
+    "acquirer-slow": ["RequestsSlow"],
+    "acquirer-cut-off": ["AcquirerDown", "ReversalsOpen"],
+    "acquirer-silent-for-long": ["AcquirerSilent"],
+    "acquirer-declining-every-card": ["AcquirerDeclining"],
+    "webhooks-failing": ["WebhookBacklog"],
+    "disk-full": ["DiskFull"],
+    "disk-slow": ["DiskSlow"],
+    "clock-jump": ["ClockOff"],
+    "hsm-unplugged": ["VaultDown"],
+}
+# No fault of the harness causes these: a series that is well, and one that is not.
+SERIES_ALERTS = {
+    "DiskLow": ("sunny_disk_free_bytes", "50+0", "10+0"),
+    "BackupOld": ("sunny_backup_age_seconds", "86400+0", "100000+0"),
+    "ArchiveBehind": ("sunny_archive_lag_seconds", "10+0", "0+15"),
+    "CertificateEnding": ("sunny_certificate_end_seconds", "86400+15", "86400+0"),
+    "StatesDiffer": ("sunny_state_differences_total", "1+0", "0+1"),
+    "RotationStuck": ("sunny_vault_rotating", "0+0", "1+0"),
+    "Breaks": ("sunny_reconcile_breaks", "0+0", "1+0"),
+    "ReconciliationOld": ("sunny_reconcile_completed_seconds", "0+15", "-9000+0"),
+}
+
+
+def scraped(scenario, folder):
+    """The series of a run, as `promtool` takes them."""
+    (folder / "run.yaml").write_text(
+        yaml.safe_dump(scenario | {"hypothesis": [], "recovery": "10min"})
+    )
+    done = run("chaos", "run", folder / "run.yaml", "--metrics", folder / "metrics", timeout=600)
+    assert done.returncode == 0, done.stdout + done.stderr
+    rules, series = RULES.read_text(), defaultdict(dict)
+    for line in (folder / "metrics").read_text().splitlines()[:-1]:
+        name, value, second = line.rsplit(" ", 2)
+        series[name][int(second) // 15] = value
+    return {
+        name: " ".join(values.get(step, "stale") for step in range(max(values) + 2))
+        for name, values in series.items()
+        if name.split("{")[0] in rules
+    }
+
+
+def assert_fired(names, among, series, seconds, folder, step="15s"):
+    fired = (
+        f'max by (alertname) (max_over_time(ALERTS{{alertstate="firing",'
+        f'alertname=~"Sunny({among})"}}[{seconds}s]))'
+    )
+    expected = [{"labels": f'{{alertname="Sunny{name}"}}', "value": 1} for name in names]
+    test = {
+        "interval": "15s",
+        "input_series": [{"series": name, "values": it} for name, it in series.items()],
+        "promql_expr_test": [{"expr": fired, "eval_time": f"{seconds}s", "exp_samples": expected}],
+    }
+    (folder / "test.yaml").write_text(
+        json.dumps({"rule_files": [str(RULES)], "evaluation_interval": step, "tests": [test]})
+    )
+    done = subprocess.run(
+        ["promtool", "test", "rules", folder / "test.yaml"],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+@pytest.mark.parametrize("name", SCENARIO_ALERTS)
+def test_an_alert_fires_in_its_scenario(name, tmp_path):
+    scenario = yaml.safe_load((SCENARIOS / f"{name}.yaml").read_text())
+    scenario["load"] = {
+        "rate": "5/s" if name == "follower-killed" else "2/s",
+        "duration": "170s",
+        "retries": 0,
+    }
+    first = {key: it for key, it in scenario["steps"][0].items() if key not in ("name", "payments")}
+    if name == "leaders-killed-one-after-another":
+        scenario["steps"] = [first | {"at": f"{it}s", "for": "4s"} for it in range(5, 160, 10)]
+    else:
+        scenario["steps"] = [first | {"at": "10s"} | ({"for": "150s"} if "for" in first else {})]
+    alerts = SCENARIO_ALERTS[name]
+    assert_fired(alerts, "|".join(alerts), scraped(scenario, tmp_path), 170, tmp_path)
+
+
+def test_none_fires_in_a_quiet_hour_with_a_rolling_restart(tmp_path):
+    scenario = yaml.safe_load((SCENARIOS / "rolling-restart.yaml").read_text())
+    scenario["load"] = {"rate": "0.2/s", "duration": "60min"}
+    assert_fired([], ".*", scraped(scenario, tmp_path), 3600, tmp_path)
+
+
+def test_the_other_alerts_fire_by_their_series(tmp_path):
+    for place, names in [(1, []), (2, SERIES_ALERTS)]:
+        series = {it[0]: f"{it[place]}x6000" for it in SERIES_ALERTS.values()}
+        assert_fired(
+            names, ".*", series | {"sunny_disk_size_bytes": "100+0x6000"}, 90_000, tmp_path, "10m"
+        )
+
+
+def test_every_alert_has_a_test():
+    [group] = yaml.safe_load(RULES.read_text())["groups"]
+    tested = set(SERIES_ALERTS).union(*SCENARIO_ALERTS.values())
+    assert {rule["alert"].removeprefix("Sunny") for rule in group["rules"]} == tested

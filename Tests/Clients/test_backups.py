@@ -1,0 +1,132 @@
+"""Backups in a folder and in a bucket, whole and damaged."""
+
+import itertools
+import json
+import shutil
+
+import pytest
+import requests
+import yaml
+from support.bucket import CREDENTIALS, REGION, bucket_server
+from support.site import SiteCluster, must, refused, running_site
+from support.waiting import eventually
+
+
+@pytest.fixture(scope="module")
+def original(module_path):
+    """Has stopped, behind a full backup and an incremental one."""
+    with running_site(module_path) as site:
+        cluster = SiteCluster(site).start()
+        cluster.paid = cluster.pay(1000, description="a wheelbarrow")
+        # An orderly end writes all rows.
+        cluster.processes["eu-1"].terminate()
+        cluster.processes["eu-1"].wait()
+        cluster.start().back_up()
+        cluster.pay(2000, description="a wheelbarrow")
+        cluster.last = cluster.back_up()
+        cluster.recorded = json.loads(cluster.read("/admin/backups"))["backups"]
+        cluster.kill("eu-1")
+        yield cluster
+
+
+@pytest.fixture
+def copy(original, tmp_path):
+    """A new cluster, with a copy of the backups in `tmp_path`."""
+    shutil.copytree(original.site.backups, tmp_path, dirs_exist_ok=True)
+    return SiteCluster(original.site, like=original, backup={"destination": str(tmp_path)})
+
+
+def test_backups_are_incremental_sealed_and_recorded(original):
+    listed = must("backup", "list", "--config", original.files[0])
+    assert [it["is_full"] for it in listed] == [True, False]
+    assert [(it["id"], it["keys"]) for it in original.recorded] == [
+        (it["id"], [1, 1]) for it in listed
+    ]
+    assert must("backup", "verify", "--config", original.files[0])["id"] == original.last
+    stored = b"".join(it.read_bytes() for it in original.site.backups.rglob("*") if it.is_file())
+    assert b"wheelbarrow" not in stored
+    assert original.paid.id[3:].encode() not in stored
+
+
+DAMAGE = {
+    "cut": (lambda data: data[:-1], "is cut or changed"),
+    "empty": (lambda data: b"", "is cut or changed"),
+    "changed": (lambda data: data[:40] + bytes([data[40] ^ 1]) + data[41:], "is cut or changed"),
+    "newer": (lambda data: data[:4] + b"\x63" + data[5:], "needs a newer release"),
+    "removed": (None, "missing|lacks shard|no such backup"),
+}
+
+
+@pytest.mark.parametrize("folder", ["backups", "base", "log"])
+@pytest.mark.parametrize("damage", DAMAGE)
+def test_damage_is_named_and_nothing_is_restored(original, copy, tmp_path, folder, damage):
+    change, words = DAMAGE[damage]
+    for file in tmp_path.glob(f"sunny/*/{folder}/*"):
+        file.write_bytes(change(file.read_bytes())) if change else file.unlink()
+    for command in (["verify", original.last, "--config"], ["restore", "--backup", original.last]):
+        said = refused(1, "backup", *command, copy.files[0])
+        assert any(word in said for word in words.split("|")), said
+    assert not list(copy.shop.rglob("state.sqlite*"))
+
+
+def test_an_object_does_not_open_under_another_name(original, copy, tmp_path):
+    first, second = (
+        next(tmp_path.glob(f"sunny/shard-{it}/backups/{original.last}.*")) for it in (0, 1)
+    )
+    shutil.copy(first, second)
+    assert "cut or changed" in refused(
+        1, "backup", "verify", original.last, "--config", *copy.files
+    )
+
+
+def test_a_restore_is_refused_where_it_does_not_belong(original, copy):
+    restore = ["backup", "restore", "--backup", original.last]
+    assert "nothing is restored over data" in refused(78, *restore, *original.files)
+    assert "of another cluster" in refused(1, *restore, *SiteCluster(original.site).files)
+    assert "no such backup" in refused(1, *restore[:2], "--at", "2001-01-01 00:00", *copy.files)
+    assert "the archive ends" in refused(1, *restore[:2], "--at", "2999-01-01T00:00Z", *copy.files)
+    assert "--at" in refused(64, *restore[:2], "--at", "2026-02-30 10:00", *copy.files)
+    same = yaml.load(original.files[0].read_text(), yaml.BaseLoader)
+    copy.configure(copy.files[0], cluster=same["cluster"])
+    assert "a new cluster.id" in refused(1, *restore, *copy.files)
+    copy.configure(copy.files[0], node=same["node"] | {"shards": 2})
+    assert "it has 4 shards" in refused(1, *restore, *copy.files)
+
+
+def test_a_destination_is_enough_for_a_first_backup(site):
+    cluster = SiteCluster(site, backup={"destination": str(site.backups)}).start()
+    eventually(lambda: "backup completed" in cluster.log("eu-1"))
+    assert "vault.backup_days" in refused(75, "backup", "create", "--keep", "99d", *cluster.asked)
+
+
+def test_a_bucket_that_is_slow_cut_and_busy_gets_whole_backups_which_expire(site):
+    keys = site.folder / "credentials"
+    keys.write_text(
+        f"[default]\r\naws_access_key_id = {CREDENTIALS.access_key}\r\n"
+        f"aws_secret_access_key = {CREDENTIALS.secret_key}\r\n"
+        f"aws_session_token = {CREDENTIALS.token}\r\n[other]\r\naws_secret_access_key = no\r\n"
+    )
+    with bucket_server("books") as front:
+        backup = {"destination": "s3://books/of/shop", "endpoint": front.url, "region": REGION}
+        backup |= {"credentials_file": str(keys), "timeout": "1s", "every_hours": 0}
+        original = SiteCluster(site, backup=backup).start()
+        short = original.back_up("--keep", "10s")
+
+        front.faults = itertools.repeat("503")
+        assert "status 503" in refused(75, "backup", "create", *original.asked)
+        paid = original.pay(1000)
+        front.faults = itertools.chain(
+            ["silent"], itertools.cycle([None, "503", None, None, "cut", None])
+        )
+        eventually(lambda: not json.loads(original.read("/admin/backups"))["backups"])
+        copy = SiteCluster(site, like=original).restore("--backup", original.back_up())
+        assert copy.payments()[1000].id == paid.id
+        original.back_up()
+        assert short not in requests.get(f"{front.behind}/books", timeout=30).text
+        assert (front.methods, front.wrong_signatures) == ({"GET", "PUT", "DELETE"}, [])
+
+        copy.configure(copy.files[0], backup=backup | {"destination": "s3://other"})
+        assert "NoSuchBucket" in refused(69, "backup", "list", "--config", *copy.files)
+        keys.write_text(keys.read_text().replace("a/secret", "b/secret"))
+        assert "SignatureDoesNotMatch" in refused(69, "backup", "list", "--config", *copy.files)
+        original.kill("eu-1")

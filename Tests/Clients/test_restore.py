@@ -1,0 +1,221 @@
+"""A cluster is lost, restored, and taken back to work."""
+
+import shutil
+import signal
+from datetime import UTC, datetime
+
+import pytest
+import stripe
+import yaml
+from support.hooks import hook_server
+from support.load import Load, expectation
+from support.site import THREE, SiteCluster, must, refused
+from support.waiting import eventually
+
+
+def now():
+    return datetime.now(UTC).isoformat()
+
+
+def test_yesterday_is_restored_beside_its_original_and_opens_once_that_is_gone(site):
+    original = SiteCluster(site, *THREE).start()
+    load = Load(original, thread_count=4)
+    load.await_answers(40)
+    original.back_up()
+    load.await_answers(40)
+    before, moment = original.pay(701), now()
+    load.await_answers(150)
+    after = original.pay(702)
+    load.stop()
+
+    copy = SiteCluster(site, "a@north", "b@south", "c@west", like=original).restore("--at", moment)
+    assert copy.v1.payment_intents.retrieve(before.id).status == "succeeded"
+    with pytest.raises(stripe.InvalidRequestError):
+        copy.v1.payment_intents.retrieve(after.id)
+    with pytest.raises(stripe.APIError, match="being restored"):
+        copy.pay(703)
+    assert "the original still runs" in refused(75, *copy.reconcile, "--adopt")
+    # An acquirer that hears nothing proves nothing.
+    site.processes[0].send_signal(signal.SIGSTOP)
+    assert "written to the archive" in refused(75, *copy.reconcile, "--adopt")
+    site.processes[0].send_signal(signal.SIGCONT)
+    assert not any("acquirer link up" in copy.log(name) for name in copy.names)
+
+    original.kill(*original.names)
+    copy.kill(*copy.names)
+    copy.start(until="restored, and closed").adopt()
+
+    found = copy.payments()
+    for payment in load.payments:
+        expected, ours = expectation(payment), found[payment.amount]
+        assert (ours.status, ours.amount_received) == (expected.status, expected.captured)
+        if ours.status == "requires_capture":
+            copy.v1.payment_intents.cancel(ours.id)
+    assert copy.pay(703).status == "succeeded"
+    copy.assert_reconciled()
+    # A lost disk gets the restored state from its peers.
+    copy.lose_disk("c")
+    copy.start_node("c")
+    copy.await_all_ready()
+    assert copy.clients()[2].v1.payment_intents.retrieve(before.id).amount == 701
+
+
+def test_a_restore_undoes_no_money_no_revocation_and_no_erasure(site):
+    original = SiteCluster(site).start()
+    v1, merchant = original.v1, original.sections["merchants"][0]["id"]
+    leaked = eventually(lambda: must("keys", "create", merchant, *original.asked))["secret_key"]
+    person = v1.customers.create({"name": "Erika Mustermann"})
+    sale, hold = original.pay(5000, key="known"), original.pay(6000, capture_method="manual")
+    backup = original.back_up()
+
+    original.pay(7000, key="lost")
+    v1.refunds.create({"payment_intent": sale.id, "amount": 100})
+    v1.payment_intents.capture(hold.id, {"amount_to_capture": 4000})
+    with pytest.raises(stripe.CardError):
+        original.pay(7500, "chargeDeclined")
+    site.tell_acquirer("disconnect after authorization count 1")
+    with pytest.raises(stripe.CardError):
+        original.pay(7600)
+    must("keys", "revoke", merchant, 2, *original.asked)
+    must("vault", "erase", person.id, *original.asked)
+    newcomer = must("merchants", "create", "--name", "New", *original.asked)["secret_key"]
+    v1.charges.create(
+        {"amount": 900, "currency": "eur", "source": "tok_visa"}, {"api_key": newcomer}
+    )
+    must("clock", "advance", "1d", *original.asked)
+    [payout] = eventually(lambda: v1.payouts.list().data)
+    seen = {event.id for event in v1.events.list().auto_paging_iter()}
+
+    with hook_server() as hooks:
+        secret = v1.webhook_endpoints.create(
+            {"url": hooks.url, "enabled_events": ["charge.succeeded"]}
+        ).secret
+        original.back_up()
+        original.kill("eu-1")
+        copy = SiteCluster(site, like=original).restore("--backup", backup)
+        assert "--bank bank=FILE" in refused(64, *copy.reconcile[:-2], "--adopt")
+        report = copy.adopt()
+        assert (report["payments"], report["payouts"], report["conflicts"]) == (6, 2, [])
+        copy.assert_reconciled()
+        copy.pay(1000)
+        assert eventually(lambda: hooks.events(secret))[-1].id not in seen
+
+    with pytest.raises(stripe.AuthenticationError):
+        copy.v1.balance.retrieve(options={"api_key": leaked})
+    assert "Mustermann" not in str(copy.v1.customers.retrieve(person.id))
+    assert "Mustermann" not in str(copy.v1.events.list({"limit": 100}))
+    assert [it.amount for it in copy.v1.charges.list(options={"api_key": newcomer})] == [900]
+    assert copy.pay(5000, key="known").id == sale.id
+    adopted = copy.payments()[7000]
+    with pytest.raises(stripe.StripeError, match=adopted.id) as retry:
+        copy.pay(7000, key="lost")
+    assert retry.value.http_status == 409
+    with pytest.raises(stripe.StripeError, match=sale.id):
+        copy.v1.refunds.create({"payment_intent": sale.id, "amount": 100})
+    copy.v1.refunds.create({"payment_intent": adopted.id, "amount": 41})
+    must("clock", "advance", "3d", *copy.asked)
+    assert [it.amount for it in copy.v1.payouts.list()] == [1000 - 59 - 41, payout.amount]
+    copy.assert_reconciled()
+
+    original.start_node("eu-1")
+    assert original.processes["eu-1"].wait(30) == 70
+    assert "a restored copy has taken over" in original.log("eu-1")
+
+
+def test_the_log_goes_on_under_the_next_leader_and_behind_a_rotation(site):
+    original = SiteCluster(site, *THREE).start()
+    original.back_up()
+    for amount, name in enumerate(original.names, 800):
+        original.pay(amount)
+        original.kill(name)
+        original.start_node(name)
+        original.await_all_ready()
+    original.pay(900)
+    refused(75, "vault", "rotate", "--timeout", 0, *original.asked)
+    eventually(lambda: all("key activated" in original.log(name) for name in original.names))
+    original.pay(901)
+    for process in original.processes.values():
+        process.terminate()
+        assert process.wait(30) == 0
+    copy = SiteCluster(site, like=original).restore("--latest")
+    assert sorted(copy.payments()) == [800, 801, 802, 900, 901]
+    assert copy.adopt()["payments"] == 0
+    must("backup", "verify", copy.back_up(), "--config", copy.files[0])
+
+
+def test_nodes_that_were_restored_differently_do_not_start(site):
+    original = SiteCluster(site).start()
+    backups = [original.back_up() for _ in range(2)]
+    copy = SiteCluster(site, *THREE, like=original)
+    for file, backup in zip(copy.files, backups, strict=False):
+        must("backup", "restore", "--backup", backup, file)
+    copy.start_node("eu-1")
+    eventually(lambda: "waiting for us-1" in copy.read("/readyz"))
+    copy.start_node("us-1")
+    eventually(lambda: "not restored to the same moment" in copy.log("eu-1") + copy.log("us-1"))
+
+
+def test_a_lost_majority_is_recovered_from_a_survivor_that_was_behind(site):
+    original = SiteCluster(site, *THREE, backup=None).start()
+    kept = original.pay(1100)
+    copy = SiteCluster(site, like=original)
+    recover = ["cluster", "recover", "--from", original.shop / "ap-1/data", *copy.files]
+    assert "stop all surviving nodes" in refused(75, *recover)
+    eventually(lambda: kept.id in original.read("/admin/payments", node=2))
+    original.kill("ap-1")
+    eventually(lambda: original.read("/readyz") == "ready\n")
+    original.pay(1200)
+    stranger = must("merchants", "create", "--name", "New", *original.asked)["secret_key"]
+    original.v1.charges.create(
+        {"amount": 900, "currency": "eur", "source": "tok_visa"}, {"api_key": stranger}
+    )
+    original.kill(*original.names)
+
+    assert "MAY BE LOST" in refused(1, *recover)
+    assert not (copy.shop / "eu-1/data/state.sqlite").exists()
+    must(*recover, "--accept-loss")
+    copy.start(until="restored, and closed")
+    assert "its merchant is unknown" in refused(1, *copy.reconcile, "--adopt")
+    assert "closed" in copy.read("/readyz")
+    assert must(*copy.reconcile, "--adopt", "--accept-conflicts")["payments"] == 0
+    found = copy.payments()
+    assert found[1100].id == kept.id
+    assert found[1200].metadata["sunny_adopted"]
+
+
+def test_each_jurisdiction_is_restored_from_its_own_destination_with_its_own_hsm(site):
+    original = SiteCluster(site, *THREE[:2])
+    copy = SiteCluster(site, *THREE[:2], like=original)
+    for cluster in (original, copy):
+        for law, file in zip(("eu", "us"), cluster.files, strict=True):
+            found = yaml.load(file.read_text(), yaml.BaseLoader)
+            [merchant] = found["merchants"]
+            cluster.configure(
+                file,
+                cluster=found["cluster"]
+                | {
+                    "replicas": 1,
+                    "regions": [{"name": it, "jurisdiction": it} for it in ("eu", "us")],
+                    "placements": [
+                        {"shards": 2, "jurisdiction": it, "home": it} for it in ("eu", "us")
+                    ],
+                    "nodes": [it | {"url": "http://127.0.0.1"} for it in found["cluster"]["nodes"]],
+                },
+                node=found["node"] | {"jurisdiction": law},
+                merchants=[merchant | {"id": "acct_0" + merchant["id"][6:], "jurisdiction": "eu"}],
+                vault={"pkcs11": {"folder": "vault"}},
+                backup=found["backup"] | {"destination": f"{site.backups}/{law}"},
+            )
+    for old, new in zip(original.files, copy.files, strict=True):
+        must("vault", "init", "--config", old)
+        shutil.copytree(old.parent / "vault", new.parent / "vault")
+    original.start().pay(1000)
+    backup = original.back_up()
+    original.pay(2000)
+    original.kill(*original.names)
+    assert sorted(it.name for it in site.backups.glob("us/sunny/*")) == ["shard-2", "shard-3"]
+    copy.restore("--backup", backup)
+    assert must(*copy.reconcile, "--admin", copy.nodes[1]["admin"], "--adopt")["payments"] == 1
+    copy.await_all_ready()
+    copy.pay(3000)
+    assert sorted(copy.payments()) == [1000, 2000, 3000]

@@ -1,0 +1,81 @@
+"""`sunny cluster upgrade` under payments. `make upgrade` names an older release to begin with."""
+
+import os
+import subprocess
+
+import pytest
+from support.demo import Demo, binary
+from support.load import Load
+from support.site import must, refused
+from support.waiting import eventually
+
+OLD = os.environ.get("SUNNY_RELEASED") or binary()
+
+
+@pytest.fixture
+def demo(tmp_path, monkeypatch):
+    demo = Demo(tmp_path / "demo", nodes=3)
+    command = [OLD, "demo", "--dir", demo.folder, "--detach", "--nodes", "3"]
+    subprocess.run(command, check=True, stdout=subprocess.DEVNULL, timeout=120)
+    monkeypatch.setenv("SUNNY_ADMIN", demo.node["admin"])
+    monkeypatch.chdir(tmp_path)
+    try:
+        eventually(lambda: "held_back_by" not in must("cluster", "status"))
+        yield demo
+    finally:
+        demo.stop()
+
+
+def restart(program, word):
+    return f"echo {word} $SUNNY_NODE >>steps && {program} demo restart $SUNNY_NODE --dir demo"
+
+
+def upgrade(install):
+    return [
+        "cluster",
+        "upgrade",
+        "--observe",
+        2,
+        "--install",
+        install,
+        "--revert",
+        restart(OLD, "old"),
+    ]
+
+
+def test_a_cluster_is_upgraded_under_load_and_held_until_it_is_confirmed(demo, tmp_path):
+    load = Load(demo, thread_count=1)
+    try:
+        load.await_answers(100)
+        before = must("cluster", "version")["version"]
+        done = must(*upgrade(restart(binary(), "new")), "--max-slowdown", 250)
+        assert done == {"state": "held", "version": before}
+        assert "held until" in refused(0, "cluster", "version")
+        newest = must("cluster", "upgrade", "--confirm")["version"]
+        eventually(lambda: must("cluster", "version")["version"] == newest)
+        load.await_answers(20)
+    finally:
+        load.stop()
+    assert (tmp_path / "steps").read_text().split()[1::2] == [node["id"] for node in demo.nodes]
+    assert "cannot go back" in refused(64, "cluster", "upgrade", "--abort", "--revert", "true")
+    assert not {"402", "503"} & set(load.outcomes)
+    demo.assert_reconciled()
+    load.check()
+
+
+def test_an_upgrade_that_does_harm_goes_back(demo, tmp_path):
+    first, second, _ = (node["id"] for node in demo.nodes)
+    slow = f"bash -c 'echo delay all 600 >/dev/tcp/{demo.acquirer['control'].replace(':', '/')}'"
+    load = Load(demo, thread_count=1)
+    try:
+        load.await_answers(100)
+        assert "the p99 at" in refused(1, *upgrade(f"{restart(binary(), 'new')} && {slow}"))
+        demo.control("reset")
+    finally:
+        load.stop()
+    failing = f"[ $SUNNY_NODE = {first} ] && {restart(binary(), 'new')}"
+    assert f"the command for {second} ended with 1" in refused(1, *upgrade(failing))
+    steps = [f"new {first}", f"old {first}", f"new {first}", f"old {second}", f"old {first}"]
+    assert (tmp_path / "steps").read_text().splitlines() == steps
+    assert not any(flag["is_set"] for flag in must("cluster", "status")["flags"])
+    demo.assert_reconciled()
