@@ -8,7 +8,7 @@ import pytest
 import requests
 import yaml
 from support.bucket import CREDENTIALS, REGION, bucket_server
-from support.site import SiteCluster, must, refused, running_site
+from support.site import THREE, SiteCluster, must, refused, running_site
 from support.waiting import eventually
 
 
@@ -97,6 +97,16 @@ def test_a_destination_is_enough_for_a_first_backup(site):
     cluster = SiteCluster(site, backup={"destination": str(site.backups)}).start()
     eventually(lambda: "backup completed" in cluster.log("eu-1"))
     assert "vault.backup_days" in refused(75, "backup", "create", "--keep", "99d", *cluster.asked)
+
+
+def test_a_folder_of_its_own_for_each_node_is_no_backup(site):
+    cluster = SiteCluster(site, *THREE, backup={"destination": "own", "every_hours": 0}).start()
+    follower = min(
+        cluster.nodes,
+        key=lambda node: sum(it["is_serving"] for it in cluster.page(node["id"])["shards"]),
+    )
+    create = ["backup", "create", "--admin", follower["admin"]]
+    eventually(lambda: "do not share backup.destination" in refused(75, *create))
 
 
 def test_a_bucket_that_is_slow_cut_and_busy_gets_whole_backups_which_expire(site):

@@ -93,6 +93,7 @@ def test_a_restore_undoes_no_money_no_revocation_and_no_erasure(site):
         original.back_up()
         original.kill("eu-1")
         copy = SiteCluster(site, like=original).restore("--backup", backup)
+        assert "closed" in refused(75, "clock", "advance", "9d", *copy.asked)
         assert "--bank bank=FILE" in refused(64, *copy.reconcile[:-2], "--adopt")
         report = copy.adopt()
         assert (report["payments"], report["payouts"], report["conflicts"]) == (6, 2, [])

@@ -1,7 +1,10 @@
 """`sunny cluster upgrade` under payments. `make upgrade` names an older release to begin with."""
 
+import json
 import os
 import subprocess
+import threading
+from http.server import HTTPServer, SimpleHTTPRequestHandler
 
 import pytest
 from support.demo import Demo, binary
@@ -79,3 +82,19 @@ def test_an_upgrade_that_does_harm_goes_back(demo, tmp_path):
     assert (tmp_path / "steps").read_text().splitlines() == steps
     assert not any(flag["is_set"] for flag in must("cluster", "status")["flags"])
     demo.assert_reconciled()
+
+
+def test_a_third_release_and_an_older_one_are_refused(new_demo, tmp_path, monkeypatch):
+    """By a node's page, with the versions of releases that are not at hand."""
+    page = json.loads(new_demo.page("/admin/cluster")[2])
+    (tmp_path / "admin").mkdir()
+    monkeypatch.chdir(tmp_path)
+    with HTTPServer(("127.0.0.1", 0), SimpleHTTPRequestHandler) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        for version, supported in [(4, "1 to 5"), (99, "1 to 99")]:
+            page["version"], page["members"][0]["versions"] = version, supported
+            (tmp_path / "admin/cluster").write_text(json.dumps(page))
+            assert supported in refused(
+                78, *upgrade("false"), "--admin", f"127.0.0.1:{server.server_port}"
+            )
+        server.shutdown()

@@ -174,7 +174,7 @@ enum ReplyCase: CaseIterable {
 
 enum FailureCase: CaseIterable {
     case unavailable, keyInUse, keyMismatch, lockTimeout, overloaded, keyEnded, searchTooWide
-    case cardBlocked, nothingStored, vaultUnavailable
+    case cardBlocked, nothingStored, vaultUnavailable, closed, adopted
 
     init(_ failure: GatewayFailure) {
         self =

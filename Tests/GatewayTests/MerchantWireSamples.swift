@@ -203,7 +203,8 @@ extension WireSamples {
 
     static let failures: [GatewayFailure] = [
         .unavailable, .keyInUse, .keyMismatch, .lockTimeout, .overloaded, .keyEnded, .searchTooWide,
-        .cardBlocked, .nothingStored, .vaultUnavailable, .closed, .adopted(paymentID),
+        .cardBlocked, .nothingStored, .vaultUnavailable, .closed,
+        .adopted(PaymentID("pi_005BGDFlputBGDFlp")!),
     ]
 
     static let outcomes: [(name: String, outcome: Outcome)] =

@@ -65,7 +65,12 @@ private struct Life {
     }
 
     mutating func answer(_ kind: AcquirerRecord.Movement.Kind, amount: Int64) throws {
-        for request in states.last!.pendingRequests {
+        let attempt = states.last!.attempts[0]
+        let raised = attempt.hold?.increments.first { $0.state == .pending }
+        if attempt.state == .pending || raised != nil {
+            let request: AcquirerRequest =
+                raised.map { .increment(attempt: 0, number: $0.number) }
+                ?? .authorization(attempt: 0)
             let luck = random.next() % 8
             movements.append(
                 .init(

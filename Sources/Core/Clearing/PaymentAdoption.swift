@@ -144,7 +144,8 @@ public struct PaymentAdoption {
 }
 
 extension AcquirerRecord {
-    /// The lost payment, as far as the acquirer knows it. Its card has no number and no real expiry.
+    /// The lost payment, as far as the acquirer knows it. Its card has no number and no real
+    /// expiry.
     public func creation(
         for owner: MerchantMode, in context: DecisionContext, random: any RandomSource
     ) throws(ClearingError) -> PaymentCreated {

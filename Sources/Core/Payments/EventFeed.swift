@@ -78,8 +78,8 @@ public struct EventID: Hashable, Sendable, CustomStringConvertible {
     public let isLive: Bool
     public let number: UInt64
 
-    /// Changes with each restore, which gives the numbers of lost events to new ones: merchants drop
-    /// an event whose id they have seen.
+    /// Changes with each restore, which gives the numbers of lost events to new ones: merchants
+    /// drop an event whose id they have seen.
     public let era: UInt8
 
     /// Era and mode share one digit.

@@ -65,8 +65,8 @@ extension Topology {
     /// Whether a switch is on.
     public func isOn(_ flag: ClusterFlag) -> Bool { setting(of: flag) ?? flag.defaultValue }
 
-    /// Whether an upgrade waits for its confirmation, which holds the cluster's version. The mark is
-    /// a pair of settings that every release can store, and that suit mixed releases.
+    /// Whether an upgrade waits for its confirmation, which holds the cluster's version. The mark
+    /// is a pair of settings that every release can store, and that suit mixed releases.
     public var isUpgrading: Bool {
         setting(of: .rebalancing) == false && setting(of: .stateChecksums) == true
     }

@@ -7,7 +7,8 @@ import Primitives
 import Settings
 import Vault
 
-/// `/admin/backups`: the backups that the cluster has recorded, and the last one that this node began.
+/// `/admin/backups`: the backups that the cluster has recorded, and the last one that this node
+/// began.
 package struct BackupPage: Codable, Sendable {
     package struct Backup: Codable, Sendable {
         package let id: String

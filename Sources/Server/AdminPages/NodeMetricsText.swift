@@ -45,9 +45,10 @@ package enum NodeMetricsText {
 
     /// A metric with a fraction.
     package static func seconds(_ name: String, _ help: String, nanoseconds: Int64) -> String {
+        let kind = name.hasSuffix("_total") ? "counter" : "gauge"
         let fraction = String(nanoseconds % 1_000_000_000 + 1_000_000_000).dropFirst()
         return
-            "# HELP \(name) \(help)\n# TYPE \(name) \(name.hasSuffix("_total") ? "counter" : "gauge")\n"
+            "# HELP \(name) \(help)\n# TYPE \(name) \(kind)\n"
             + "\(name) \(nanoseconds / 1_000_000_000).\(fraction)\n"
     }
 }

@@ -1,3 +1,4 @@
+import Cluster
 package import Node
 import Payments
 import Primitives
@@ -29,6 +30,9 @@ package struct OperatorDesk: Sendable {
     package enum Rule: Sendable {
         /// A certificate, and a line in the log.
         case named
+        /// The same, and a cluster that is not closed: a restored one shares its original's
+        /// folders.
+        case business
         /// Neither, as older programs send none, and as a cluster without a majority of the log's
         /// shard is repaired by such changes.
         case open
@@ -56,7 +60,7 @@ package struct OperatorDesk: Sendable {
         _ perform: () async -> (status: Int, text: String, logged: String?)
     ) async -> (status: Int, text: String) {
         let request: OperatorRequest
-        let isNamed = if case .named = rule { true } else { false }
+        let isNamed = rule != .open
         switch gate.look(
             at: change.target, certificate: change.certificate, signature: change.signature)
         {
@@ -74,6 +78,9 @@ package struct OperatorDesk: Sendable {
         }
         guard request.text.utf8.count <= OperatorRequest.textByteCountMax else {
             return (400, "the request is too long\n")
+        }
+        if rule == .business, await node.cluster.isClosed {
+            return (409, "the cluster is \(ReadinessText.closed)\n")
         }
         let line = await node.log(.requested(request), mayWait: isNamed)
         guard line != nil || !isNamed else {

@@ -5,6 +5,7 @@ package import Primitives
 /// Why a node is not ready, in words.
 package enum ReadinessText {
     package static let noLink = "no acquirer link can be used"
+    static let closed = "restored, and closed until sunny reconcile --adopt has run"
     package static let noVault = "vault unavailable"
 
     package static func lines(_ reasons: [UnreadyReason]) -> [String] { reasons.map(line) }
@@ -17,7 +18,7 @@ package enum ReadinessText {
         case .noRoom(let shards): "disk full at the leader: \(list(shards))"
         case .behind(let groups): "still catching up: \(list(groups))"
         case .vaultUnavailable(let error): "\(noVault): \(error)"
-        case .closed: "restored, and closed until sunny reconcile --adopt has run"
+        case .closed: closed
         case .awaitsFounder(let name):
             "waiting for \(name): the first start after a restore needs every node"
         case .keysUnconfirmed: "waiting for the keyring of a peer"

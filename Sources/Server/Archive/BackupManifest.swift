@@ -2,7 +2,7 @@ public import Primitives
 
 /// A copy of all rows of a shard, at one index of its log.
 public struct BaseCopy: Hashable, Sendable {
-    /// The id of the backup that made it.
+    /// The id of the backup that made it, and the term: a deposed leader may still be writing.
     package let name: String
     package let expires: Timestamp
     /// The oldest version of the data key that its rows may need.

@@ -6,13 +6,14 @@ package import StateStore
 /// The backups and the archived log of one shard. Every call blocks.
 ///
 ///     shard-N/backups/ID.EXPIRY                    manifests
-///     shard-N/base/ID-PART.EXPIRY                  rows
+///     shard-N/base/ID-TERM-PART.EXPIRY             rows
 ///     shard-N/log/HISTORY-FIRST-LAST.EXPIRY        entries; those of two leaders may overlap
 ///     shard-N/heads/HISTORY                        `ArchiveHead`
 ///     shard-N/successors/HISTORY                   the history of the copy that has taken over
 ///
-/// A history is one line of a shard's life; a restore begins another. An object's name has its expiry
-/// in seconds, never before that of a backup that needs it: removing needs no key and no lock.
+/// A history is one line of a shard's life; a restore begins another. An object's name has its
+/// expiry in seconds, never before that of a backup that needs it: removing needs no key and no
+/// lock.
 package struct ShardArchive: Sendable {
     package let group: GroupID
     private let store: SealedStore

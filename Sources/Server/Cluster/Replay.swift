@@ -2,8 +2,8 @@ package import Environment
 package import Primitives
 package import StateStore
 
-/// Builds a shard's state in a store that no node has open: rows first, then the entries behind them.
-/// The result is like a snapshot at the first index of a new log. Every call blocks.
+/// Builds a shard's state in a store that no node has open: rows first, then the entries behind
+/// them. The result is like a snapshot at the first index of a new log. Every call blocks.
 package final class Replay<Machine: ShardMachine> {
     private let store: StateStore
     private let generation: StateGeneration

@@ -174,6 +174,13 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
             ?? .failed("its leader does not answer")
     }
 
+    /// See `Archiver.checkShared`.
+    package func checkArchiveIsShared(since time: Timestamp) async throws {
+        for shard in shards where shard.host.isReplica && shard.host.servingTerm == nil {
+            try await shard.archiver?.checkShared(since: time)
+        }
+    }
+
     /// The backups that this node's replicas have recorded, a list for each.
     package func recordedBackups() async -> [[BackupRecord]] {
         var lists: [[BackupRecord]] = []

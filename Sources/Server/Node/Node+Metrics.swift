@@ -8,7 +8,8 @@ import Primitives
 import Telemetry
 import Topology
 
-// The metrics that are read from a node's parts when they are asked for, and so cost nothing between.
+// The metrics that are read from a node's parts when they are asked for, and so cost nothing
+// between.
 
 extension Node {
     /// In Prometheus' text format 0.0.4.

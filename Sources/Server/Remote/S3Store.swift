@@ -104,8 +104,8 @@ package struct S3Store: ObjectStore {
     {
         let (credentials, civil) = (try credentials(), CivilTime(now()))
         let day = "\(civil.year * 10_000 + civil.month * 100 + civil.day)"
-        let time =
-            "\(day)T\(String(1_000_000 + civil.hour * 10_000 + civil.minute * 100 + civil.second).dropFirst())Z"
+        let clock = String(1_000_000 + civil.hour * 10_000 + civil.minute * 100 + civil.second)
+        let time = "\(day)T\(clock.dropFirst())Z"
         let digest = Hexadecimal.text(sha256Digest(of: body))
         let headers =
             [

@@ -1,4 +1,5 @@
-/// The newest elements of a series, numbered from 0. A slow reader loses some, and delays no writer.
+/// The newest elements of a series, numbered from 0. A slow reader loses some, and delays no
+/// writer.
 public struct Ring<Element: Sendable>: Sendable {
     public struct Page: Sendable {
         public let elements: [Element]

@@ -59,8 +59,8 @@ public final class Timeline: @unchecked Sendable {
         if end - start >= .milliseconds(1) { add(name, from: start, to: end) }
     }
 
-    /// Puts a peer's spans below the last one, in its middle: clocks differ, and both ways of a round
-    /// trip take about as long.
+    /// Puts a peer's spans below the last one, in its middle: clocks differ, and both ways of a
+    /// round trip take about as long.
     public func attach(_ theirs: [Span], of node: String) {
         guard let first = theirs.first, spans.count + theirs.count <= Self.spanCountMax else {
             return

@@ -41,6 +41,15 @@ struct BackupCreateCommand: ParsableCommand {
     @OptionGroup var output: OutputOption
 
     func run() throws {
+        for _ in 0..<2 {
+            do { return try create() } catch let failure as CommandFailure
+                where failure.what.contains("another leader")
+            { Console.progress("\(failure.what); beginning again") }
+        }
+        try create()
+    }
+
+    private func create() throws {
         let query = PercentCoding.query([
             ("full", "\(full)"), ("keep", keep.map { "\($0.duration.wholeMilliseconds)" }),
         ])
@@ -93,7 +102,7 @@ private struct BackupReport: Encodable {
         id = backup.id
         at = backup.record.map { CivilText.text($0.stamp) }
         expires = backup.record.map { CivilText.text($0.expires) }
-        isFull = backup.manifests.values.allSatisfy { $0.base.name == backup.id }
+        isFull = backup.manifests.values.allSatisfy { $0.base.name.hasPrefix(backup.id) }
         bytes = backup.manifests.values.reduce(0) { $0 + $1.base.byteCount }
         problem = backup.problem
     }

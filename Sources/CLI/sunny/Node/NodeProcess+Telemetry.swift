@@ -64,7 +64,8 @@ extension NodeProcess {
     /// The traces of one request to the collector: a third of a megabyte.
     private static let exportCountMax = 256
 
-    /// Exports kept traces on a thread of its own. A collector that is down costs traces, and no time.
+    /// Exports kept traces on a thread of its own. A collector that is down costs traces, and no
+    /// time.
     func startExport() throws(CommandFailure) {
         guard let tracer, let settings = file.traces, let endpoint = settings.endpoint else {
             return

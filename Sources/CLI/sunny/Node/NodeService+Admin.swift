@@ -68,7 +68,7 @@ extension NodeService {
                         guard let change = MerchantChange(request.name, request.parameters) else {
                             return noSuchChange
                         }
-                        return await desk.change(AdminChange(request), .named) {
+                        return await desk.change(AdminChange(request), .business) {
                             await change.perform(on: node)
                         }
                     }),
@@ -92,7 +92,7 @@ extension NodeService {
                         }
                     },
                     change: { request in
-                        await desk.change(AdminChange(request), .named) {
+                        await desk.change(AdminChange(request), .business) {
                             await SettlementChange.perform(
                                 request.name, request.parameters, on: process.node)
                         }

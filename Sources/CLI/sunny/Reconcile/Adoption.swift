@@ -10,7 +10,7 @@ import Vault
 
 /// `sunny reconcile --adopt`. Every step may be repeated, so an interrupted run is started again.
 ///
-///     the original is silent ─▶ take over ─▶ acquirers' records ─▶ banks' payouts ─▶ compare ─▶ open
+///     the original is silent ─▶ take over ─▶ payments ─▶ payouts ─▶ compare ─▶ open
 struct Adoption {
     struct Report: Encodable {
         /// The period whose idempotency keys are lost.

@@ -113,6 +113,11 @@ struct ReconcileCommand: ParsableCommand {
         let node = try AdminOption.parse(
             (dir.map { ["--dir", $0] } ?? ["--admin", "\(admin[0].address)"])
                 + (operatorFolder.map { ["--operator", $0] } ?? []))
+        if let absent = (sides.journals + sides.banks).first(where: { !Files.exists($0.path) }) {
+            throw CommandFailure(
+                .unavailable, "there is no such file", at: absent.path,
+                remedy: "name the journal of \(absent.name)")
+        }
         let report: Adoption.Report
         do {
             var adoption = try Adoption(

@@ -24,7 +24,8 @@ enum ChildProcess {
         return (wait(for: pid), String(decoding: output, as: UTF8.self))
     }
 
-    /// Runs a line of the user's. Its output goes to standard error, and what it starts may live on.
+    /// Runs a line of the user's. Its output goes to standard error, and what it starts may live
+    /// on.
     static func shell(_ line: String) -> Int32? {
         start("/bin/sh", ["-c", line], output: STDERR_FILENO, showsErrors: true).map(wait)
     }

@@ -103,7 +103,8 @@ extension Adopter {
             }
     }
 
-    /// A lost payout becomes one by hand; the balance follows once the acquirers' files are read again.
+    /// A lost payout becomes one by hand; the balance follows once the acquirers' files are read
+    /// again.
     private func adopt(_ order: BankOrder) async throws -> Bool {
         guard let id = PayoutID(order.line.reference),
             id.stem.slot.shard(of: replica.host.shardCount) == Int(replica.group.rawValue)
@@ -156,9 +157,10 @@ extension PaymentCommand {
     /// The same for a request and its retry; nil where repeating moves no money twice.
     fileprivate func likeness(on payment: Payment) -> String? {
         let amount = payment.terms.amount
+        let owner = objectOwner(payment.merchant, isLive: payment.isLive)
         func charge(_ method: PaymentMethodSnapshot?) -> String? {
             method.map {
-                "\(objectOwner(payment.merchant, isLive: payment.isLive)) \(amount.minorUnits) \(amount.currency.code) \($0.card.lastFour)"
+                "\(owner) \(amount.minorUnits) \(amount.currency.code) \($0.card.lastFour)"
             }
         }
         let text: String? =
@@ -180,7 +182,8 @@ extension PaymentCommand {
 }
 
 extension ShardGateway {
-    /// The adopted payment that a command may repeat, for as long as its lost key would have lasted.
+    /// The adopted payment that a command may repeat, for as long as its lost key would have
+    /// lasted.
     func adopted(like command: PaymentCommand, on payment: Payment) async -> PaymentID? {
         guard let openedAt,
             nextStamp() < openedAt.advanced(byMilliseconds: IdempotencyRecord.lifetimeMilliseconds),

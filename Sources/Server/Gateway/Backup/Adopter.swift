@@ -151,7 +151,8 @@ actor Adopter: LoopActor {
         return isWhole && index >= end
     }
 
-    /// Sets the test clock, and returns the orders that lie in the banks' folders: no journal has those.
+    /// Sets the test clock, and returns the orders that lie in the banks' folders: no journal has
+    /// those.
     private func readFolders() async throws -> [BankOrder] {
         guard let exchange = shard.exchange else { return [] }
         var orders: [BankOrder] = []

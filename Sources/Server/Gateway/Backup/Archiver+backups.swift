@@ -37,6 +37,18 @@ extension Archiver {
         return last.stamp
     }
 
+    /// Fails unless this node finds the head that the leader has just written: with a folder on
+    /// each machine, no place would have a whole backup.
+    func checkShared(since time: Timestamp) async throws {
+        guard await replica.host.readBarrier() else { throw ArchiveError.leaderChanged }
+        let history = await replica.catalog().history
+        guard let head = try await run({ try $0.head(of: history) }), head.stamp >= time else {
+            throw ArchiveError(
+                "\(node.seat.name) and the leader of shard \(replica.group.rawValue) "
+                    + "do not share backup.destination")
+        }
+    }
+
     func prepare(_ id: String, keep: Int64?, isFull: Bool, _ gateway: ShardGateway) async
         -> BackupAnswer
     {
@@ -52,7 +64,9 @@ extension Archiver {
     }
 
     func finish(_ id: String, at stamp: Timestamp, _ gateway: ShardGateway) async -> BackupAnswer {
-        guard job?.id == id else { return .failed("\(ArchiveError.leaderChanged)") }
+        guard job?.id == id else {
+            return .failed("it got another leader, or began another backup")
+        }
         if case .prepared(let base, let expires)? = job?.phase {
             let record = BackupRecord(
                 id: id, stamp: stamp, expires: expires, oldestKey: base.oldestKey,
@@ -96,12 +110,13 @@ extension Archiver {
             return .prepared(last, expires: min(expires, last.expires))
         }
         let base = BaseCopy(
-            name: id, expires: expires, oldestKey: Int(parts.keysInUse().lowerBound))
+            name: "\(id)-\(gateway.term)", expires: expires,
+            oldestKey: Int(parts.keysInUse().lowerBound))
         return .prepared(try await copy(base), expires: expires)
     }
 
-    /// The rows go to this disk first: their transaction holds up the store's checkpoints, and must not
-    /// wait for a bucket.
+    /// The rows go to this disk first: their transaction holds up the store's checkpoints, and must
+    /// not wait for a bucket.
     private func copy(_ empty: BaseCopy) async throws -> BaseCopy {
         let spool = Spool(parts: parts, group: replica.group)
         do {

@@ -39,8 +39,8 @@ package struct ArchiveParts: Sendable {
     }
 }
 
-/// Copies a shard's log to the archive while this node leads it. A follower reads the archive's head,
-/// and keeps the later entries, so that the next leader leaves no gap.
+/// Copies a shard's log to the archive while this node leads it. A follower reads the archive's
+/// head, and keeps the later entries, so that the next leader leaves no gap.
 actor Archiver: LoopActor {
     nonisolated let loop: any NodeLoop
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }

@@ -1,8 +1,8 @@
 package import Clearing
 package import Primitives
 
-/// A request to a shard's leader about backups or a restore. Each may be repeated; long work is asked
-/// for until it is done.
+/// A request to a shard's leader about backups or a restore. Each may be repeated; long work is
+/// asked for until it is done.
 package enum BackupAsk: Hashable, Sendable {
     /// The stamp of the last backup that the archived log continues; 0 without one.
     case lastBackup

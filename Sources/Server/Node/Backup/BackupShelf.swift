@@ -74,7 +74,8 @@ package struct BackupShelf {
     private func checked(_ manifest: BackupManifest) throws -> BackupManifest {
         guard manifest.shardCount == configuration.shardCount else {
             throw ArchiveError(
-                "it has \(manifest.shardCount) shards, and the configuration \(configuration.shardCount)"
+                "it has \(manifest.shardCount) shards, "
+                    + "and the configuration \(configuration.shardCount)"
             )
         }
         for key in [manifest.record.oldestKey, manifest.record.newestKey]
@@ -95,7 +96,7 @@ package struct BackupShelf {
         if let backup = candidates.last(where: { $0.problem == nil }) { return backup }
         throw ArchiveError(
             candidates.last.map { "backup \($0.id): \($0.problem!)" }
-                ?? "the cluster \(configuration.backup.cluster) has no such backup, or it has expired"
+                ?? "\(configuration.backup.cluster) has no such backup, or it has expired"
         )
     }
 

@@ -67,10 +67,13 @@ extension Node {
         if case .running? = backupRun?.state { return nil }
         let id = "\(CivilDay(now))-\(Base62.random(6, from: random).lowercased())"
         backupRun = BackupRun(id: id)
+        // Leaders' clocks differ by less.
+        let begun = now.advanced(byMilliseconds: -5000)
         _ = Task {
             do {
                 let stamp =
                     try await askAll(.prepare(id: id, keep: keep, isFull: isFull)).max() ?? now
+                try await router.checkArchiveIsShared(since: begun)
                 _ = try await askAll(.finish(id: id, stamp: stamp))
                 backupRun?.state = .done(stamp)
                 onNotice(.backupEnded(id: id, failure: nil))

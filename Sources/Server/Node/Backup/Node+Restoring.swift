@@ -7,7 +7,7 @@ import Topology
 
 // The start of a restored cluster.
 //
-//   compare the mark with every founder ─▶ the shards start, closed ─▶ all are open ─▶ links sign on
+//   compare with every founder ─▶ the shards start, closed ─▶ all are open ─▶ links sign on
 //
 // Each founder was restored by itself, and replicas that begin differently would never notice.
 

@@ -9,7 +9,8 @@ package import StateStore
 import Topology
 import Vault
 
-/// Fills the store of a founder of a new cluster, whose shards then start closed. Every call blocks.
+/// Fills the store of a founder of a new cluster, whose shards then start closed. Every call
+/// blocks.
 package struct RestoredState {
     /// The shards that the node has a replica of.
     package let groups: [GroupID]

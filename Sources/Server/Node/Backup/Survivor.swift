@@ -33,7 +33,8 @@ package struct Survivor {
         }
         guard seat.founding.shards.count == shardCount else {
             throw ArchiveError(
-                "\(folder) has \(seat.founding.shards.count) shards, and the configuration \(shardCount)"
+                "\(folder) has \(seat.founding.shards.count) shards, "
+                    + "and the configuration \(shardCount)"
             )
         }
         guard try StateMark.read(in: folder, files) == nil,

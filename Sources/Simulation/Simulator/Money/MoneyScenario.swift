@@ -138,8 +138,8 @@ private final class MoneyRun: @unchecked Sendable {
         }
     }
 
-    /// Kills the node that next commits an entry after a file with sales was read: chance seldom meets
-    /// the milliseconds in which its lines are taken in.
+    /// Kills the node that next commits an entry after a file with sales was read: chance seldom
+    /// meets the milliseconds in which its lines are taken in.
     private func killAmidLines(_ faults: GatewayFaults) throws {
         func commits() -> [Int64?] {
             gateway.nodes.map { $0.running?.metrics.value("sunny_proposals_total") }

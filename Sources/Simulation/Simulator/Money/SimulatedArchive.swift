@@ -40,8 +40,8 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
 
     func remove(_ name: String) { objects[name] = nil }
 
-    /// Restores the oldest backup that the log continues, and compares it with a node at rest. The log
-    /// has a gap only behind a leader that came by a snapshot.
+    /// Restores the oldest backup that the log continues, and compares it with a node at rest. The
+    /// log has a gap only behind a leader that came by a snapshot.
     ///
     /// - Returns: whether that was the very first backup, and the differences.
     func check(against node: SimulatedNode) throws -> (isFirst: Bool, violations: [String]) {
