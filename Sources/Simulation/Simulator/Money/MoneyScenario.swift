@@ -201,6 +201,12 @@ private final class MoneyRun: @unchecked Sendable {
         }
         try pass(days: 17)
         try wait("the payouts") { try shop.list("/v1/payouts", "status=in_transit").isEmpty }
+        // Late approvals and expired holds bring further reversals.
+        try wait("the last reversals") {
+            try !GatewaySnapshot.read(gateway, of: gateway.merchantGroups).payments.contains {
+                $0.hasUnfinishedWork || $0.expires != nil
+            }
+        }
         try pass(days: 1)
     }
 
