@@ -3,6 +3,7 @@ import Environment
 public import Payments
 import Primitives
 import StateStore
+import Telemetry
 import Vault
 
 /// The gateway's settings.
@@ -392,7 +393,15 @@ actor ShardGateway: LoopActor {
 
     // MARK: Entities
 
+    /// Commands wait while the store lacks so many rows, about 100 MiB: its thread yields to the
+    /// loop's, and on a busy machine would fall behind without bound.
+    private static let unwrittenCountMax = 24_576
+
     func passToMerchant(_ request: MerchantRequest) async -> CommandReply {
+        let arrived = loop.now
+        while replica.unwrittenCount > Self.unwrittenCountMax, loop.now < request.deadline, !isOver
+        { await loop.sleep(for: .milliseconds(10)) }
+        request.timeline?.addWait("wait for the store", from: arrived, to: loop.now)
         guard loop.now < request.deadline else { return .failure(.unavailable) }
         if isClosed {
             guard case .object(.log) = request.command else { return .failure(.closed) }

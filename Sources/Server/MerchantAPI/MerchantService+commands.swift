@@ -133,7 +133,8 @@ extension MerchantService {
         _ draft: CardDraft?, for caller: Caller
     ) async throws(APIError) -> NewPaymentMethod? {
         guard let draft else { return nil }
-        let stem = IdentifierStem(slot: caller.merchant.stem.slot, random: random)
+        let stem = IdentifierStem(
+            slot: caller.merchant.stem.slot, at: loop.wallTime, random: random)
         let id = PaymentMethodID(stem: stem)
         let token: TokenizedCard
         do {

@@ -127,9 +127,13 @@ actor Treasury: LoopActor {
         isWorking = true
         _ = Task {
             while hasChores, !shard.hasEnded {
+                // Nothing is due by an uncertain clock, and the shard is not at rest meanwhile.
+                guard shard.host.clusterTime.isKnown else {
+                    await loop.sleep(for: .milliseconds(500))
+                    continue
+                }
                 hasChores = false
-                // Nothing is due by an uncertain clock.
-                if shard.host.clusterTime.isKnown { await self.doChores() }
+                await self.doChores()
             }
             isWorking = false
         }
