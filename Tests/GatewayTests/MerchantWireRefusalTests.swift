@@ -69,7 +69,7 @@ import Testing
             #expect(error(ask: [version] + ask.dropFirst()) == expected)
             #expect(error(answer: [version] + answer.dropFirst()) == expected)
         }
-        for tag in [0, 3, 4, 8, 255] as [UInt8] {
+        for tag in [0, 3, 4, 9, 255] as [UInt8] {
             #expect(error(ask: [1, tag]) == .invalid(what: "ask", offset: 1))
         }
         for tag in [0, 1, 2, 5, 255] as [UInt8] {

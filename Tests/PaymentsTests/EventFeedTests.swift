@@ -19,7 +19,7 @@ struct EventFeedTests {
         let text = EventID(merchant: Fixture.merchant, isLive: false, number: 1).description
         for bad in [
             "", "evt_", String(text.dropLast()), text + "0", "pi_" + text.dropFirst(3),
-            text.dropLast(7) + "0000000", text.dropLast(8) + "20000001", text.dropLast() + "!",
+            text.dropLast(7) + "0000000", text.dropLast(8) + "-0000001", text.dropLast() + "!",
         ] {
             #expect(EventID(bad) == nil, "\(bad)")
         }
