@@ -465,6 +465,8 @@ def package_files(root: Path, bugs: list[Bug]) -> tuple[dict[str, str], list[str
                 here = [bug for bug in bugs if bug.file == original]
                 text, found = plant(text, here, room)
                 errors += found
+            # The copy does not have what is embedded from outside the sources.
+            text = text.replace('#embed "../../../', f'#embed "{root.resolve()}/')
             files["Sources/" + original.split("/", 2)[2]] = text
     for bug in bugs:
         if bug.file not in originals:
