@@ -88,8 +88,9 @@ extension BaseCopy: BinaryCodable {
         oldestKey = try reader.field()
         index = try reader.field()
         partCount = try reader.field()
-        rowCount = try reader.field()
-        byteCount = try reader.field()
+        // These exceed the bound of a field.
+        rowCount = try reader.readInteger(Int.self)
+        byteCount = try reader.readInteger(Int.self)
     }
 }
 

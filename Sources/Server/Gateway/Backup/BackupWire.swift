@@ -106,9 +106,9 @@ extension BackupAnswer: BinaryCodable {
     package init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: self = .working(byteCount: try reader.field())
+        case 0: self = .working(byteCount: try reader.readInteger(Int.self))
         case 1: self = .stamp(try reader.field())
-        case 2: self = .done(count: try reader.field(), conflicts: try reader.field())
+        case 2: self = .done(count: try reader.readInteger(Int.self), conflicts: try reader.field())
         case 3: self = .restoration(try reader.field())
         case 4: self = .failed(try reader.field())
         default: throw .invalid(what: "answer about backups", offset: start)
