@@ -10,7 +10,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
 .PHONY: help setup build install package image demo test wasm model mutants fuzz upgrade lint \
-  format bench chaos chaos-all chaos-figures chaos-mixed clean
+  format bench chaos chaos-all chaos-figures chaos-mixed clean web web-lint
 
 SUNNY_SCRATCH ?= .build
 SUNNY_VENV ?= .venv
@@ -24,8 +24,13 @@ SOURCES := Package.swift Sources Tests
 # The libraries that the package links, as pkg-config and apt call them, and what else is run.
 LIBRARIES := libuv openssl sqlite3
 PACKAGES := pkg-config libuv1-dev libssl-dev openssl libsqlite3-dev python3 python3-venv nodejs \
-  spin gcc libc6-dev debootstrap iproute2 nftables libsofthsm2-dev gdb prometheus buildah
-TOOLS := node openssl spin cc strip ip ss nft gcore promtool buildah
+  spin gcc libc6-dev debootstrap iproute2 nftables libsofthsm2-dev gdb prometheus buildah \
+  esbuild node-typescript node-react node-react-dom node-qrcode-generator
+TOOLS := node openssl spin cc strip ip ss nft gcore promtool buildah esbuild tsc
+FILES := /usr/include/softhsm/cryptoki.h \
+  $(addprefix /usr/share/nodejs/,react-dom qrcode-generator typescript)
+# Only tests need these.
+BROWSER := chromium fonts-noto-core
 REQUIREMENTS := Tests/Clients/requirements.txt
 # The Stripe SDK of Debian 12, which test_old_client.py runs instead of the one in REQUIREMENTS.
 OLD_STRIPE := stripe==5.0.0
@@ -38,19 +43,22 @@ SHOPS := $(foreach shop,tryton djstripe,$(SUNNY_VENV)/shops/$(shop)/installed.tx
 
 setup: $(SUNNY_VENV)/installed.txt $(SUNNY_VENV)/old-stripe ## Install what is missing, by apt and pip.
 
+install = echo "installing $(1)"; $(AS_ROOT) apt-get update -qq; \
+  $(AS_ROOT) env DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends \
+  $(1) >/dev/null
+
 # Looked at each time, as it costs nothing.
-.PHONY: system
+.PHONY: system browser
 system:
 	@if ! pkg-config --exists $(LIBRARIES) 2>/dev/null \
-	    || [ ! -e /usr/include/softhsm/cryptoki.h ] \
+	    || ! ls -d $(FILES) >/dev/null 2>&1 \
 	    || ! python3 -c 'import ensurepip, venv' 2>/dev/null \
 	    || ! PATH="$$PATH:/usr/sbin:/sbin" type -P $(TOOLS) >/dev/null; then \
-	  as_root=; if [ "$$(id -u)" != 0 ]; then as_root=sudo; fi; \
-	  echo "installing $(PACKAGES)"; \
-	  $$as_root apt-get update -qq; \
-	  DEBIAN_FRONTEND=noninteractive $$as_root apt-get install -qq -y --no-install-recommends \
-	    $(PACKAGES) >/dev/null; \
+	  $(call install,$(PACKAGES)); \
 	fi
+
+browser: system
+	@[ -x /usr/bin/chromium ] || { $(call install,$(BROWSER)); }
 
 # The copy says what was installed, so that a change of the list installs anew.
 $(SUNNY_VENV)/installed.txt: $(REQUIREMENTS) | system
@@ -78,7 +86,10 @@ $(BUILD_INFO):
 	printf '#define SUNNY_%s "%s"\n' COMMIT "$$commit" DATE "$$date" SWIFT "$$swift" >$@.new
 	@if cmp -s $@.new $@; then rm $@.new; else mv $@.new $@; fi
 
-build: system $(BUILD_INFO) ## Build the release binary.
+web: system ## Bundle the scripts and styles of the pages, for the program to contain.
+	@Sources/Web/build
+
+build: web $(BUILD_INFO) ## Build the release binary.
 	swift build $(SWIFT_FLAGS) --product sunny
 
 PREFIX ?= /usr/local
@@ -97,7 +108,7 @@ image: build ## Make the container image sunny, in root's store of buildah.
 demo: build ## Run three regions and two acquirers on this machine, to try out.
 	@"$(BINARY)" demo $(ARGS)
 
-test: setup $(SHOPS) lint wasm $(BUILD_INFO) ## Check the format, build everything, and run every test.
+test: setup browser $(SHOPS) lint wasm web $(BUILD_INFO) ## Check the format, build everything, and run every test.
 	swift build $(SWIFT_FLAGS) --explicit-target-dependency-import-check error
 	swift test $(SWIFT_FLAGS) --disable-testable-imports
 	cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q \
@@ -170,7 +181,10 @@ chaos-mixed: $(RELEASES)/$(LAST_RELEASE)/sunny build ## Play scenarios on this a
 
 RUFF = "$(SUNNY_VENV)/bin/ruff"
 
-lint: setup ## Say what is not written or formatted as it should be.
+web-lint: system
+	/usr/bin/tsc --strict --project Sources/Web
+
+lint: setup web-lint ## Say what is not written or formatted as it should be.
 	swift format lint --strict --parallel --recursive $(SOURCES)
 	$(RUFF) check --quiet && $(RUFF) format --check --quiet
 

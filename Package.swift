@@ -151,18 +151,23 @@ let server = layer(
                 "Vault", "Telemetry", "Cluster", "Clearing", "Archive",
             ] + collections),
         .target(name: "CDocuments"),
+        .target(name: "CWebAssets", sources: ["assets.c"]),
+        room("WebAssets", ["CWebAssets"]),
         room(
             "MerchantAPI",
             [
                 "Primitives", "Environment", "Payments", "Gateway", "Vault", "Telemetry",
-                "CDocuments",
+                "CDocuments", "WebAssets",
             ], excluding: ["openapi.yaml"]),
+        room(
+            "Console",
+            ["Primitives", "Environment", "Payments", "Gateway", "MerchantAPI", "WebAssets"]),
         room(
             "Node",
             [
                 "Primitives", "Environment", "Payments", "Raft", "Topology", "Journal",
                 "StateStore", "Vault", "Telemetry", "Cluster", "Gateway", "MerchantAPI",
-                "Resilience", "Keyring", "Clearing", "Archive",
+                "Resilience", "Keyring", "Clearing", "Archive", "Console",
             ]),
         room("Signing", ["Primitives", "Environment", "PeerWire", "Renewal", "NodeTLS"]),
         room(
@@ -170,7 +175,7 @@ let server = layer(
             [
                 "Primitives", "Environment", "MerchantAPI", "Telemetry", "Vault", hummingbird,
                 hummingbirdCore, hummingbirdHTTP2, httpTypes, nio, nioHTTP1, nioSSL, lifecycle,
-                logging,
+                logging, "WebAssets",
             ]),
         room("Webhooks", ["Primitives", "Environment", nio, nioPosix, nioHTTP1, nioSSL]),
 
@@ -237,8 +242,8 @@ let commandLine = layer(
                 "Linearizability", "Ingress", "Settings", "AdminPages", "Reconciliation",
                 "CProcess", "ISO8583", "PeerWire", "NodeTLS", "Renewal", "Signing",
                 "Resilience", "Webhooks", "Chaos", "CFaults", "Keyring", "HSM", "PostQuantum",
-                "Clearing", "BackOffice", "Bank", "Archive", "Remote", logging, lifecycle,
-                argumentParser,
+                "Clearing", "BackOffice", "Bank", "Archive", "Remote", "WebAssets", "Console",
+                logging, lifecycle, argumentParser,
             ] + collections,
             swiftSettings: strict,
             // The program runs where no Swift is installed. Tests share all objects with it, and

@@ -16,6 +16,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from playwright.sync_api import Browser
+from support.browser import running_browser
 from support.cards import find_card_numbers
 from support.demo import Demo
 from support.site import Site, running_site
@@ -108,3 +110,10 @@ def site(tmp_path: Path) -> Iterator[Site]:
     with running_site(tmp_path) as site:
         yield site
     assert not find_card_numbers(site.backups)
+
+
+@pytest.fixture(scope="module")
+def browser() -> Iterator[Browser]:
+    """For one module: its driver runs an event loop, beside which other tests can run none."""
+    with running_browser() as browser:
+        yield browser

@@ -36,9 +36,15 @@ extension ByteReader {
     }
 }
 
-/// Counts, places and tags: not negative, and small enough to be added and multiplied.
+/// Counts, places and tags: not negative, and small enough to be added and multiplied. A size or
+/// a total that grows with use is an `Int64`.
 extension Int: BinaryField {
-    public func encode(to writer: inout ByteWriter) { writer.writeVarint(UInt64(self)) }
+    public func encode(to writer: inout ByteWriter) {
+        // Once committed, it would end every replica that reads it.
+        precondition((0...Int(Int32.max)).contains(self), "\(self) does not fit a field")
+        writer.writeVarint(UInt64(self))
+    }
+
     public init(from reader: inout ByteReader) throws(DecodingError) {
         self = Int(try reader.readInteger(Int32.self))
     }

@@ -3,18 +3,26 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import WebAssets
 
 /// What the merchants' listener shows without a key, besides the API.
 enum Page {
     case challenge(ChallengeAddress)
     /// `openapi.yaml`, which describes the API.
     case description
+    case asset(WebAsset)
 
     /// Nil for the address of another thing.
     init?(_ request: APIRequest) {
         let path = request.path
         if path == "/openapi.yaml", request.method != "POST" {
             self = .description
+            return
+        }
+        if path.hasPrefix(WebAsset.pathPrefix), request.method != "POST",
+            let asset = WebAsset.named(String(path.dropFirst(WebAsset.pathPrefix.count)))
+        {
+            self = .asset(asset)
             return
         }
         guard let challenge = ChallengeAddress(path) else { return nil }
@@ -31,6 +39,11 @@ extension MerchantService {
             let response = await show(address, request, deadline)
             count("\(request.shownMethod) \(ChallengeAddress.template)", status: response.status)
             return response
+        case .asset(let asset):
+            count("GET /assets/:name", status: 200)
+            let (headers, body) = asset.response(
+                query: request.query, acceptEncoding: request.header("accept-encoding"))
+            return APIResponse(status: 200, headers: headers, body: body)
         case .description:
             count("GET /openapi.yaml", status: 200)
             return APIResponse(

@@ -1,0 +1,6 @@
+import ArgumentParser
+
+struct OperatorConsoleCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "console", abstract: "Open the operators' console in a browser.")
+}
