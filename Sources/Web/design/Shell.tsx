@@ -1,0 +1,96 @@
+import { MouseEvent, ReactNode, useEffect, useRef, useState } from "react";
+import { Button } from "./Button";
+import { Logo } from "./Logo";
+import { Link, usePath } from "./router";
+import { Destination, ShortcutHelp, useShortcuts } from "./shortcuts";
+
+export interface NavigationGroup {
+  title?: string;
+  items: readonly Destination[];
+}
+
+interface ShellProps {
+  /** Below "Sunny": the account or the cluster. */
+  name: string;
+  navigation: readonly NavigationGroup[];
+  /** Above every page. `/` focuses the first `<input type="search">` of the document. */
+  top?: ReactNode;
+  /** Below the navigation: the person who is signed in. */
+  foot?: ReactNode;
+  children: ReactNode;
+}
+
+/** The destination with the longest address that `path` lies below. */
+function currentOf(destinations: readonly Destination[], path: string): Destination | undefined {
+  return destinations
+    .filter(({ to }) => `${path}/`.startsWith(to.endsWith("/") ? to : `${to}/`))
+    .sort((one, other) => other.to.length - one.to.length)[0];
+}
+
+export function Shell({ name, navigation, top, foot, children }: ShellProps): JSX.Element {
+  const path = usePath();
+  const [isMenuOpen, setMenuOpen] = useState(false);
+  const [isHelpOpen, setHelpOpen] = useState(false);
+  const main = useRef<HTMLElement>(null);
+  const shownPath = useRef(path);
+  const destinations = navigation.flatMap(({ items }) => items);
+  const current = currentOf(destinations, path);
+  useShortcuts(destinations, () => setHelpOpen(true));
+
+  // A new page begins for the keyboard and for screen readers where it begins for the eye.
+  useEffect(() => {
+    if (shownPath.current === path) return;
+    shownPath.current = path;
+    setMenuOpen(false);
+    if (!document.activeElement?.matches("input")) main.current?.focus({ preventScroll: true });
+  }, [path]);
+
+  const skip = (event: MouseEvent): void => {
+    event.preventDefault();
+    main.current?.focus();
+  };
+
+  return (
+    <div className="shell">
+      <header className={isMenuOpen ? "side open" : "side"}>
+        <a className="skip" href="#main" onClick={skip}>Skip to content</a>
+        <div className="side-head">
+          <Logo />
+          <div className="side-name"><strong>Sunny</strong><span title={name}>{name}</span></div>
+          <Button aria-expanded={isMenuOpen} onClick={() => setMenuOpen(!isMenuOpen)}>Menu</Button>
+        </div>
+        <div className="side-body">
+          <nav aria-label="Main">
+            {navigation.filter(({ items }) => items.length > 0).map(({ title, items }, index) => (
+              <div key={index}>
+                {title && <p className="side-group">{title}</p>}
+                <ul>
+                  {items.map((item) => (
+                    <li key={item.to}>
+                      <Link to={item.to} aria-current={item === current ? "page" : undefined}>
+                        {item.label}
+                      </Link>
+                    </li>
+                  ))}
+                </ul>
+              </div>
+            ))}
+          </nav>
+          <div className="side-foot">
+            {foot}
+            <button type="button" className="side-action" onClick={() => setHelpOpen(true)}>
+              Shortcuts <kbd>?</kbd>
+            </button>
+          </div>
+        </div>
+      </header>
+      <div className="content">
+        {top && <section className="top" aria-label="Tools">{top}</section>}
+        <main id="main" ref={main} tabIndex={-1}>{children}</main>
+      </div>
+      {isHelpOpen && (
+        <ShortcutHelp destinations={destinations} onClose={() => setHelpOpen(false)} />
+      )}
+    </div>
+  );
+}

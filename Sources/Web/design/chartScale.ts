@@ -1,0 +1,51 @@
+// The geometry of a chart, in pixels.
+
+export interface Scale {
+  left: number;
+  right: number;
+  top: number;
+  bottom: number;
+  /** The width that each time has. */
+  slot: number;
+  ticks: number[];
+  x: (index: number) => number;
+  y: (value: number) => number;
+}
+
+/** The smallest of 1, 2, 5, 10, 20, … that is at least `value`. */
+function roundUp(value: number): number {
+  const power = 10 ** Math.floor(Math.log10(value));
+  return power * ([1, 2, 5].find((factor) => factor * power >= value) ?? 10);
+}
+
+/** Two to five round values from 0 to at least `highest`, never less than 1 apart. */
+export function ticksUpTo(highest: number): number[] {
+  const step = roundUp(Math.max(highest / 4, 1));
+  const count = Math.max(Math.ceil(highest / step), 1);
+  return Array.from({ length: count + 1 }, (_, index) => index * step);
+}
+
+export interface Size {
+  width: number;
+  height: number;
+}
+
+export function scaleOf(size: Size, count: number, ticks: number[], labelLength: number): Scale {
+  // The chart is 11 rem high, and margins grow with the text on a wall screen.
+  const rem = size.height / 11;
+  const left = (labelLength * 0.45 + 0.75) * rem;
+  const top = 0.6 * rem;
+  const bottom = size.height - 1.5 * rem;
+  const slot = Math.max(size.width - left, 0) / Math.max(count, 1);
+  const highest = Math.max(...ticks);
+  return {
+    left,
+    right: size.width,
+    top,
+    bottom,
+    slot,
+    ticks,
+    x: (index) => left + (index + 0.5) * slot,
+    y: (value) => bottom - (value / highest) * (bottom - top),
+  };
+}
