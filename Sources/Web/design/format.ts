@@ -1,7 +1,7 @@
 // Numbers and times as the browser's region writes them. Times are Unix seconds.
 
 const NO_DECIMALS = "bif clp djf gnf jpy kmf krw mga pyg rwf vnd vuv xaf xof xpf".split(" ");
-const THREE_DECIMALS = "bhd jod kwd omr tnd".split(" ");
+const THREE_DECIMALS = "bhd iqd jod kwd lyd omr tnd".split(" ");
 /** Counted in hundredths by the API, though they have no coins for them. */
 const WHOLE = ["isk", "ugx"];
 

@@ -1,0 +1,33 @@
+import { Column, Table, formatName } from "../../design";
+import { Permission } from "../access/session";
+
+export interface Role {
+  id: string;
+  permissions: Permission[];
+}
+
+const MEANINGS: Record<Permission, string> = {
+  read: "See payments, customers and money",
+  refund: "Refund, capture and cancel",
+  disputes: "Answer disputes",
+  customers: "Change customers",
+  payouts: "Pay out",
+  export: "Export",
+  develop: "Keys, webhooks and test payments",
+  team: "Manage the team",
+  audit: "Read the audit log",
+};
+
+export function RoleTable({ roles }: { roles: Role[] }): JSX.Element {
+  const columns: Column<Permission>[] = [
+    { title: "Permission", cell: (permission) => MEANINGS[permission] },
+    ...roles.map(({ id, permissions }) => ({
+      title: formatName(id),
+      cell: (permission: Permission) => permissions.includes(permission)
+        ? <span className="granted" role="img" aria-label="Yes" />
+        : <span className="visually-hidden">No</span>,
+    })),
+  ];
+  const rows = Object.keys(MEANINGS) as Permission[];
+  return <Table label="Roles" columns={columns} rows={rows} rowKey={(permission) => permission} />;
+}

@@ -1,0 +1,124 @@
+import { Card, Column, Field, Loaded, Page, Select, Table, Time, formatName } from "../../design";
+import { useSession } from "../access/session";
+import { post, remove } from "../api/client";
+import { List, byId } from "../api/objects";
+import { useGet } from "../api/useGet";
+import { Action } from "../parts/Action";
+import { Secret } from "../parts/Copy";
+import { Entries } from "../parts/forms";
+import { Status } from "../parts/values";
+import { Role, RoleTable } from "./RoleTable";
+
+interface Member {
+  id: string;
+  email: string;
+  name: string | null;
+  role: string;
+  status: "invited" | "active";
+  last_seen: number | null;
+}
+
+function RoleChoice({ roles, current }: { roles: Role[]; current: string }): JSX.Element {
+  const isOwner = useSession().member.role === "owner";
+  const options = roles
+    .filter(({ id }) => isOwner || id !== "owner")
+    .map(({ id }) => [id, formatName(id)] as const);
+  return <Select label="Role" name="role" options={options} defaultValue={current} />;
+}
+
+async function invite(entries: Entries, key: string): Promise<JSX.Element> {
+  const values = { email: entries.text("email"), role: entries.text("role") };
+  const answer = await post<{ invitation_url: string }>("/members", values, { key });
+  return (
+    <Secret text={new URL(answer.invitation_url, location.href).href} what="link">
+      Send it to {values.email} yourself: Sunny sends no mail. Anyone who has it can join.
+    </Secret>
+  );
+}
+
+interface MemberActionsProps {
+  member: Member;
+  roles: Role[];
+  onDone: () => void;
+}
+
+function MemberActions({ member, roles, onDone }: MemberActionsProps): JSX.Element | null {
+  const own = useSession().member;
+  if (member.id === own.id || (member.role === "owner" && own.role !== "owner")) return null;
+  const path = `/members/${member.id}`;
+  const change = (entries: Entries): Promise<string> =>
+    post(path, { role: entries.text("role") }).then(() => "The role is changed.");
+  return (
+    <div className="row">
+      <Action
+        label="Role"
+        title={`Role of ${member.email}`}
+        submit="Save"
+        small
+        run={change}
+        onDone={onDone}
+      >
+        <RoleChoice roles={roles} current={member.role} />
+      </Action>
+      <Action
+        label="Remove"
+        title={`Remove ${member.email}`}
+        kind="danger"
+        small
+        onDone={onDone}
+        run={() => remove(path).then(() => `${member.email} is removed.`)}
+      >
+        <p>Their sessions and their invitation end at once. API keys that they made stay valid.</p>
+      </Action>
+    </div>
+  );
+}
+
+export function Team(): JSX.Element {
+  const { account } = useSession();
+  const members = useGet<List<Member>>("/members");
+  const table = useGet<List<Role>>("/roles");
+  const roles = table.data?.data ?? [];
+  const columns: Column<Member>[] = [
+    {
+      title: "Member",
+      fill: true,
+      cell: ({ name, email }) => (
+        <><strong>{name || email}</strong>{name && <div className="aside">{email}</div>}</>
+      ),
+    },
+    { title: "Role", cell: ({ role }) => formatName(role) },
+    { title: "Status", from: "tablet", cell: ({ status }) => <Status of={status} /> },
+    { title: "Last seen", from: "desk", cell: ({ last_seen: at }) => at ? <Time at={at} /> : null },
+    {
+      title: "Actions",
+      untitled: true,
+      end: true,
+      cell: (member) => <MemberActions member={member} roles={roles} onDone={members.reload} />,
+    },
+  ];
+  const actions = table.data && (
+    <Action label="Invite" kind="primary" run={invite} onDone={members.reload}>
+      <Field label="Email" name="email" type="email" autoComplete="off" required />
+      <RoleChoice roles={roles} current="viewer" />
+    </Action>
+  );
+  return (
+    <Page
+      title="Team"
+      lead={<>Members sign in with the account ID <code className="whole">{account.id}</code>.</>}
+      actions={actions}
+    >
+      <Card>
+        <Loaded from={members}>
+          {({ data }) => (
+            <Table label="Members" columns={columns} rows={data} rowKey={byId} />
+          )}
+        </Loaded>
+      </Card>
+      <Card title="Roles" lead="Only owners make or change owners.">
+        <Loaded from={table}>{({ data }) => <RoleTable roles={data} />}</Loaded>
+      </Card>
+    </Page>
+  );
+}

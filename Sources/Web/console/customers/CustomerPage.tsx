@@ -1,0 +1,118 @@
+import { Badge, Card, Column, Facts, Loaded, Notice, Page, Table, Time } from "../../design";
+import { useCan } from "../access/session";
+import { post, remove } from "../api/client";
+import { Customer, List, PaymentMethod, byId } from "../api/objects";
+import { useGet } from "../api/useGet";
+import { Action } from "../parts/Action";
+import { CopyableId } from "../parts/Copy";
+import { Detail } from "../parts/Detail";
+import { Paged, usePaged } from "../parts/Paged";
+import { MetadataCard, addressText, cardExpiry, cardName, recipientText } from "../parts/values";
+import { PaymentRow, PaymentTable, WITH_CHARGES } from "../payments/PaymentTable";
+import { CustomerForm, changesOf } from "./CustomerForm";
+import { nameOf } from "./Customers";
+
+function Actions({ customer, onDone }: { customer: Customer; onDone: () => void }): JSX.Element {
+  const path = `/v1/customers/${customer.id}`;
+  return (
+    <>
+      <Action
+        label="Delete"
+        title="Delete this customer"
+        kind="danger"
+        onDone={onDone}
+        run={() => remove(path).then(() => "The customer is deleted.")}
+      >
+        <p>Their stored cards can never pay again. Their payments stay.</p>
+      </Action>
+      <Action
+        label="Edit"
+        title="Edit this customer"
+        submit="Save"
+        onDone={onDone}
+        run={(entries, key) =>
+          post(path, changesOf(entries, customer), { key }).then(() => "Saved.")}
+      >
+        <CustomerForm of={customer} />
+      </Action>
+    </>
+  );
+}
+
+function StoredCards({ customer }: { customer: Customer }): JSX.Element {
+  const path = `/v1/customers/${customer.id}/payment_methods`;
+  const methods = useGet<List<PaymentMethod>>(path, { limit: 100 });
+  const preferred = customer.invoice_settings.default_payment_method;
+  const columns: Column<PaymentMethod>[] = [
+    {
+      title: "Card",
+      cell: ({ id, card }) => <>{cardName(card)} {id === preferred && <Badge>Default</Badge>}</>,
+    },
+    { title: "Expires", end: true, cell: ({ card }) => cardExpiry(card) },
+  ];
+  const empty = <p className="soft">None. A setup intent stores one.</p>;
+  return (
+    <Card title="Stored cards" lead={methods.data?.has_more && "The newest 100."}>
+      <Loaded from={methods}>
+        {({ data: rows }) => (
+          <Table label="Stored cards" rowKey={byId} {...{ columns, rows, empty }} />
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function PaymentsOf({ id }: { id: string }): JSX.Element {
+  const list = usePaged<PaymentRow>("/v1/payment_intents", { customer: id, ...WITH_CHARGES });
+  const empty = <p className="soft">None yet.</p>;
+  return (
+    <Card title="Payments">
+      <Paged from={list}>{(rows) => <PaymentTable rows={rows} empty={empty} />}</Paged>
+    </Card>
+  );
+}
+
+function About({ customer }: { customer: Customer }): JSX.Element {
+  return (
+    <div className="columns">
+      <Card title="Details">
+        <Facts
+          facts={[
+            ["ID", <CopyableId id={customer.id} />],
+            ["Email", customer.email],
+            ["Phone", customer.phone],
+            ["Address", addressText(customer.address)],
+            ["Shipping", recipientText(customer.shipping)],
+            ["Created", <Time at={customer.created} />],
+          ]}
+        />
+      </Card>
+      <StoredCards customer={customer} />
+      <MetadataCard of={customer.metadata} />
+    </div>
+  );
+}
+
+export function CustomerPage({ id }: { id: string }): JSX.Element {
+  const found = useGet<Customer>(`/v1/customers/${id}`);
+  const canChange = useCan("customers");
+  return (
+    <Detail noun="Customer" from={found}>
+      {(customer, back) => (
+        <Page
+          title={nameOf(customer)}
+          lead={customer.description}
+          back={back}
+          actions={canChange && !customer.deleted && (
+            <Actions customer={customer} onDone={found.reload} />
+          )}
+        >
+          {customer.deleted
+            ? <Notice tone="neutral">This customer was deleted.</Notice>
+            : <About customer={customer} />}
+          <PaymentsOf id={id} />
+        </Page>
+      )}
+    </Detail>
+  );
+}

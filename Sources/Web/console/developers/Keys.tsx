@@ -1,0 +1,92 @@
+import { Card, Column, Empty, Field, Loaded, Page, Table, Time, formatName } from "../../design";
+import { currentMode } from "../addresses";
+import { post, remove } from "../api/client";
+import { List, byId } from "../api/objects";
+import { useGet } from "../api/useGet";
+import { Action } from "../parts/Action";
+import { Secret } from "../parts/Copy";
+import { Entries } from "../parts/forms";
+import { Status } from "../parts/values";
+
+interface Key {
+  id: string | number;
+  name: string;
+  shown: string;
+  access: string;
+  created: number;
+  expires: number | null;
+  status: "active" | "ended";
+}
+
+async function create(entries: Entries, key: string): Promise<JSX.Element> {
+  const values = { name: entries.text("name") };
+  const { secret } = await post<{ secret: string }>("/keys", values, { key });
+  return <Secret text={secret} what="key">Keep it on your server, never in a page.</Secret>;
+}
+
+function Revoke({ of, onDone }: { of: Key; onDone: () => void }): JSX.Element {
+  return (
+    <Action
+      label="Revoke"
+      title={`Revoke ${of.name || of.shown}`}
+      kind="danger"
+      small
+      onDone={onDone}
+      run={() => remove(`/keys/${of.id}`).then(() => "The key is revoked.")}
+    >
+      <p>Every request with <code>{of.shown}</code> is refused from now on.</p>
+    </Action>
+  );
+}
+
+export function Keys(): JSX.Element {
+  const keys = useGet<List<Key>>("/keys");
+  const columns: Column<Key>[] = [
+    {
+      title: "Key",
+      fill: true,
+      cell: ({ name, shown }) => (
+        <><strong>{name || "Unnamed"}</strong><div className="aside"><code>{shown}</code></div></>
+      ),
+    },
+    { title: "Status", cell: ({ status }) => <Status of={status} /> },
+    {
+      title: "Access",
+      from: "desk",
+      cell: ({ access }) => <span className="cut" title={access}>{formatName(access)}</span>,
+    },
+    { title: "Created", from: "tablet", cell: ({ created }) => <Time at={created} /> },
+    { title: "Ends", from: "desk", cell: ({ expires: at }) => at ? <Time at={at} /> : "Never" },
+    {
+      title: "Actions",
+      untitled: true,
+      end: true,
+      cell: (key) => key.status === "active" && <Revoke of={key} onDone={keys.reload} />,
+    },
+  ];
+  const empty = <Empty title="No keys">Create one for each program that takes payments.</Empty>;
+  return (
+    <Page
+      title="API keys"
+      lead={<>Use them with any Stripe SDK, with <code>{location.origin}</code> as its API base.</>}
+      actions={
+        <Action label="Create key" kind="primary" run={create} onDone={keys.reload}>
+          <Field
+            label="Name"
+            name="name"
+            hint={`Says where it is used. The key can do everything in ${currentMode()} mode.`}
+            required
+          />
+        </Action>
+      }
+    >
+      <Card>
+        <Loaded from={keys}>
+          {({ data: rows }) => (
+            <Table label="API keys" rowKey={byId} {...{ columns, rows, empty }} />
+          )}
+        </Loaded>
+      </Card>
+    </Page>
+  );
+}

@@ -1,0 +1,36 @@
+import { Column, Empty, Table, Time, formatAmount, formatName } from "../../design";
+import { addressOf, at } from "../addresses";
+import { Transaction, byId } from "../api/objects";
+import { Status, money } from "../parts/values";
+
+const COLUMNS: Column<Transaction>[] = [
+  { title: "Type", cell: (row) => formatName(row.reporting_category) },
+  {
+    title: "Description",
+    fill: true,
+    from: "tablet",
+    cell: (row) => row.description ?? <code className="soft">{row.source}</code>,
+  },
+  { title: "Amount", end: true, from: "desk", cell: money },
+  { title: "Fee", end: true, from: "desk", cell: (row) => formatAmount(row.fee, row.currency) },
+  { title: "Net", end: true, cell: (row) => formatAmount(row.net, row.currency) },
+  { title: "Funds", cell: (row) => <Status of={row.status} /> },
+  { title: "Created", end: true, from: "tablet", cell: (row) => <Time at={row.created} /> },
+];
+
+export function TransactionTable({ rows }: { rows: Transaction[] }): JSX.Element {
+  return (
+    <Table
+      label="Transactions"
+      columns={COLUMNS}
+      rows={rows}
+      rowKey={byId}
+      href={({ source }) => addressOf(source) ?? at("balance")}
+      empty={
+        <Empty title="No transactions">
+          Each capture, refund, dispute and payout appears here with its fee.
+        </Empty>
+      }
+    />
+  );
+}

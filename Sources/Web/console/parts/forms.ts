@@ -1,0 +1,67 @@
+import { FormEvent, useRef, useState } from "react";
+import { asError, amountText, parseAmount } from "../../design";
+
+/** The fields of a form, by name. */
+export class Entries {
+  constructor(private readonly form: FormData) {}
+
+  /** As typed, for passwords. */
+  exact(name: string): string {
+    const value = this.form.get(name);
+    return typeof value === "string" ? value : "";
+  }
+
+  text(name: string): string {
+    return this.exact(name).trim();
+  }
+
+  /** Undefined for an empty field, so that it is not sent. */
+  optional(name: string): string | undefined {
+    return this.text(name) || undefined;
+  }
+
+  isChecked(name: string): boolean {
+    return this.form.has(name);
+  }
+
+  file(name: string): File | undefined {
+    const value = this.form.get(name);
+    return value instanceof File && value.name ? value : undefined;
+  }
+
+  /** The field `amount` in minor units. */
+  amount(currency: string): number {
+    const amount = parseAmount(this.text("amount"), currency);
+    if (amount) return amount;
+    throw new Error(`Write an amount above zero, such as ${amountText(1250, currency)}.`);
+  }
+}
+
+/** Keeps the browser from sending the form itself. */
+export function entriesOf(event: FormEvent<HTMLFormElement>): Entries {
+  event.preventDefault();
+  return new Entries(new FormData(event.currentTarget));
+}
+
+interface Task {
+  isBusy: boolean;
+  error: Error | undefined;
+  /** Does nothing while an earlier run is under way. */
+  run: (work: () => Promise<void>) => void;
+}
+
+/** Work that a person starts and waits for. */
+export function useTask(): Task {
+  const [state, setState] = useState<{ isBusy: boolean; error?: Error }>({ isBusy: false });
+  // Two presses can come before the next render.
+  const isRunning = useRef(false);
+  const run = async (work: () => Promise<void>): Promise<void> => {
+    if (isRunning.current) return;
+    isRunning.current = true;
+    setState({ isBusy: true });
+    const error = await work().then(() => undefined, asError);
+    isRunning.current = false;
+    setState({ isBusy: false, error });
+  };
+  return { isBusy: state.isBusy, error: state.error, run };
+}

@@ -1,0 +1,157 @@
+import { useEffect } from "react";
+import { Card, Column, Facts, Loaded, Notice, Page, Table, Time, Timeline } from "../../design";
+import { formatAmount, formatName, formatTime, navigate, usePolling } from "../../design";
+import { at } from "../addresses";
+import { Charge, Payment, byId } from "../api/objects";
+import { LIVE_MS, useGet } from "../api/useGet";
+import { EventTable } from "../developers/Events";
+import { CopyableId } from "../parts/Copy";
+import { Detail } from "../parts/Detail";
+import { MetadataCard, Reference, Status, addressText } from "../parts/values";
+import { cardExpiry, cardName, money, recipientText } from "../parts/values";
+import { DisputeTable } from "./Disputes";
+import { Life, amountRefunded, readLife } from "./life";
+import { momentsOf } from "./moments";
+import { PaymentActions } from "./PaymentActions";
+import { RefundTable } from "./Refunds";
+import { statusOfPayment } from "./status";
+import { useEventsOf } from "./useEventsOf";
+
+export function PaymentPage({ id }: { id: string }): JSX.Element {
+  const life = usePolling(id, (signal) => readLife(id, signal), LIVE_MS);
+  return (
+    <Detail noun="Payment" from={life}>
+      {(found, back) => (
+        <Page
+          title={money(found.payment)}
+          badge={<Status of={statusOfPayment(found.payment)} />}
+          lead={found.payment.description}
+          back={back}
+          actions={<PaymentActions life={found} onDone={life.reload} />}
+        >
+          <NextStep payment={found.payment} />
+          <Story life={found} />
+        </Page>
+      )}
+    </Detail>
+  );
+}
+
+/** Leads from a charge or a refund to the page of its payment. */
+export function PaymentOfPart({ id }: { id: string }): JSX.Element {
+  const path = id.startsWith("re_") ? "refunds" : "charges";
+  const part = useGet<{ payment_intent: string }>(`/v1/${path}/${id}`);
+  const payment = part.data?.payment_intent;
+  useEffect(() => {
+    if (payment) navigate(at(`payments/${payment}`), { replace: true });
+  }, [payment]);
+  return <Detail noun="Payment" from={part}>{() => <></>}</Detail>;
+}
+
+function NextStep({ payment }: { payment: Payment }): JSX.Element | null {
+  const deadline = payment.latest_charge?.payment_method_details.card.capture_before;
+  const challenge = payment.next_action?.redirect_to_url?.url;
+  if (payment.status === "requires_capture" && deadline) {
+    const held = formatAmount(payment.amount_capturable, payment.currency);
+    return <Notice>{held} is held for you to capture until {formatTime(deadline)}.</Notice>;
+  }
+  if (payment.status === "processing") {
+    return <Notice>The bank has not answered yet. This page shows the outcome when it has.</Notice>;
+  }
+  if (challenge && /^https?:/.test(challenge)) {
+    const link = <a href={challenge} target="_blank" rel="noreferrer">Open the bank's page</a>;
+    return <Notice tone="warn" action={link}>The bank waits for the cardholder.</Notice>;
+  }
+  const error = payment.last_payment_error;
+  return error && <Notice tone="warn">{error.message}</Notice>;
+}
+
+const CHARGE_COLUMNS: Column<Charge>[] = [
+  { title: "Card", cell: (charge) => cardName(charge.payment_method_details.card) },
+  { title: "Status", cell: (charge) => <Status of={charge.status} /> },
+  { title: "ID", fill: true, from: "tablet", cell: ({ id }) => <code className="soft">{id}</code> },
+  { title: "Created", end: true, from: "tablet", cell: (charge) => <Time at={charge.created} /> },
+];
+
+function Story({ life }: { life: Life }): JSX.Element {
+  const { payment, charges, refunds, disputes } = life;
+  const events = useEventsOf(life);
+  const noEvents = <p className="soft">Events are kept for 30 days.</p>;
+  return (
+    <div className="split">
+      <div className="stack">
+        <Card title="Timeline"><Timeline moments={momentsOf(life, events.data ?? [])} /></Card>
+        {disputes.length > 0 && (
+          <Card title="Disputes"><DisputeTable rows={disputes} brief /></Card>
+        )}
+        {refunds.length > 0 && <Card title="Refunds"><RefundTable rows={refunds} brief /></Card>}
+        {charges.length > 0 && (
+          <Card title="Charges">
+            <Table label="Charges" columns={CHARGE_COLUMNS} rows={charges} rowKey={byId} />
+          </Card>
+        )}
+        <Card title="Events">
+          <Loaded from={events}>
+            {(rows) => <EventTable rows={rows} empty={noEvents} brief />}
+          </Loaded>
+        </Card>
+      </div>
+      <div className="stack">
+        <Details life={life} />
+        {payment.latest_charge && <CardDetails charge={payment.latest_charge} />}
+        <MetadataCard of={payment.metadata} />
+      </div>
+    </div>
+  );
+}
+
+function Details({ life }: { life: Life }): JSX.Element {
+  const { payment, charges } = life;
+  const { amount_received: received, customer } = payment;
+  const shown = (amount: number | undefined): string | null =>
+    amount ? formatAmount(amount, payment.currency) : null;
+  // After several captures the charge names only the last one's transaction, and so not all fees.
+  const posted = charges.map((charge) => charge.balance_transaction)
+    .find((transaction) => transaction?.amount === received);
+  return (
+    <Card title="Details">
+      <Facts
+        facts={[
+          ["ID", <CopyableId id={payment.id} />],
+          ["Created", <Time at={payment.created} />],
+          ["Captured", shown(received)],
+          ["Fee", shown(posted?.fee)],
+          ["Refunded", shown(amountRefunded(life))],
+          ["Funds", posted && <Status of={posted.status} />],
+          ["Customer", customer && <Reference id={customer} />],
+          ["Receipt email", payment.receipt_email],
+          ["Shipping", recipientText(payment.shipping)],
+          ["On the statement", payment.latest_charge?.calculated_statement_descriptor],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function CardDetails({ charge }: { charge: Charge }): JSX.Element {
+  const { card } = charge.payment_method_details;
+  const { name, email, address } = charge.billing_details;
+  const check = card.checks?.cvc_check;
+  return (
+    <Card title="Card">
+      <Facts
+        facts={[
+          ["Number", cardName(card)],
+          ["Expires", cardExpiry(card)],
+          ["Type", card.funding !== "unknown" && formatName(card.funding)],
+          ["Cardholder", name],
+          ["Email", email],
+          ["Address", addressText(address)],
+          ["CVC check", check && formatName(check)],
+          ["Approval code", charge.authorization_code],
+          ["Decline code", charge.outcome.network_decline_code],
+        ]}
+      />
+    </Card>
+  );
+}

@@ -1,0 +1,55 @@
+import { ReactNode } from "react";
+import { Column, Table, Time } from "../../design";
+import { at } from "../addresses";
+import { Charge, Payment } from "../api/objects";
+import { Status, cardName, money } from "../parts/values";
+import { statusOfCharge, statusOfPayment } from "./status";
+
+/** The parameter with which lists of payments come as the table needs them. */
+export const WITH_CHARGES = { expand: ["data.latest_charge"] };
+
+/** Searches for a card find charges, which stand for their payments. */
+export type PaymentRow = Payment | Charge;
+
+const isCharge = (row: PaymentRow): row is Charge => "payment_intent" in row;
+const chargeOf = (row: PaymentRow): Charge | null => isCharge(row) ? row : row.latest_charge;
+const paymentOf = (row: PaymentRow): string => isCharge(row) ? row.payment_intent : row.id;
+
+function payer(row: PaymentRow): ReactNode {
+  const billing = chargeOf(row)?.billing_details;
+  return <span className="cut">{row.receipt_email ?? billing?.email ?? billing?.name}</span>;
+}
+
+function card(row: PaymentRow): ReactNode {
+  const charge = chargeOf(row);
+  return charge && cardName(charge.payment_method_details.card);
+}
+
+const COLUMNS: Column<PaymentRow>[] = [
+  { title: "Amount", end: true, cell: money },
+  {
+    title: "Status",
+    cell: (row) => <Status of={isCharge(row) ? statusOfCharge(row) : statusOfPayment(row)} />,
+  },
+  {
+    title: "Description",
+    fill: true,
+    from: "tablet",
+    cell: (row) => row.description ?? <code className="soft">{paymentOf(row)}</code>,
+  },
+  { title: "Customer", from: "desk", cell: payer },
+  { title: "Card", from: "desk", cell: card },
+  { title: "Created", end: true, cell: (row) => <Time at={row.created} /> },
+];
+
+export function PaymentTable(props: { rows: PaymentRow[]; empty: ReactNode }): JSX.Element {
+  return (
+    <Table
+      label="Payments"
+      columns={COLUMNS}
+      rowKey={(row) => row.id}
+      href={(row) => at(`payments/${paymentOf(row)}`)}
+      {...props}
+    />
+  );
+}

@@ -1,0 +1,74 @@
+// The timeline of a payment. It is made of the objects, which outlive the events.
+import { Link, Moment, formatAmount, formatName } from "../../design";
+import { at } from "../addresses";
+import { Dispute, MerchantEvent, Refund } from "../api/objects";
+import { cardName, money, toneOf } from "../parts/values";
+import { Life, PostedCharge } from "./life";
+
+function ofCharge(charge: PostedCharge): Moment[] {
+  const card = cardName(charge.payment_method_details.card);
+  if (charge.status === "failed") {
+    const reason = charge.outcome.reason && `(${charge.outcome.reason})`;
+    const detail = [charge.failure_message, reason].filter(Boolean).join(" ");
+    return [{ at: charge.created, title: `${card} was declined`, detail, tone: "bad" }];
+  }
+  const title = `${money(charge)} authorized on ${card}`;
+  const moments: Moment[] = [{ at: charge.created, title, tone: "good" }];
+  const posted = charge.balance_transaction;
+  if (!posted) return moments;
+  const captured = formatAmount(charge.amount_captured, charge.currency);
+  moments.push({ at: posted.created, title: `${captured} captured`, tone: "good" });
+  if (posted.status === "available") {
+    const detail = "The money is in your available balance.";
+    moments.push({ at: posted.available_on, title: "Settled", detail, tone: "good" });
+  }
+  return moments;
+}
+
+function ofRefund(refund: Refund): Moment {
+  const { created, reason, status } = refund;
+  const title = status === "succeeded"
+    ? `${money(refund)} refunded`
+    : `Refund of ${money(refund)}: ${status}`;
+  const tone = status === "succeeded" ? "neutral" : toneOf(status);
+  return { at: created, title, detail: reason && formatName(reason), tone };
+}
+
+function ofDispute(dispute: Dispute): Moment {
+  const title = <Link to={at(`disputes/${dispute.id}`)}>{money(dispute)} disputed</Link>;
+  return { at: dispute.created, title, detail: formatName(dispute.reason), tone: "warn" };
+}
+
+/** Steps of which only an event knows the time. */
+function ofEvent({ type, created: at, data }: MerchantEvent): Moment[] {
+  const status = data.object.status ?? "";
+  switch (type) {
+    case "payment_intent.requires_action":
+      return [{ at, title: "The bank asked the cardholder (3-D Secure)", tone: "info" }];
+    case "radar.early_fraud_warning.created":
+      return [{ at, title: "The bank warned of fraud", tone: "warn" }];
+    case "charge.dispute.closed":
+      return [{ at, title: `Dispute ${status.replace("warning_", "")}`, tone: toneOf(status) }];
+    default:
+      return [];
+  }
+}
+
+/** Oldest first; steps of the same second stay in the order of their causes. */
+export function momentsOf(life: Life, events: MerchantEvent[]): Moment[] {
+  const { payment, charges, refunds, disputes } = life;
+  const reason = payment.cancellation_reason && formatName(payment.cancellation_reason);
+  const told = [...events].reverse().flatMap(ofEvent);
+  const moments: Moment[] = [
+    { at: payment.created, title: "Payment started" },
+    ...told.filter(({ tone }) => tone === "info"),
+    ...[...charges].reverse().flatMap(ofCharge),
+    ...[...refunds].reverse().map(ofRefund),
+    ...[...disputes].reverse().map(ofDispute),
+    ...told.filter(({ tone }) => tone !== "info"),
+  ];
+  if (payment.canceled_at) {
+    moments.push({ at: payment.canceled_at, title: "Canceled", detail: reason });
+  }
+  return moments.sort((one, other) => one.at - other.at);
+}

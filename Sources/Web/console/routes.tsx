@@ -1,0 +1,58 @@
+// Every page of members: its address below /console/MODE/, and who may see it.
+import { ComponentType } from "react";
+import { Permission } from "./access/session";
+import { AuditLog } from "./account/AuditLog";
+import { Security } from "./account/Security";
+import { Team } from "./account/Team";
+import { CustomerPage } from "./customers/CustomerPage";
+import { Customers } from "./customers/Customers";
+import { EventPage, Events } from "./developers/Events";
+import { Faults } from "./developers/Faults";
+import { Keys } from "./developers/Keys";
+import { Requests } from "./developers/Requests";
+import { WebhookPage } from "./developers/WebhookPage";
+import { Webhooks } from "./developers/Webhooks";
+import { BalancePage } from "./money/BalancePage";
+import { PayoutPage, Payouts } from "./money/Payouts";
+import { Overview } from "./overview/Overview";
+import { DisputePage } from "./payments/DisputePage";
+import { Disputes } from "./payments/Disputes";
+import { PaymentOfPart, PaymentPage } from "./payments/PaymentPage";
+import { Payments } from "./payments/Payments";
+import { Refunds } from "./payments/Refunds";
+
+export const GROUPS = ["", "Money", "Developers", "Account"] as const;
+
+export interface Route {
+  path: string;
+  view: ComponentType<{ id: string }>;
+  needs?: Permission;
+  /** Its place in the navigation, and the letter that jumps there after `g`. */
+  listed?: [group: typeof GROUPS[number], label: string, key: string];
+}
+
+export const ROUTES: Route[] = [
+  { path: "overview", view: Overview, listed: ["", "Overview", "o"] },
+  { path: "payments", view: Payments, listed: ["", "Payments", "p"] },
+  { path: "payments/:id", view: PaymentPage },
+  { path: "charges/:id", view: PaymentOfPart },
+  { path: "refunds", view: Refunds, listed: ["", "Refunds", "r"] },
+  { path: "refunds/:id", view: PaymentOfPart },
+  { path: "disputes", view: Disputes, listed: ["", "Disputes", "d"] },
+  { path: "disputes/:id", view: DisputePage },
+  { path: "customers", view: Customers, listed: ["", "Customers", "c"] },
+  { path: "customers/:id", view: CustomerPage },
+  { path: "balance", view: BalancePage, listed: ["Money", "Balance", "b"] },
+  { path: "payouts", view: Payouts, listed: ["Money", "Payouts", "y"] },
+  { path: "payouts/:id", view: PayoutPage },
+  { path: "events", view: Events, listed: ["Developers", "Events", "e"] },
+  { path: "events/:id", view: EventPage },
+  { path: "webhooks", view: Webhooks, needs: "develop", listed: ["Developers", "Webhooks", "w"] },
+  { path: "webhooks/:id", view: WebhookPage, needs: "develop" },
+  { path: "keys", view: Keys, needs: "develop", listed: ["Developers", "API keys", "k"] },
+  { path: "requests", view: Requests, needs: "develop", listed: ["Developers", "Requests", "l"] },
+  { path: "faults", view: Faults, needs: "develop", listed: ["Developers", "Faults", "f"] },
+  { path: "team", view: Team, needs: "team", listed: ["Account", "Team", "t"] },
+  { path: "audit", view: AuditLog, needs: "audit", listed: ["Account", "Audit log", "a"] },
+  { path: "security", view: Security, listed: ["Account", "Your security", "s"] },
+];
