@@ -1,4 +1,4 @@
-// The mode is part of the address, /console/test/… or /console/live/…, so that two tabs can be in
+// The mode is part of the address, below /console/test or /console/live, so that two tabs can be in
 // different modes and a link always means the same object.
 
 export type Mode = "test" | "live";

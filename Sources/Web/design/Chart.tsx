@@ -1,8 +1,9 @@
 // Values over time, as stacked bars or as lines. The pointer and the arrow keys read single values
 // into the caption, which screen readers speak.
 import { KeyboardEvent, PointerEvent, RefObject, useLayoutEffect, useRef, useState } from "react";
-import { Scale, Size, scaleOf, ticksUpTo } from "./chartScale";
+import { Scale, Size, labelledTimes, scaleOf, ticksUpTo } from "./chartScale";
 import { formatClock, formatCompact, formatCount, formatDay, formatTime } from "./format";
+import { formatUTCDay } from "./format";
 
 export interface Series {
   name: string;
@@ -30,6 +31,9 @@ const sumAt = (series: readonly Series[], index: number): number =>
 
 const highestOf = ({ values }: Series): number => Math.max(0, ...values.map((one) => one ?? 0));
 
+/** Days of UTC keep their date wherever the browser is. */
+const areUTCDays = (times: readonly number[]): boolean => times.every((at) => at % 86_400 === 0);
+
 function useSize(element: RefObject<Element>): Size | null {
   const [size, setSize] = useState<Size | null>(null);
   useLayoutEffect(() => {
@@ -41,7 +45,7 @@ function useSize(element: RefObject<Element>): Size | null {
 }
 
 function Bars({ series, scale }: { series: readonly Series[]; scale: Scale }): JSX.Element {
-  const width = Math.min(scale.slot * 0.64, 28);
+  const width = Math.min(scale.slot * 0.56, 28);
   const paths = series.map((one, level) => {
     const bars = one.values.map((value, index) => {
       if (!value) return "";
@@ -84,12 +88,10 @@ interface AxesProps {
 
 function Axes({ times, scale, formatTick }: AxesProps): JSX.Element {
   const span = (times[times.length - 1] ?? 0) - (times[0] ?? 0);
-  const formatWhen = span > 2 * 86_400 ? formatDay : formatClock;
+  const formatWhen = areUTCDays(times) ? formatUTCDay : span > 2 * 86_400 ? formatDay : formatClock;
   const labelWidth = (scale.bottom - scale.top) * 0.6;
-  const every = Math.max(Math.ceil(labelWidth / scale.slot), 1);
-  const labelled = times
-    .map((at, index) => ({ text: formatWhen(at), x: scale.x(index) }))
-    .filter((_, index) => index % every === 0)
+  const labelled = labelledTimes(times, labelWidth / scale.slot)
+    .map((at) => ({ text: formatWhen(at), x: scale.x(times.indexOf(at)) }))
     .filter(({ x }) => x > labelWidth / 3 && x + labelWidth / 3 < scale.right)
     .filter(({ text }, index, all) => text !== all[index - 1]?.text);
   return (
@@ -166,7 +168,11 @@ export function Chart(props: ChartProps): JSX.Element {
             {one.name} {cursorTime !== undefined && <strong>{valueOf(one)}</strong>}
           </span>
         ))}
-        {cursorTime !== undefined && <span className="chart-when">{formatTime(cursorTime)}</span>}
+        {cursorTime !== undefined && (
+          <span className="chart-when">
+            {areUTCDays(times) ? `${formatUTCDay(cursorTime)} (UTC)` : formatTime(cursorTime)}
+          </span>
+        )}
       </figcaption>
     </figure>
   );

@@ -25,6 +25,19 @@ export function ticksUpTo(highest: number): number[] {
   return Array.from({ length: count + 1 }, (_, index) => index * step);
 }
 
+/** In minutes: distances between labels that a clock or a calendar makes round. */
+const LABEL_DISTANCES = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720, 1440, 2880, 7200, 20_160];
+
+/** The round times among `times`, at least `places` apart. */
+export function labelledTimes(times: readonly number[], places: number): number[] {
+  const [first = 0, second = first] = times;
+  const least = ((second - first) * Math.max(places, 1)) / 60;
+  const minutes = LABEL_DISTANCES.find((distance) => distance >= least) ?? least;
+  const zone = new Date(first * 1000).getTimezoneOffset();
+  const period = (at: number): number => Math.floor((at / 60 - zone) / minutes);
+  return times.filter((at) => period(at) !== period(at - (second - first)));
+}
+
 export interface Size {
   width: number;
   height: number;

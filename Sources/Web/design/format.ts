@@ -77,6 +77,7 @@ export const formatDay = timeFormat(DAY);
 export const formatDate = timeFormat({ dateStyle: "medium" });
 /** For days that are defined in UTC, such as the arrival of a payout. */
 export const formatUTCDate = timeFormat({ dateStyle: "medium", timeZone: "UTC" });
+export const formatUTCDay = timeFormat({ ...DAY, timeZone: "UTC" });
 export const formatFullTime = timeFormat({ dateStyle: "medium", timeStyle: "long" });
 const inThisYear = timeFormat({ ...DAY, ...CLOCK });
 const inAnyYear = timeFormat({ ...DAY, ...CLOCK, year: "numeric" });

@@ -8,6 +8,7 @@ interface Line {
   at: number;
   actor: string;
   actor_kind: "member" | "operator";
+  address: string | null;
   action: string;
   object: string | null;
   livemode: boolean | null;
@@ -22,7 +23,7 @@ function Change({ line }: { line: Line }): JSX.Element {
       <strong>{action}</strong>{" "}
       {object && <Reference id={object} mode={livemode ? "live" : "test"} />}{" "}
       {livemode === false && <Badge>Test</Badge>}
-      {detail && <div className="soft">{detail}</div>}
+      {detail && detail !== "done" && <div className="soft">{detail}</div>}
     </div>
   );
 }
@@ -41,6 +42,7 @@ function Actor({ line }: { line: Line }): JSX.Element {
 const COLUMNS: Column<Line>[] = [
   { title: "Who", cell: (line) => <Actor line={line} /> },
   { title: "Action", fill: true, cell: (line) => <Change line={line} /> },
+  { title: "From", from: "desk", cell: ({ address }) => <span className="soft">{address}</span> },
   { title: "Outcome", end: true, cell: ({ outcome }) => <Status of={outcome} /> },
 ];
 

@@ -1,10 +1,12 @@
 // The member's own ways to sign in.
+import { useState } from "react";
 import { Card, Field, Loaded, Page, formatDate, usePolling } from "../../design";
 import { createPasskey, usePasskeyDomain } from "../access/passkeys";
 import { PasswordFields, TOTP, passwordValues } from "../access/PasswordFields";
 import { RecoveryCodes } from "../access/RecoveryCodes";
 import { useSession } from "../access/session";
-import { post, remove } from "../api/client";
+import { SignInAgain } from "../access/SignInAgain";
+import { APIError, post, remove } from "../api/client";
 import { Action } from "../parts/Action";
 import { Entries } from "../parts/forms";
 import { Sessions } from "./Sessions";
@@ -55,12 +57,17 @@ function Passkeys(): JSX.Element {
 
 function NewPassword(): JSX.Element {
   const totp = usePolling("totp", () => post<TOTP>("/me/totp"));
+  const { error, reload } = totp;
+  const [declined, decline] = useState<Error>();
+  if (error instanceof APIError && error.needsSignIn && error !== declined) {
+    return <SignInAgain onDone={reload} onClose={() => decline(error)} />;
+  }
   return <Loaded from={totp}>{(found) => <PasswordFields totp={found} />}</Loaded>;
 }
 
 async function setPassword(entries: Entries): Promise<string> {
   await post("/me/password", passwordValues(entries));
-  return "The password is set.";
+  return "The password is set, and your other sessions have ended.";
 }
 
 function Password(): JSX.Element {

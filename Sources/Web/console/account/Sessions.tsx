@@ -1,7 +1,7 @@
 import { Badge, Card, Loaded, formatTime } from "../../design";
 import { remove } from "../api/client";
 import { List } from "../api/objects";
-import { useGet } from "../api/useGet";
+import { LIVE_MS, useGet } from "../api/useGet";
 import { Action } from "../parts/Action";
 
 interface OwnSession {
@@ -24,7 +24,7 @@ function deviceOf(agent: string): string {
 }
 
 export function Sessions(): JSX.Element {
-  const sessions = useGet<List<OwnSession>>("/me/sessions");
+  const sessions = useGet<List<OwnSession>>("/me/sessions", {}, LIVE_MS);
   const item = ({ id, agent, address, created, last_seen, current }: OwnSession): JSX.Element => (
     <li key={id}>
       <div>

@@ -17,6 +17,11 @@ export class APIError extends Error {
     super(body.message ?? `The server answered with status ${status}. Try again.`);
   }
 
+  /** The change is sensitive, and the last sign-in no longer recent. */
+  get needsSignIn(): boolean {
+    return this.body.code === "sign_in_again";
+  }
+
   /** Whether a request with this idempotency key may have taken effect, or may still. */
   get mayHaveActed(): boolean {
     const isOpen = this.status === 0 || this.status === 409 || this.status >= 500;

@@ -6,7 +6,7 @@ import { useTask } from "../parts/forms";
 import { announce } from "../parts/Toast";
 import { Reference } from "../parts/values";
 import { resend } from "./Events";
-import { HTTPStatus } from "./Requests";
+import { Coverage, HTTPStatus, MissingNodes } from "./Requests";
 
 interface Attempt {
   event: string;
@@ -55,7 +55,7 @@ function Resend({ send }: { send: () => Promise<string> }): JSX.Element {
 }
 
 export function Deliveries({ endpoint }: { endpoint: string }): JSX.Element {
-  type Report = { data: Attempt[]; waiting: Waiting[]; backlog: number };
+  type Report = Coverage & { data: Attempt[]; waiting: Waiting[]; backlog: number };
   const report = useGet<Report>("/deliveries", { endpoint }, LIVE_MS);
   const again: Column<{ event: string }> = {
     title: "Actions",
@@ -65,8 +65,9 @@ export function Deliveries({ endpoint }: { endpoint: string }): JSX.Element {
   };
   return (
     <Loaded from={report}>
-      {({ data, waiting, backlog }) => (
+      {({ data, waiting, backlog, ...coverage }) => (
         <>
+          <MissingNodes of={coverage} />
           {waiting.length > 0 && (
             <Card title="Waiting for a retry">
               <Table<Waiting>
@@ -79,7 +80,7 @@ export function Deliveries({ endpoint }: { endpoint: string }): JSX.Element {
           )}
           <Card
             title="Recent deliveries"
-            lead={backlog > 0 && `Events still to be sent: ${formatCount(backlog)}`}
+            lead={backlog > 0 && `Up to ${formatCount(backlog)} still to be sent.`}
           >
             <Table<Attempt>
               label="Recent deliveries"

@@ -27,8 +27,8 @@ export function MissingNodes({ of }: { of: Coverage }): JSX.Element | null {
   if (of.nodes_answered >= of.nodes) return null;
   return (
     <Notice>
-      {of.nodes_answered} of {of.nodes} nodes answered. Requests to the others are missing here;
-      payments are not.
+      {of.nodes_answered} of {of.nodes} nodes answered. Requests and deliveries of the others are
+      missing here; payments are not.
     </Notice>
   );
 }

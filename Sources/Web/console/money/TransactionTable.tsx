@@ -18,14 +18,18 @@ const COLUMNS: Column<Transaction>[] = [
   { title: "Created", end: true, from: "tablet", cell: (row) => <Time at={row.created} /> },
 ];
 
-export function TransactionTable({ rows }: { rows: Transaction[] }): JSX.Element {
+const BRIEF = COLUMNS.filter(({ title }) => title !== "Description" && title !== "Funds");
+
+/** `brief` is for the page of their source. */
+export function TransactionTable(props: { rows: Transaction[]; brief?: boolean }): JSX.Element {
+  const { rows, brief } = props;
   return (
     <Table
       label="Transactions"
-      columns={COLUMNS}
+      columns={brief ? BRIEF : COLUMNS}
       rows={rows}
       rowKey={byId}
-      href={({ source }) => addressOf(source) ?? at("balance")}
+      href={brief ? undefined : ({ source }) => addressOf(source) ?? at("balance")}
       empty={
         <Empty title="No transactions">
           Each capture, refund, dispute and payout appears here with its fee.

@@ -1,5 +1,6 @@
 // The figures and charts of the overview.
-import { Card, Chart, Stat, Stats, useParameter } from "../../design";
+import { useState } from "react";
+import { Card, Chart, Stat, Stats } from "../../design";
 import { formatAmount, formatCount, formatDuration, formatPercent } from "../../design";
 import { Coverage, MissingNodes } from "../developers/Requests";
 
@@ -25,6 +26,7 @@ export interface Report {
 }
 
 const NONE = "–";
+const CURRENCY = "sunny.currency";
 
 const duration = (ms?: number | null): string => typeof ms === "number" ? formatDuration(ms) : NONE;
 
@@ -36,7 +38,7 @@ function sum<T>(rows: T[], value: (row: T) => number): number {
 function currenciesOf(buckets: Bucket[]): string[] {
   const all = buckets.flatMap(({ volume }) => Object.keys(volume));
   const count = (code: string): number => all.filter((one) => one === code).length;
-  return [...new Set(all)].sort().sort((one, other) => count(other) - count(one));
+  return [...new Set(all)].sort((one, other) => count(other) - count(one));
 }
 
 function Headline({ report, currency }: { report: Report; currency: string }): JSX.Element {
@@ -64,7 +66,7 @@ function Headline({ report, currency }: { report: Report; currency: string }): J
       <Stat
         label="Median latency"
         value={duration(latest?.p50_ms)}
-        note={latest ? `99 % within ${duration(latest.p99_ms)}` : "no requests this hour"}
+        note={latest ? `${formatPercent(0.99)} within ${duration(latest.p99_ms)}` : "no requests this hour"}
       />
       <Stat
         label="Server errors"
@@ -109,9 +111,19 @@ function TrafficCharts({ traffic }: { traffic: Traffic[] }): JSX.Element {
   );
 }
 
+/** The member's choice, which this browser keeps. */
+function useCurrency(): [string, (currency: string) => void] {
+  const [currency, setCurrency] = useState(localStorage.getItem(CURRENCY) ?? "");
+  const choose = (chosen: string): void => {
+    localStorage.setItem(CURRENCY, chosen);
+    setCurrency(chosen);
+  };
+  return [currency, choose];
+}
+
 export function Figures({ report }: { report: Report }): JSX.Element {
   const { buckets, traffic } = report;
-  const [chosen, choose] = useParameter("currency");
+  const [chosen, choose] = useCurrency();
   const currencies = currenciesOf(buckets);
   const currency = currencies.includes(chosen) ? chosen : currencies[0] ?? "usd";
   const times = buckets.map((one) => one.at);

@@ -68,7 +68,7 @@ function ActionDialog(props: ActionProps & { onClose: () => void }): JSX.Element
     } catch (error) {
       if (!(error instanceof APIError) || error.mayHaveActed) throw error;
       key.current = newKey();
-      if (error.body.code !== "sign_in_again") throw error;
+      if (!error.needsSignIn) throw error;
       setAwaitsSignIn(entries);
     }
   });

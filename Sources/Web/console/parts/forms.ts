@@ -37,9 +37,10 @@ export class Entries {
   }
 }
 
-/** Keeps the browser from sending the form itself. */
+/** Keeps the browser from sending the form, and the form of a dialog below from being sent too. */
 export function entriesOf(event: FormEvent<HTMLFormElement>): Entries {
   event.preventDefault();
+  event.stopPropagation();
   return new Entries(new FormData(event.currentTarget));
 }
 

@@ -63,7 +63,14 @@ export function DisputePage({ id }: { id: string }): JSX.Element {
             </Notice>
           )}
           <div className="split">
-            <Evidence dispute={dispute} />
+            <div className="stack">
+              <Evidence dispute={dispute} />
+              {dispute.balance_transactions.length > 0 && (
+                <Card title="In your balance">
+                  <TransactionTable rows={dispute.balance_transactions} brief />
+                </Card>
+              )}
+            </div>
             <Card title="Details">
               <Facts
                 facts={[
@@ -75,11 +82,6 @@ export function DisputePage({ id }: { id: string }): JSX.Element {
               />
             </Card>
           </div>
-          {dispute.balance_transactions.length > 0 && (
-            <Card title="In your balance">
-              <TransactionTable rows={dispute.balance_transactions} />
-            </Card>
-          )}
         </Page>
       )}
     </Detail>

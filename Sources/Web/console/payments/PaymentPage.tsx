@@ -126,7 +126,7 @@ function Details({ life }: { life: Life }): JSX.Element {
           ["Customer", customer && <Reference id={customer} />],
           ["Receipt email", payment.receipt_email],
           ["Shipping", recipientText(payment.shipping)],
-          ["On the statement", payment.latest_charge?.calculated_statement_descriptor],
+          ["Statement", payment.latest_charge?.calculated_statement_descriptor],
         ]}
       />
     </Card>
