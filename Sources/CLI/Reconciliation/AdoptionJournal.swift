@@ -100,7 +100,7 @@ package struct AdoptionJournal {
             link: name, reference: reference,
             merchant: heard.lazy.compactMap { $0["merchant"] }.first ?? "",
             maskedNumber: first["pan_masked"] ?? "",
-            currency: Int(first["currency"] as String) ?? 0,
+            currency: Int(UInt16(first["currency"] as String) ?? 0),
             movements: movements.sorted { $0.sequence < $1.sequence })
     }
 }

@@ -107,7 +107,8 @@ package struct RestorePage: Codable, Sendable {
         var step = Step(isWorking: true)
         for _ in 0..<pollCountMax where step.isWorking {
             switch await node.ask(ask, of: shard) {
-            case .done(let count, let conflicts): step = Step(count: count, conflicts: conflicts)
+            case .done(let count, let conflicts):
+                step = Step(count: Int(clamping: count), conflicts: conflicts)
             case .failed(let reason): return (409, reason + "\n", nil)
             case .working, .stamp, .restoration: await node.pause(for: .milliseconds(50))
             }

@@ -9,8 +9,8 @@ public struct BaseCopy: Hashable, Sendable {
     package let oldestKey: Int
     package var index: LogIndex = 0
     package var partCount = 0
-    package var rowCount = 0
-    package var byteCount = 0
+    package var rowCount: UInt64 = 0
+    package var byteCount: UInt64 = 0
 
     package init(name: String, expires: Timestamp, oldestKey: Int) {
         self.name = name
@@ -88,9 +88,8 @@ extension BaseCopy: BinaryCodable {
         oldestKey = try reader.field()
         index = try reader.field()
         partCount = try reader.field()
-        // These exceed the bound of a field.
-        rowCount = try reader.readInteger(Int.self)
-        byteCount = try reader.readInteger(Int.self)
+        rowCount = try reader.field()
+        byteCount = try reader.field()
     }
 }
 

@@ -103,7 +103,7 @@ private struct BackupReport: Encodable {
         at = backup.record.map { CivilText.text($0.stamp) }
         expires = backup.record.map { CivilText.text($0.expires) }
         isFull = backup.manifests.values.allSatisfy { $0.base.name.hasPrefix(backup.id) }
-        bytes = backup.manifests.values.reduce(0) { $0 + $1.base.byteCount }
+        bytes = backup.manifests.values.reduce(0) { $0 + Int(clamping: $1.base.byteCount) }
         problem = backup.problem
     }
 }

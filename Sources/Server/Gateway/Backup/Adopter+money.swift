@@ -37,7 +37,7 @@ extension Adopter {
                 conflicts.append("\(order.bank) \(order.line.reference): \(error)")
             }
         }
-        return .done(count: count, conflicts: conflicts)
+        return .done(count: UInt64(count), conflicts: conflicts)
     }
 
     private func payment(of record: AcquirerRecord) async -> PaymentID? {

@@ -124,7 +124,7 @@ actor Adopter: LoopActor {
         guard case .done(_, let more) = try await adopt([], try await readFolders()) else {
             throw ArchiveError.leaderChanged
         }
-        return .done(count: count, conflicts: conflicts + more)
+        return .done(count: UInt64(count), conflicts: conflicts + more)
     }
 
     /// False when a part of the log is missing.

@@ -20,14 +20,14 @@ extension Archiver {
 
         let id: String
         var phase = Phase.working
-        var byteCount = 0
+        var byteCount: UInt64 = 0
         var firstIndex: LogIndex = 0
     }
 
     /// A restore replays at most a week of log, in milliseconds.
     private static let baseAgeMax: Int64 = 7 * 86_400_000
     /// Entries that are replayed in seconds, and so are no reason for a base copy.
-    private static let entryCountMin = 100_000
+    private static let entryCountMin: UInt64 = 100_000
 
     func lastBackup(_ gateway: ShardGateway) async throws -> Timestamp {
         let (head, catalog) = (try await ship(gateway), await replica.catalog())
@@ -104,7 +104,7 @@ extension Archiver {
             byMilliseconds: keep ?? parts.retention - min(Self.baseAgeMax, parts.retention / 2))
         if !isFull, let last = await replica.catalog().base, last.expires >= needed,
             last.index >= head.wholeAfter,
-            head.index < last.index + LogIndex(max(Self.entryCountMin, last.rowCount / 2)),
+            head.index < last.index + max(Self.entryCountMin, last.rowCount / 2),
             try await run(isLong: true, { try $0.hasAllParts(of: last) })
         {
             return .prepared(last, expires: min(expires, last.expires))
@@ -127,7 +127,7 @@ extension Archiver {
                     try archive.write(part: part, number, of: base)
                     return part.count
                 }
-                job?.byteCount += byteCount
+                job?.byteCount += UInt64(byteCount)
             }
             return base
         } catch {
@@ -193,8 +193,8 @@ private struct Spool {
                 // Gigabytes that the system writes at once would stall the journal.
                 try file.synchronize()
                 base.partCount += 1
-                base.rowCount += rows.count
-                base.byteCount += part.count
+                base.rowCount += UInt64(rows.count)
+                base.byteCount += UInt64(part.count)
             } catch { failure = error }
             return failure == nil
         }

@@ -41,10 +41,10 @@ package struct BankOrder: Hashable, Sendable {
 }
 
 package enum BackupAnswer: Hashable, Sendable {
-    case working(byteCount: Int)
+    case working(byteCount: UInt64)
     case stamp(Timestamp)
     /// Counts bytes of a backup, or the objects that were adopted.
-    case done(count: Int, conflicts: [String])
+    case done(count: UInt64, conflicts: [String])
     case restoration(Restoration?)
     case failed(String)
 }
@@ -106,9 +106,9 @@ extension BackupAnswer: BinaryCodable {
     package init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: self = .working(byteCount: try reader.readInteger(Int.self))
+        case 0: self = .working(byteCount: try reader.field())
         case 1: self = .stamp(try reader.field())
-        case 2: self = .done(count: try reader.readInteger(Int.self), conflicts: try reader.field())
+        case 2: self = .done(count: try reader.field(), conflicts: try reader.field())
         case 3: self = .restoration(try reader.field())
         case 4: self = .failed(try reader.field())
         default: throw .invalid(what: "answer about backups", offset: start)

@@ -128,7 +128,7 @@ package struct BackupShelf {
         let end = try end(of: point, manifest, archive)
         for number in 0..<manifest.base.partCount {
             try rows(archive.rows(ofPart: number, of: manifest.base))
-            progress(manifest.base.byteCount / manifest.base.partCount)
+            progress(Int(clamping: manifest.base.byteCount) / manifest.base.partCount)
         }
         var (read, applied) = (manifest.base.index, manifest.base.index)
         var restoration: Restoration {

@@ -92,9 +92,10 @@ extension Node {
             for shard in exchange(&open, with: []) {
                 switch await ask(question, of: shard) {
                 case .working(let byteCount):
-                    backupRun?.byteCounts[shard] = byteCount
+                    backupRun?.byteCounts[shard] = Int(clamping: byteCount)
                     open.append(shard)
-                case .done(let byteCount, _): backupRun?.byteCounts[shard] = byteCount
+                case .done(let byteCount, _):
+                    backupRun?.byteCounts[shard] = Int(clamping: byteCount)
                 case .stamp(let stamp): stamps.append(stamp)
                 case .failed(let reason): throw ArchiveError(reason)
                 case .restoration: throw ArchiveError("shard \(shard) answered another question")
