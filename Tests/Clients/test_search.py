@@ -1,9 +1,14 @@
 """Searches in the public API's query language."""
 
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
 import pytest
 import stripe
 from support.amounts import next_amount
 from support.demo import Demo
+from support.money import Merchant, operate
+from support.waiting import eventually
 
 
 def pay(demo: Demo, token: str = "pm_card_visa", **terms: object) -> stripe.PaymentIntent:
@@ -48,6 +53,68 @@ def test_charges_and_customers_are_found(demo: Demo) -> None:
         assert [person.id for person in people.data] == [customer.id]
     listed = demo.client.v1.customers.list({"email": "Find@me.example"})
     assert [person.id for person in listed.data] == [customer.id]
+
+
+def ids(service: Any, query: str, limit: int = 100) -> list[str]:
+    return [it.id for it in service.search({"query": query, "limit": limit}).auto_paging_iter()]
+
+
+def test_payments_are_found_by_emails_and_description(demo: Demo) -> None:
+    v1, card = demo.client.v1, {"number": "4242424242424242", "exp_month": 12, "exp_year": 2040}
+    method = v1.payment_methods.create(
+        {"type": "card", "card": card, "billing_details": {"email": "Holder@search.example"}}
+    )
+    payment = pay(demo, method.id, receipt_email="Buyer@search.example", description="Caf\u00e9 7")
+    for query in ("receipt_email:'buyer@search.example'", "description:'CAFE\u0301 7'"):
+        assert ids(v1.payment_intents, query) == [payment.id]
+        assert ids(v1.charges, query) == [payment.latest_charge]
+    by_holder = ids(v1.charges, "billing_details.email:'holder@search.example'")
+    assert by_holder == [payment.latest_charge]
+
+
+def test_an_index_misses_no_change(new_demo: Demo) -> None:
+    shop = Merchant(new_demo)
+    operate(new_demo, "merchants", "update", shop.id, "--key-requests", 60_000)
+    v1, payments = shop.v1, shop.v1.payment_intents
+    person = v1.customers.create({"email": "gone@search.example"})
+    held = shop.pay(500, capture_method="manual", customer=person.id, receipt_email=person.email)
+
+    def create(number: int) -> None:
+        payments.create({"amount": 1000 + number, "currency": "usd", "metadata": {"n": number % 7}})
+
+    with ThreadPoolExecutor(4) as threads:
+        list(threads.map(create, range(300)))
+    listed = list(payments.list({"limit": 100}).auto_paging_iter())
+
+    def await_index() -> None:
+        assert ids(payments, "amount:1") == ids(v1.customers, "email:'none'") == []
+        eventually(lambda: new_demo.metric("sunny_search_indexes_warming") == 0)
+
+    await_index()
+    assert new_demo.metric("sunny_search_index_bytes") > 300 * 4
+    sevenths = [it.id for it in listed if it.amount >= 1000 and (it.amount - 1000) % 7 == 3]
+    assert ids(payments, "metadata['n']:'3'", limit=9) == sevenths
+    assert ids(payments, "status:'requires_capture'") == [held.id]
+
+    # Each search follows its change at once.
+    payments.capture(held.id)
+    assert ids(payments, "status:'succeeded'") == [held.id]
+    assert ids(payments, "status:'requires_capture'") == []
+    for payment in listed[::60]:
+        payments.update(payment.id, {"metadata": {"late": payment.id}})
+        assert ids(payments, f"metadata['late']:'{payment.id}'") == [payment.id]
+    new = shop.pay(77, "mastercard")
+    assert ids(v1.charges, "payment_method_details.card.last4:4444") == [new.latest_charge]
+    v1.customers.update(person.id, {"name": "Renamed"})
+    assert ids(v1.customers, "name:'renamed'") == [person.id]
+
+    new_demo.restart_node()
+    assert new_demo.metric("sunny_search_index_bytes") == 0
+    assert ids(payments, "receipt_email:'gone@search.example'") == [held.id]
+    await_index()
+    operate(new_demo, "vault", "erase", person.id)
+    assert ids(payments, "receipt_email:'gone@search.example'") == []
+    assert ids(v1.customers, "name:'renamed'") == []
 
 
 @pytest.mark.parametrize(

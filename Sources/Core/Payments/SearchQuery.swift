@@ -7,6 +7,8 @@ public struct SearchQuery: Hashable, Sendable {
         case email, name, phone
         case disputed, refunded
         case cardBrand, lastFour, expiryMonth, expiryYear, fingerprint, postalCode
+        /// From version 7 of the cluster on.
+        case receiptEmail, description, billingEmail
         case metadata(String)
     }
 
@@ -94,51 +96,65 @@ public struct SearchQuery: Hashable, Sendable {
         return (from, through)
     }
 
+    /// Whether nodes before version 7 cannot read it.
+    public var isOfSeventhVersion: Bool {
+        conditions.contains { [.receiptEmail, .description, .billingEmail].contains($0.field) }
+    }
+
     public func matches(_ payment: Payment) -> Bool {
-        matches { field in
-            switch field {
-            case .amount: "\(payment.terms.amount.minorUnits)"
-            case .created: "\(payment.created.seconds)"
-            case .status: payment.status.name.word
-            default: payment.terms.searchValue(field)
-            }
-        }
+        matches { payment.searchValue($0) }
     }
 
     /// Whether a charge of the payment matches.
     public func matches(_ charge: Attempt, of payment: Payment) -> Bool {
-        let card = charge.method.card
-        return matches { field in
-            switch field {
-            case .amount: "\(charge.hold?.authorized ?? charge.amount)"
-            case .created: "\(charge.created.seconds)"
-            case .status: charge.failure == nil ? "succeeded" : "failed"
-            case .disputed: "\(charge.captured > 0 && !payment.disputes.isEmpty)"
-            case .refunded:
-                "\(charge.captured > 0 && payment.amountRefunded >= charge.captured)"
-            case .cardBrand: card.brand.name
-            case .lastFour: card.lastFour
-            case .expiryMonth: "\(card.expiry.month)"
-            case .expiryYear: "\(card.expiry.year)"
-            case .fingerprint: card.fingerprint
-            case .postalCode: charge.method.billing.postalCode
-            default: payment.terms.searchValue(field)
-            }
-        }
+        matches { payment.searchValue($0, of: charge) }
     }
 
     /// False for a deleted customer.
     public func matches(_ customer: Customer) -> Bool {
-        guard let details = customer.details else { return false }
-        return matches { field in
-            switch field {
-            case .created: "\(customer.created.seconds)"
-            case .email: details.contact.email
-            case .name: details.contact.name
-            case .phone: details.contact.phone
-            case .metadata(let key): details.metadata.first { $0.key == key }?.value
-            default: nil
-            }
+        customer.details != nil && matches { customer.searchValue($0) }
+    }
+}
+
+extension Payment {
+    /// The text that conditions are compared with; nil without the field.
+    public func searchValue(_ field: SearchQuery.Field) -> String? {
+        switch field {
+        case .amount: "\(terms.amount.minorUnits)"
+        case .created: "\(created.seconds)"
+        case .status: status.name.word
+        default: terms.searchValue(field)
+        }
+    }
+
+    public func searchValue(_ field: SearchQuery.Field, of charge: Attempt) -> String? {
+        switch field {
+        case .amount: "\(charge.hold?.authorized ?? charge.amount)"
+        case .created: "\(charge.created.seconds)"
+        case .status: charge.failure == nil ? "succeeded" : "failed"
+        case .disputed: "\(charge.captured > 0 && !disputes.isEmpty)"
+        case .refunded: "\(charge.captured > 0 && amountRefunded >= charge.captured)"
+        case .cardBrand: charge.method.card.brand.name
+        case .lastFour: charge.method.card.lastFour
+        case .expiryMonth: "\(charge.method.card.expiry.month)"
+        case .expiryYear: "\(charge.method.card.expiry.year)"
+        case .fingerprint: charge.method.card.fingerprint
+        case .postalCode: charge.method.billing.postalCode
+        case .billingEmail: charge.method.billing.email
+        default: terms.searchValue(field)
+        }
+    }
+}
+
+extension Customer {
+    public func searchValue(_ field: SearchQuery.Field) -> String? {
+        switch field {
+        case .created: "\(created.seconds)"
+        case .email: details?.contact.email
+        case .name: details?.contact.name
+        case .phone: details?.contact.phone
+        case .metadata(let key): details?.metadata.first { $0.key == key }?.value
+        default: nil
         }
     }
 }
@@ -148,6 +164,8 @@ extension PaymentTerms {
         switch field {
         case .currency: amount.currency.code
         case .customer: details.customer?.description
+        case .receiptEmail: receiptEmail
+        case .description: description
         case .metadata(let key): metadata.first { $0.key == key }?.value
         default: nil
         }
@@ -170,9 +188,11 @@ extension Refusal.StatusName {
 }
 
 extension SearchQuery.Field {
-    private static let plain: [Self] = [
+    /// All but metadata. Their places are their tags.
+    public static let plain: [Self] = [
         .amount, .created, .currency, .customer, .status, .email, .name, .phone, .disputed,
         .refunded, .cardBrand, .lastFour, .expiryMonth, .expiryYear, .fingerprint, .postalCode,
+        .receiptEmail, .description, .billingEmail,
     ]
 }
 

@@ -6,6 +6,7 @@ import Topology
 // Balances the leadership of merchants' shards. Each node compares itself with its peers, by
 // gossip, and offers one group at a time to the one that leads the fewest; Raft decides whether it
 // is taken. Groups with a home region are led there if possible, whatever the load.
+// `AdminPages/LeaderForecast.swift` plays these rules ahead: change both.
 
 extension ClusterNode {
     /// The pause between two looks: enough for an offer, its election, and the gossip about it.

@@ -128,22 +128,48 @@ public struct Replica<Machine: ShardMachine>: Sendable {
         _ transform: @escaping @Sendable ([AggregateKey], [Machine.Aggregate]) -> Output
     ) async -> StoredPortion<Output>? {
         let (store, group, decoder) = (host.store, group, table.decoder)
+        return await readAside {
+            {
+                let rows = try store.scan(group: group, kind: kind, after: last)
+                guard let end = rows.last else { return nil }
+                let wanted = rows.filter { !told.contains($0.key.id) }
+                return StoredPortion(
+                    output: transform(wanted.map(\.key), try decoder(wanted)), last: end.key.id,
+                    isEnd: rows.count < AggregateQuery.limitMax)
+            }
+        }
+    }
+
+    /// The aggregates of a stored page and those unwritten ones that are `wanted`, each once and
+    /// in no order, as the reading thread turns them into `Output`. Nil when the node ends. Loop
+    /// only.
+    ///
+    /// - Parameter wanted: must hold for every newer state of the page's rows.
+    public func list<Output: Sendable>(
+        _ query: AggregateQuery, unwritten wanted: @Sendable (Machine.Aggregate) -> Bool,
+        _ transform: @escaping @Sendable ([Machine.Aggregate]) -> Output
+    ) async -> Output? {
+        let (store, decoder) = (host.store, table.decoder)
+        return await readAside {
+            let waiting = table.aggregates.unwritten { $0.kind == query.kind && wanted($1) }
+            return {
+                let stored = try store.list(query).filter { waiting[$0.key] == nil }
+                return transform(try decoder(stored) + waiting.values)
+            }
+        }
+    }
+
+    /// Runs the work that `prepare` makes on the reading thread, until it meets a sound state.
+    private func readAside<Output: Sendable>(
+        _ prepare: @Sendable () -> @Sendable () throws -> Output?
+    ) async -> Output? {
         while true {
             let result = await host.readStored {
-                await host.reader.run(on: host.loop) {
-                    Result<StoredPortion<Output>?, any Error> {
-                        let rows = try store.scan(group: group, kind: kind, after: last)
-                        guard let end = rows.last else { return nil }
-                        let wanted = rows.filter { !told.contains($0.key.id) }
-                        return StoredPortion(
-                            output: transform(wanted.map(\.key), try decoder(wanted)),
-                            last: end.key.id,
-                            isEnd: rows.count < AggregateQuery.limitMax)
-                    }
-                }
+                let work = prepare()
+                return await host.reader.run(on: host.loop) { Result(catching: work) }
             }
             switch result {
-            case .success(let portion): return portion
+            case .success(let output): return output
             case .failure(let damage as RowDamage): await host.repair("\(damage)")
             case .failure(let error):
                 await host.end(unreadable: error)

@@ -69,6 +69,7 @@ actor ShardGateway: LoopActor {
     /// Sends events to merchants; nil where nothing can.
     private var deliveries: WebhookDeliveries?
     private nonisolated let webhooks: WebhookParts?
+    nonisolated let searches: SearchKeeper
     /// Declines by merchant and card.
     private var declines = PeriodCounter<String>(period: .seconds(3600))
     /// Faults that merchants of test mode have ordered.
@@ -118,6 +119,7 @@ actor ShardGateway: LoopActor {
         stamps = StampClock(
             stored: Timestamp(milliseconds: 0), time: replica.host.clusterTime, now: loop.now)
         verificationCodes = EphemeralCardSecrets(random: random)
+        searches = SearchKeeper(replica)
     }
 
     nonisolated var group: GroupID { host.group }
@@ -185,6 +187,7 @@ actor ShardGateway: LoopActor {
             shard.merchants.removeAll()
             shard.deliveries = nil
             shard.treasury = nil
+            shard.searches.onLoop { $0.end() }
             if !shard.options.sources.isEmpty {
                 shard.metrics.clearing(of: shard.group, breakCount: 0, obstacleCount: 0)
             }
@@ -292,6 +295,7 @@ actor ShardGateway: LoopActor {
     private func committed(_ entry: ShardEntry, _ events: [ShardEvent]) {
         noteApplied(entry)
         metrics.committed(events)
+        searches.onLoop { $0.committed(events) }
         isUrgent = isUrgent || events.contains { $0.outlivesRestore }
         guard let deliveries else { return }
         for event in events {

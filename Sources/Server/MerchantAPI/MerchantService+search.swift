@@ -63,6 +63,9 @@ extension MerchantService {
     private func search(
         _ page: SearchPage, _ asker: Asker
     ) async throws(APIError) -> QueryReply {
+        guard gateway.clusterVersion >= .seventh || !page.query.isOfSeventhVersion else {
+            throw .beingUpdated
+        }
         let reply = try await askNew(.search(page), asker)
         if case .noSuchObject = reply {
             throw .invalid("Invalid page: it is no longer there.", param: "page")

@@ -105,17 +105,20 @@ struct SearchText {
             [
                 ("amount", .amount, true), ("created", .created, true),
                 ("currency", .currency, false), ("customer", .customer, false),
+                ("description", .description, false), ("receipt_email", .receiptEmail, false),
                 ("status", .status, false),
             ]
         case .charges:
             [
                 ("amount", .amount, true), ("created", .created, true),
                 ("currency", .currency, false), ("customer", .customer, false),
-                ("disputed", .disputed, false), ("refunded", .refunded, false),
+                ("description", .description, false), ("disputed", .disputed, false),
+                ("receipt_email", .receiptEmail, false), ("refunded", .refunded, false),
                 ("status", .status, false), (card + "brand", .cardBrand, false),
                 (card + "exp_month", .expiryMonth, true), (card + "exp_year", .expiryYear, true),
                 (card + "fingerprint", .fingerprint, false), (card + "last4", .lastFour, false),
                 ("billing_details.address.postal_code", .postalCode, false),
+                ("billing_details.email", .billingEmail, false),
             ]
         }
     }

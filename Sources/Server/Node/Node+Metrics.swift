@@ -89,6 +89,11 @@ extension Node {
             backlog.reversalCount)
         found.report(
             "sunny_webhook_backlog", "Events that endpoints wait for.", backlog.webhookCount)
+        let searches = await router.searchFigures()
+        found.report("sunny_search_index_bytes", "Memory of searches' indexes.", searches.byteCount)
+        found.report(
+            "sunny_search_indexes_warming", "Indexes that lack older objects so far.",
+            searches.warmingCount)
         guard backupOptions != nil else { return }
         let last =
             await router.recordedBackups().map { $0.last?.stamp.seconds ?? 0 }.min() ?? now.seconds

@@ -13,6 +13,18 @@ public struct ListPosition: Hashable, Sendable {
     }
 }
 
+/// Older positions are less.
+extension ListPosition: Comparable {
+    /// Before and behind every row.
+    public static let first = ListPosition(created: .min, id: "")
+    public static let last = ListPosition(created: .max, id: "")
+
+    public static func < (left: ListPosition, right: ListPosition) -> Bool {
+        left.created != right.created
+            ? left.created < right.created : left.id.utf8.lexicographicallyPrecedes(right.id.utf8)
+    }
+}
+
 /// Where a page of a listing begins or ends.
 public enum ListCursor: Hashable, Sendable {
     /// The page that follows the position: older rows, the nearest ones.

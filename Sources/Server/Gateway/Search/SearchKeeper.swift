@@ -1,0 +1,164 @@
+import Cluster
+import Environment
+import Payments
+import Primitives
+import StateStore
+
+/// Keeps an index for each list of a shard that is searched, in the memory of its leader and for
+/// one term. Commits only mark blocks as unknown; one task reads those, a stretch at a time.
+actor SearchKeeper: LoopActor {
+    private struct Kept {
+        var index = SearchIndex()
+        var searchedAt: MonotonicInstant
+    }
+
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+
+    private let replica: Replica<GatewayMachine>
+    private var kept: [SearchList: Kept] = [:]
+    private var isIndexing = false
+    private var isOver = false
+
+    /// Some three million payments.
+    private static let byteCountMax = 128 << 20
+    /// Each is looked at every second.
+    private static let listCountMax = 256
+    /// Outlasts a weekend.
+    private static let idleMax = Duration.seconds(4 * 86_400)
+    /// Objects that are read at a time: payments wait some milliseconds for the same thread.
+    private static let readLimit = 8 * SearchIndex.blockSize
+    /// The pause between two sweeps, in which the changes of many payments gather.
+    private static let interval = Duration.seconds(1)
+
+    init(_ replica: Replica<GatewayMachine>) {
+        self.replica = replica
+        loop = replica.host.loop
+    }
+
+    func answer(_ page: SearchPage, by asker: MerchantAsker) async -> QueryReply {
+        guard !isOver, let filter = SearchFilter(page.query, page.kind) else {
+            return await replica.answer(page, by: asker)
+        }
+        let list = SearchList(page.kind, of: MerchantMode(asker))
+        keep(list)
+        return await replica.answer(page, by: asker) { upper in
+            kept[list]?.index.step(below: upper, for: filter) ?? .read(ListPosition.first..<upper)
+        }
+    }
+
+    /// Must follow every commit of the term, before its caller gets an answer.
+    func committed(_ events: [ShardEvent]) {
+        guard !kept.isEmpty else { return }
+        for event in events {
+            switch event {
+            case .payment(let scope, _, _):
+                guard kept[SearchList(.payments, of: MerchantMode(scope))] != nil else { continue }
+                noteChange(of: .payment(scope.payment, in: replica.group))
+            case .recordChanged(let record, _), .recordCarried(let record):
+                noteChange(of: .record(record))
+            case .erased(let rows):
+                for key in rows.map({ $0.key(in: replica.group) })
+                where key.kind == .payment || key.kind == .customer {
+                    noteChange(of: key)
+                }
+            case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
+                .delivered, .cardsResealed, .testClock, .stored, .balanceTold, .backup, .jumped:
+                continue
+            }
+        }
+    }
+
+    fileprivate func add(to figures: inout SearchFigures) {
+        for one in kept.values {
+            figures.byteCount += one.index.byteCount
+            if !one.index.isWarm { figures.warmingCount += 1 }
+        }
+    }
+
+    func end() {
+        isOver = true
+        kept.removeAll()
+    }
+
+    private func noteChange(of key: AggregateKey) {
+        // It was applied in this turn. Without it, no index could be trusted.
+        guard let aggregate = replica.aggregate(key) else { return kept.removeAll() }
+        noteChange(of: aggregate)
+    }
+
+    private func noteChange(of aggregate: GatewayAggregate) {
+        guard let place = SearchPlace(aggregate) else { return }
+        kept[place.list]?.index.noteChange(at: place.position)
+    }
+
+    private func keep(_ list: SearchList) {
+        if kept[list] == nil, kept.count >= Self.listCountMax {
+            // The smallest is made again soonest.
+            kept[listsBySize[0]] = nil
+        }
+        kept[list, default: Kept(searchedAt: loop.now)].searchedAt = loop.now
+        guard !isIndexing else { return }
+        isIndexing = true
+        _ = Task { await self.runSweeps() }
+    }
+
+    private var listsBySize: [SearchList] {
+        kept.map { ($0.value.index.byteCount, $0.key) }.sorted { $0 < $1 }.map { $0.1 }
+    }
+
+    private func runSweeps() async {
+        defer { isIndexing = false }
+        while !kept.isEmpty {
+            let end = loop.now + Self.interval
+            var busy = listsBySize
+            while !busy.isEmpty, loop.now < end {
+                var still: [SearchList] = []
+                for list in busy where await indexStretch(of: list) { still.append(list) }
+                busy = still
+            }
+            evict()
+            if loop.now < end { await loop.sleep(for: max(.zero, end - loop.now)) }
+        }
+    }
+
+    /// False at the end of the list's sweep.
+    private func indexStretch(of list: SearchList) async -> Bool {
+        guard let stretch = kept[list]?.index.begin() else { return false }
+        let begun = loop.now
+        let blocks = await replica.read(list, stretch, limit: Self.readLimit) { objects, start in
+            SearchIndex.blocks(
+                of: objects.map { ($0.position, SearchTerm.all(of: $0.aggregate)) }, from: start)
+        }
+        guard let blocks else { return false }
+        kept[list]?.index.finish(with: blocks)
+        // Leaves a third of the time to others.
+        await loop.sleep(for: (loop.now - begun) / 2)
+        return true
+    }
+
+    /// Drops idle indexes, and the oldest blocks of the largest one beyond the bound.
+    private func evict() {
+        let now = loop.now
+        kept = kept.filter { now - $0.value.searchedAt < Self.idleMax }
+        let excess = kept.values.reduce(-Self.byteCountMax) { $0 + $1.index.byteCount }
+        guard excess > 0, let largest = listsBySize.last,
+            let byteCount = kept[largest]?.index.byteCount
+        else { return }
+        kept[largest]?.index.shrink(toByteCount: byteCount - excess)
+    }
+}
+
+/// The indexes of the shards that a node leads.
+package struct SearchFigures: Sendable {
+    package var byteCount = 0
+    package var warmingCount = 0
+}
+
+extension GatewayRouter {
+    package func searchFigures() async -> SearchFigures {
+        var figures = SearchFigures()
+        for shard in shards { await shard.serving.server?.searches.add(to: &figures) }
+        return figures
+    }
+}
