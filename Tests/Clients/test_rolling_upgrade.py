@@ -4,6 +4,8 @@ import json
 import os
 import subprocess
 import threading
+from contextlib import suppress
+from http.client import HTTPException
 from http.server import HTTPServer, SimpleHTTPRequestHandler
 
 import pytest
@@ -82,6 +84,30 @@ def test_an_upgrade_that_does_harm_goes_back(demo, tmp_path):
     assert (tmp_path / "steps").read_text().splitlines() == steps
     assert not any(flag["is_set"] for flag in must("cluster", "status")["flags"])
     demo.assert_reconciled()
+
+
+def test_an_upgrade_that_makes_requests_fail_goes_back(demo, tmp_path):
+    """Requests fail by an ordered fault for as long as the new release is installed."""
+    first, steps, is_over = demo.node["id"], tmp_path / "steps", threading.Event()
+
+    def pay():
+        while not is_over.wait(0.02):
+            is_new = steps.exists() and steps.read_text().split()[-2:-1] == ["new"]
+            fault = {"Sunny-Fault": "request-500"} if is_new else {}
+            with suppress(OSError, HTTPException):
+                demo.send("POST", "/v1/customers", {}, headers=fault)
+
+    shop = threading.Thread(target=pay)
+    shop.start()
+    try:
+        told = refused(1, *upgrade(restart(binary(), "new")), "--max-slowdown", 250)
+    finally:
+        is_over.set()
+        shop.join()
+    assert f"requests failed at {first}" in told
+    assert steps.read_text().splitlines() == [f"new {first}", f"old {first}"]
+    assert not any(flag["is_set"] for flag in must("cluster", "status")["flags"])
+    assert demo.post("/v1/customers").status == 200
 
 
 def test_a_third_release_and_an_older_one_are_refused(new_demo, tmp_path, monkeypatch):

@@ -2,6 +2,8 @@
 
 import json
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime
 from pathlib import Path
 
 import pytest
@@ -239,3 +241,22 @@ def test_configurations_pass_through_pipes(cluster, tmp_path):
             [binary(), "config", "check", "-"], input=text, text=True, cwd=tmp_path, check=False
         )
         assert done.returncode == code
+
+
+def test_a_flood_of_log_lines_is_cut(new_demo):
+    """A broken connection has all its payments reversed at once, each with a line."""
+    demo, count = new_demo, 400
+    sale = {"currency": "usd", "confirm": "true", "payment_method": "pm_card_visa"}
+    demo.control(f"silence authorization count {count}")
+    sent = demo.metric("sunny_link_messages_sent_total")
+    with ThreadPoolExecutor(count) as threads:
+        for _ in range(count):
+            threads.submit(demo.post, "/v1/payment_intents", sale | {"amount": next_amount()})
+        eventually(lambda: demo.metric("sunny_link_messages_sent_total") >= sent + count)
+        demo.control("disconnect")
+    logs = run("logs", "--tail", 1000, "--admin", demo.node["admin"], "-o", "json").stdout
+    lines = [json.loads(line) for line in logs.splitlines()]
+    flood = [it for it in lines if it["message"] == "reversal started"]
+    times = [datetime.fromisoformat(it["time"]) for it in flood]
+    assert sum((time - times[0]).total_seconds() < 0.95 for time in times) <= 200 <= len(times)
+    assert any(it["message"] == "acquirer link lost" for it in lines)
