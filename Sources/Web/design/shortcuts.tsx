@@ -1,6 +1,6 @@
 // Keys of the whole console. They rest while a field has the focus or a dialog is open, and can
 // be turned off, as single letters get in the way of speech input.
-import { Fragment, useEffect, useState } from "react";
+import { Fragment, useEffect, useRef, useState } from "react";
 import { Button } from "./Button";
 import { Dialog, DialogActions } from "./Dialog";
 import { Check } from "./Field";
@@ -32,15 +32,16 @@ function isForShortcuts(event: KeyboardEvent): boolean {
 }
 
 export function useShortcuts(destinations: readonly Destination[], showHelp: () => void): void {
+  // Outlives a render between the two keys.
+  const jumpUntil = useRef(0);
   useEffect(() => {
-    let jumpUntil = 0;
     const onKey = (event: KeyboardEvent): void => {
       if (!isForShortcuts(event)) return;
-      const isJump = event.timeStamp < jumpUntil;
+      const isJump = event.timeStamp < jumpUntil.current;
       const destination = isJump && destinations.find(({ key }) => key === event.key);
-      jumpUntil = 0;
+      jumpUntil.current = 0;
       if (destination) navigate(destination.to);
-      else if (event.key === "g") jumpUntil = event.timeStamp + JUMP_MS;
+      else if (event.key === "g") jumpUntil.current = event.timeStamp + JUMP_MS;
       else if (event.key === "?") showHelp();
       else if (event.key === "/" && searchField()) searchField()?.select();
       else if (event.key === "j" || event.key === "k") moveInRows(event.key === "j" ? 1 : -1);
