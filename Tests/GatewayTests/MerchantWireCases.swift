@@ -9,7 +9,7 @@ enum CommandCase: CaseIterable {
     case cancelPayment, createRefund, cancelRefund, updatePayment, updateRefund
     case account, createCustomer, updateCustomer, deleteCustomer, attachMethod, detachMethod
     case updateMethod, createEndpoint, updateEndpoint, deleteEndpoint, resendEvent, log
-    case confirmPaymentPresent, authenticatePayment, setUp, answerDispute, money
+    case confirmPaymentPresent, authenticatePayment, setUp, answerDispute, money, checkout
 
     init(_ command: MerchantCommand) {
         self =
@@ -48,6 +48,7 @@ enum CommandCase: CaseIterable {
             case .log: .log
             case .setUp: .setUp
             case .money: .money
+            case .checkout: .checkout
             }
     }
 }
@@ -85,7 +86,7 @@ enum QueryCase: CaseIterable {
     case payment, paymentMethod, newest, after, before
     case key, account, customer, endpoint, customers, methods, endpoints, charges, refunds
     case customerPayments, event, events, accounts, auditLines, search, setupIntent
-    case setupIntents, payouts, files, disputes, fraudWarnings, money
+    case setupIntents, payouts, files, disputes, fraudWarnings, money, checkout
 
     init(_ query: MerchantQuery) {
         switch query {
@@ -120,6 +121,7 @@ enum QueryCase: CaseIterable {
         case .events: self = .events
         case .search: self = .search
         case .money: self = .money
+        case .checkout: self = .checkout
         case .setupIntent: self = .setupIntent
         case .payments(let page):
             self =
@@ -136,6 +138,7 @@ enum ReplyCase: CaseIterable {
     case payment, declined, incrementDeclined, refund, paymentMethod, refused, failure
     case queriedPayment, queriedMethod, payments, noSuchCursor, queryFailure
     case record, key, object, objects, parts, noSuchObject, events, transactions, contents
+    case checkout
 
     init(_ answer: MerchantAnswer) {
         switch answer {
@@ -167,6 +170,7 @@ enum ReplyCase: CaseIterable {
                 case .events: .events
                 case .transactions: .transactions
                 case .contents: .contents
+                case .checkout: .checkout
                 }
         }
     }

@@ -12,6 +12,6 @@ struct DescriptionTests {
         let text = try Data(contentsOf: Self.file)
         #expect(text.starts(with: Data("openapi: 3.1.".utf8)))
         #expect(text.allSatisfy { $0 < 0x80 })
-        #expect(text.count < 200_000)
+        #expect(text.count < 250_000)
     }
 }

@@ -23,7 +23,7 @@ struct FormDecoderTests {
             ("expand[1]=y&expand[0]=x", ["expand[0]=x", "expand[1]=y"]),
             ("metadata[ü b]=1", ["metadata[ü b]=1"]),
             ("metadata[\u{301}]=1", ["metadata[\u{301}]=1"]),
-            ("a[b][c][d][e]=1", ["a[b][c][d][e]=1"]),
+            ("a[b][c][d][e][f]=1", ["a[b][c][d][e][f]=1"]),
         ] as [(String, [String])])
     func decodes(_ text: String, _ expected: [String]) throws {
         #expect(try flat(text) == expected)
@@ -36,7 +36,7 @@ struct FormDecoderTests {
             ("a]=1", "malformed"), ("a[b=1", "malformed"), ("a[b]c=1", "malformed"),
             ("a[b[c]]=1", "malformed"), ("a[[b]]=1", "malformed"),
             ("a[][b]=1", "use indexes"),
-            ("a[b][c][d][e][f]=1", "nested more than 5"),
+            ("a[b][c][d][e][f][g]=1", "nested more than 6"),
             ("a=%", "hexadecimal"), ("a=%4", "hexadecimal"), ("a=%zz", "hexadecimal"),
             ("%=a", "hexadecimal"), ("a=%FF", "UTF-8"), ("a=%00", "UTF-8"), ("%C0%80=1", "UTF-8"),
             ("a=1&a=2", "more than once"), ("a[b]=1&a%5bb%5d=1", "more than once"),

@@ -6,9 +6,13 @@ public enum APIResource: UInt8, CaseIterable, Sendable {
     case charges, customers, events, paymentIntents, paymentMethods, refunds, setupIntents, tokens
     case webhookEndpoints
     case balance, balanceTransactions, disputes, files, payouts, radar
+    case checkoutSessions, paymentLinks
 
     /// The version of the cluster from which it is served, and can be granted.
-    public var version: ClusterVersion { rawValue < Self.balance.rawValue ? .first : .fifth }
+    public var version: ClusterVersion {
+        if rawValue >= Self.checkoutSessions.rawValue { return .seventh }
+        return rawValue < Self.balance.rawValue ? .first : .fifth
+    }
 
     public var name: String {
         switch self {
@@ -28,6 +32,8 @@ public enum APIResource: UInt8, CaseIterable, Sendable {
         case .files: "files"
         case .payouts: "payouts"
         case .radar: "radar"
+        case .checkoutSessions: "checkout_sessions"
+        case .paymentLinks: "payment_links"
         }
     }
 }

@@ -35,7 +35,7 @@ extension Challenge {
 }
 
 extension PaymentTerms {
-    fileprivate var erased: PaymentTerms {
+    var erased: PaymentTerms {
         var details = details
         details.shipping = nil
         return PaymentTerms(
@@ -118,6 +118,7 @@ extension SetupIntent {
             id: facts.id, merchant: facts.merchant, isLive: facts.isLive, at: facts.at,
             isForOffSession: facts.isForOffSession, customer: facts.customer, description: nil,
             metadata: [], clientSecret: facts.clientSecret, method: facts.method?.erased)
+        copy.facts.session = facts.session
         copy.method = method?.erased
         switch status {
         case .requiresAction(let challenge): copy.status = .requiresAction(challenge.erased)
@@ -140,7 +141,8 @@ extension MerchantRecord {
         case .customer(let customer): .customer(customer.erased)
         case .method(let method): .method(method.erased)
         case .setupIntent(let intent): .setupIntent(intent.erased)
-        case .account, .endpoint, .auditLine, .money: self
+        case .checkout(.session(let session)): .checkout(.session(session.erased))
+        case .account, .endpoint, .auditLine, .money, .checkout(.link): self
         }
     }
 }

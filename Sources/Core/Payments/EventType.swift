@@ -26,6 +26,8 @@ public enum EventType: UInt8, CaseIterable, Sendable {
     case disputeUpdated, disputeClosed, fundsWithdrawn, fundsReinstated, fraudWarningCreated
     case payoutCreated = 128
     case payoutUpdated, payoutPaid, payoutFailed, payoutCanceled, balanceAvailable, fileCreated
+    case sessionCompleted = 144
+    case sessionExpired, linkCreated, linkUpdated
 
     public var name: String {
         switch self {
@@ -70,6 +72,10 @@ public enum EventType: UInt8, CaseIterable, Sendable {
         case .payoutCanceled: "payout.canceled"
         case .balanceAvailable: "balance.available"
         case .fileCreated: "file.created"
+        case .sessionCompleted: "checkout.session.completed"
+        case .sessionExpired: "checkout.session.expired"
+        case .linkCreated: "payment_link.created"
+        case .linkUpdated: "payment_link.updated"
         }
     }
 
@@ -90,7 +96,8 @@ public enum EventType: UInt8, CaseIterable, Sendable {
         case .customerCreated, .customerUpdated, .customerDeleted, .methodAttached,
             .methodDetached, .methodUpdated, .setupCreated, .setupRequiresAction, .setupSucceeded,
             .setupFailed, .setupCanceled, .endpointDisabled, .payoutCreated, .payoutUpdated,
-            .payoutPaid, .payoutFailed, .payoutCanceled, .balanceAvailable, .fileCreated:
+            .payoutPaid, .payoutFailed, .payoutCanceled, .balanceAvailable, .fileCreated,
+            .sessionCompleted, .sessionExpired, .linkCreated, .linkUpdated:
             .record
         case .disputeCreated, .disputeUpdated, .disputeClosed, .fundsWithdrawn, .fundsReinstated:
             .dispute
@@ -102,7 +109,8 @@ public enum EventType: UInt8, CaseIterable, Sendable {
     public var isChange: Bool {
         switch self {
         case .chargeUpdated, .chargeRefunded, .chargeRefundUpdated, .refundUpdated,
-            .customerUpdated, .methodUpdated, .methodDetached, .disputeUpdated, .payoutUpdated:
+            .customerUpdated, .methodUpdated, .methodDetached, .disputeUpdated, .payoutUpdated,
+            .linkUpdated:
             true
         case .paymentCreated, .paymentRequiresAction, .paymentFailed, .paymentSucceeded,
             .paymentCapturableUpdated, .paymentCanceled, .chargeSucceeded, .chargeFailed,
@@ -110,7 +118,8 @@ public enum EventType: UInt8, CaseIterable, Sendable {
             .customerDeleted, .methodAttached, .setupCreated, .setupRequiresAction,
             .setupSucceeded, .setupFailed, .setupCanceled, .endpointDisabled, .disputeCreated,
             .disputeClosed, .fundsWithdrawn, .fundsReinstated, .fraudWarningCreated, .payoutCreated,
-            .payoutPaid, .payoutFailed, .payoutCanceled, .balanceAvailable, .fileCreated:
+            .payoutPaid, .payoutFailed, .payoutCanceled, .balanceAvailable, .fileCreated,
+            .sessionCompleted, .sessionExpired, .linkCreated:
             false
         }
     }

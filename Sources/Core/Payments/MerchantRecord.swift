@@ -10,6 +10,8 @@ public enum MerchantRecord: Hashable, Sendable {
     indirect case setupIntent(SetupIntent)
     /// From version 5 of the cluster on.
     indirect case money(MoneyRecord)
+    /// From version 7 on.
+    indirect case checkout(CheckoutRecord)
 
     public var merchant: MerchantID {
         switch self {
@@ -20,6 +22,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .auditLine: .operators
         case .setupIntent(let intent): intent.facts.merchant
         case .money(let record): record.owner.merchant
+        case .checkout(let record): record.owner.merchant
         }
     }
 
@@ -32,6 +35,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .endpoint(let endpoint): endpoint.isLive
         case .setupIntent(let intent): intent.facts.isLive
         case .money(let record): record.owner.isLive
+        case .checkout(let record): record.owner.isLive
         }
     }
 
@@ -44,6 +48,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .auditLine(let line): line.at
         case .setupIntent(let intent): intent.facts.at
         case .money(let record): record.created
+        case .checkout(let record): record.created
         }
     }
 
@@ -56,6 +61,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .setupIntent(let intent): intent.facts.metadata
         case .money(.payout(let payout)): payout.metadata
         case .money: []
+        case .checkout(let record): record.terms.metadata
         }
     }
 
@@ -63,7 +69,7 @@ public enum MerchantRecord: Hashable, Sendable {
     public var isDeleted: Bool {
         switch self {
         case .money(.file(let file)): file.state != .stored
-        case .account, .method, .auditLine, .setupIntent, .money: false
+        case .account, .method, .auditLine, .setupIntent, .money, .checkout: false
         case .customer(let customer): customer.details == nil
         case .endpoint(let endpoint): endpoint.isDeleted
         }
@@ -79,6 +85,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .auditLine: 1
         case .setupIntent(let intent): intent.revision
         case .money(let record): record.version
+        case .checkout(let record): record.version
         }
     }
 }
@@ -99,6 +106,7 @@ public enum ObjectRefusal: Hashable, Sendable {
     case endpointsExhausted
     case noSuchSetup(SetupIntentID)
     case money(MoneyRefusal)
+    case checkout(CheckoutRefusal)
 }
 
 extension MerchantRecord: BinaryCodable {
@@ -123,6 +131,7 @@ extension MerchantRecord: BinaryCodable {
             writer.write(UInt8(5))
             writer.write(intent)
         case .money(let record): writer.fields(6, record)
+        case .checkout(let record): writer.fields(7, record)
         }
     }
 
@@ -136,6 +145,7 @@ extension MerchantRecord: BinaryCodable {
         case 4: self = .auditLine(try reader.read())
         case 5: self = .setupIntent(try reader.read())
         case 6: self = .money(try reader.read())
+        case 7: self = .checkout(try reader.read())
         default: throw .invalid(what: "record", offset: start)
         }
     }
@@ -172,6 +182,7 @@ extension ObjectRefusal: BinaryCodable {
             writer.write(UInt8(8))
             writer.write(id)
         case .money(let refusal): writer.fields(9, refusal)
+        case .checkout(let refusal): writer.fields(10, refusal)
         }
     }
 
@@ -188,6 +199,7 @@ extension ObjectRefusal: BinaryCodable {
         case 7: self = .endpointsExhausted
         case 8: self = .noSuchSetup(try reader.read())
         case 9: self = .money(try reader.read())
+        case 10: self = .checkout(try reader.read())
         default: throw .invalid(what: "refusal about an object", offset: start)
         }
     }

@@ -187,7 +187,8 @@ extension TermsDetails: BinaryCodable {
         static let hasMore: UInt8 = 16
         static let storesCard: UInt8 = 32
         static let isForOffSession: UInt8 = 64
-        static let all: UInt8 = 127
+        /// The session follows, last.
+        static let hasSession: UInt8 = 128
     }
 
     public func encode(to writer: inout ByteWriter) {
@@ -202,12 +203,15 @@ extension TermsDetails: BinaryCodable {
         case .onSession: flags |= Flag.storesCard
         case .offSession: flags |= Flag.storesCard | Flag.isForOffSession
         }
+        if session != nil { flags |= Flag.hasSession }
         let hasMore = customer != nil || shipping != nil
         writer.write(flags | (hasMore ? Flag.hasMore : 0))
         writer.writeOptional(statementText)
-        guard hasMore else { return }
-        writer.writeOptional(customer)
-        writer.writeOptional(shipping)
+        if hasMore {
+            writer.writeOptional(customer)
+            writer.writeOptional(shipping)
+        }
+        if let session { writer.write(session) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -216,8 +220,7 @@ extension TermsDetails: BinaryCodable {
         let saysOfMethods = flags & (Flag.isEnabled | Flag.allowsRedirects) != 0
         let storesCard = flags & Flag.storesCard != 0
         let isForOffSession = flags & Flag.isForOffSession != 0
-        guard flags & ~Flag.all == 0, flags & Flag.automaticMethods != 0 || !saysOfMethods,
-            storesCard || !isForOffSession
+        guard flags & Flag.automaticMethods != 0 || !saysOfMethods, storesCard || !isForOffSession
         else {
             throw .invalid(what: "details of terms", offset: start)
         }
@@ -234,6 +237,7 @@ extension TermsDetails: BinaryCodable {
             customer = try reader.readOptional()
             shipping = try reader.readOptional()
         }
+        if flags & Flag.hasSession != 0 { session = try reader.read(SessionID.self) }
         guard self != .none else { throw .invalid(what: "details of terms", offset: start) }
     }
 }

@@ -17,7 +17,7 @@ public struct PaymentUpdate: Hashable, Sendable {
     public init() {}
 
     /// The changed terms that only a payment without an attempt under way can have.
-    fileprivate var isForOpenPayments: Bool {
+    var isForOpenPayments: Bool {
         amount != nil || capture != nil || customer != .keep || futureUsage != .keep
     }
 

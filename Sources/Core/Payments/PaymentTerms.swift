@@ -88,6 +88,8 @@ public struct TermsDetails: Hashable, Sendable {
     /// Name, phone and address of the recipient.
     public package(set) var shipping: BillingDetails?
     public package(set) var futureUsage: FutureUsage?
+    /// The session whose page confirms the payment. From version 7 of the cluster on.
+    public package(set) var session: SessionID?
 
     public init(
         capturesAsynchronously: Bool = false, automaticMethods: AutomaticMethods? = nil,

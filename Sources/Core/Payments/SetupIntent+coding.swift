@@ -11,7 +11,9 @@ extension SetupCreated: BinaryCodable {
         writer.write(merchant)
         writer.write(isLive)
         writer.write(at)
-        writer.write(isForOffSession)
+        // 2 is added where a session follows.
+        writer.write(UInt8(isForOffSession ? 1 : 0) + (session == nil ? 0 : 2))
+        if let session { writer.write(session) }
         writer.writeOptional(customer)
         writer.writeOptional(description)
         writer.writeArray(metadata)
@@ -24,7 +26,11 @@ extension SetupCreated: BinaryCodable {
         merchant = try reader.read()
         isLive = try reader.readBool()
         at = try reader.read()
-        isForOffSession = try reader.readBool()
+        let start = reader.offset
+        let flags = try reader.readByte()
+        guard flags < 4 else { throw .invalid(what: "usage of a setup intent", offset: start) }
+        isForOffSession = flags & 1 != 0
+        if flags & 2 != 0 { session = try reader.read(SessionID.self) }
         customer = try reader.readOptional()
         description = try reader.readOptionalString()
         metadata = try reader.readMetadata()

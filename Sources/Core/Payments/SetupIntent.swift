@@ -53,6 +53,8 @@ public struct SetupCreated: Hashable, Sendable {
     public package(set) var metadata: Metadata
     public let clientSecret: String
     public let method: PaymentMethodSnapshot?
+    /// The session whose page confirms it. From version 7 of the cluster on.
+    public package(set) var session: SessionID?
 
     public init(
         id: SetupIntentID, merchant: MerchantID, isLive: Bool, at: Timestamp,

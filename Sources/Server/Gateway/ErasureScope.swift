@@ -27,7 +27,8 @@ struct ErasureScope: Sendable {
 
     /// The kinds with personal data. Customer and cards go first, so that no payment begins.
     static let kinds: [AggregateKind] = [
-        .customer, .method, .setupIntent, .payment, .eventCopy, .idempotency, .mintedIdempotency,
+        .customer, .method, .session, .setupIntent, .payment, .eventCopy, .idempotency,
+        .mintedIdempotency,
     ]
 
     let customer: CustomerID?
@@ -40,7 +41,8 @@ struct ErasureScope: Sendable {
             guard let (owner, ids) = aggregate.person,
                 owner == nil ? ids.contains(where: objects.contains) : owner == customer
             else { continue }
-            if owner != nil { findings.objects.formUnion(ids) }
+            // All cards of a session are one person's.
+            if owner != nil || key.kind == .session { findings.objects.formUnion(ids) }
             if aggregate.erased != aggregate { findings.rows.append(key) }
             switch aggregate {
             case .payment(let recorded):
@@ -87,7 +89,9 @@ extension MerchantRecord {
                 [intent.facts.id.stem, intent.method?.id.stem, intent.facts.method?.id.stem]
                     .compactMap { $0 }
             )
-        case .account, .endpoint, .auditLine, .money: nil
+        case .checkout(.session(let session)):
+            (session.terms.customer, [session.id.stem, session.intent] + session.cards.map(\.stem))
+        case .account, .endpoint, .auditLine, .money, .checkout(.link): nil
         }
     }
 }

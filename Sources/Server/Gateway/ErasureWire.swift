@@ -1,12 +1,18 @@
 public import Payments
 public import Primitives
 
-/// The person to erase: a customer, or the holder of a card without one.
+/// The person to erase: a customer, or the holder of a card or a session without one.
 public enum ErasureSubject: Hashable, Sendable, CustomStringConvertible {
     case customer(CustomerID)
     case method(PaymentMethodID)
+    case session(SessionID, isLive: Bool)
 
     public init?(_ text: String) {
+        for isLive in [false, true] {
+            guard let id = SessionID(text, isLive: isLive) else { continue }
+            self = .session(id, isLive: isLive)
+            return
+        }
         guard
             let found = CustomerID(text).map(Self.customer)
                 ?? PaymentMethodID(text).map(Self.method)
@@ -18,6 +24,7 @@ public enum ErasureSubject: Hashable, Sendable, CustomStringConvertible {
         switch self {
         case .customer(let id): id.stem.slot
         case .method(let id): id.stem.slot
+        case .session(let id, _): id.stem.slot
         }
     }
 
@@ -25,6 +32,7 @@ public enum ErasureSubject: Hashable, Sendable, CustomStringConvertible {
         switch self {
         case .customer(let id): "\(id)"
         case .method(let id): "\(id)"
+        case .session(let id, let isLive): id.text(isLive: isLive)
         }
     }
 

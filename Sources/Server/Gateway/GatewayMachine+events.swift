@@ -108,6 +108,9 @@ extension GatewayMachine {
             case .method(let method): .method(method)
             default: nil
             }
+        var record = record
+        // The session may have been erased since the decision.
+        if case .checkout(.session(let old))? = before, old.isErased { record = record.erased }
         if case .method(var method) = record {
             // The card may have been resealed or erased since the decision.
             if case .method(let old)? = before { method = method.with(sealedCard: old.sealedCard) }
@@ -123,6 +126,7 @@ extension GatewayMachine {
                 table.set(.due(object, in: group), .due(object, at: intent.expires))
             }
         }
+        if case .checkout(.session(let session)) = record { schedule(session, group, &table) }
         if case .money(let money) = record { follow(money, before, context, &table) }
         if let type { tell(type, of: record, before, context, &table) }
     }

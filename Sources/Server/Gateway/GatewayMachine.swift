@@ -103,6 +103,7 @@ public enum GatewayMachine: ShardMachine {
             (.eventCopy, stamp.advanced(byMilliseconds: -eventAge).milliseconds),
             (.setupDue, AggregateKey.notDue + 1),
             (.fileDue, AggregateKey.notDue + 1),
+            (.sessionDue, AggregateKey.notDue + 1),
             (.piece, AggregateKey.notDue + 1),
         ]
     }

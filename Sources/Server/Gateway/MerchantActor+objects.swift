@@ -13,6 +13,7 @@ extension MerchantActor {
         _ command: ObjectCommand, _ request: MerchantRequest, _ key: KeyFacts
     ) async -> CommandReply {
         if case .setUp(let order) = command { return await setUp(order, request, key) }
+        if case .checkout(let command) = command { return await checkOut(command, request, key) }
         guard await enterObjects() else { return .failure(.overloaded) }
         defer { leaveObjects() }
         guard loop.now < request.deadline else { return .failure(.lockTimeout) }
@@ -110,6 +111,7 @@ extension MerchantActor {
                 entry: entry)
             return put(.auditLine(line), nil, &facts)
         case .money: preconditionFailure("the treasury decides on the money of \(id)")
+        case .checkout: preconditionFailure("\(id) decides on sessions and links elsewhere")
         case .setUp(let order):
             preconditionFailure("\(id) decides on \(order.action) elsewhere")
         }

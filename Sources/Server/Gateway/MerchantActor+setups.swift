@@ -92,6 +92,9 @@ extension MerchantActor {
             let isNew = ready.owner != stored.owner
             facts.append(.recordChanged(.method(ready), told: isNew ? .methodAttached : nil))
         }
+        if let session = next.facts.session {
+            facts += await shard.follow(session, CheckoutProgress(next))
+        }
         if let key {
             facts.append(.keyCompleted(key, .record(.setupIntent(next)), payment: nil))
         }
@@ -135,6 +138,9 @@ extension MerchantActor {
                 update, isForOffSession, presence, order.method, request, key, &facts)
         case .update(let id, let update):
             guard let intent = await setupIntent(id, request) else { return .noSuch(id) }
+            if case .failure(let refusal) = await admit(order, to: intent, nil, &facts) {
+                return .failure(refusal)
+            }
             if case .set(let customer?) = update.customer,
                 let refusal = await refusal(of: customer, request)
             {
@@ -152,14 +158,24 @@ extension MerchantActor {
             switch await resolve(order.method, for: intent.facts.customer, request, &facts) {
             case .failure(let refusal): return .failure(refusal)
             case .success(let method):
-                return await run(
-                    .confirm(method: method, presence, authenticates: false), on: intent)
+                switch await admit(order, to: intent, method, &facts) {
+                case .failure(let refusal): return .failure(refusal)
+                case .success(let intent):
+                    return await run(
+                        .confirm(method: method, presence, authenticates: false), on: intent)
+                }
             }
         case .authenticate(let id, let challenge, let authentication):
             guard let intent = await setupIntent(id, request) else { return .noSuch(id) }
+            if case .failure(let refusal) = await admit(order, to: intent, nil, &facts) {
+                return .failure(refusal)
+            }
             return await run(.authenticated(challenge: challenge, authentication), on: intent)
         case .cancel(let id, let reason):
             guard let intent = await setupIntent(id, request) else { return .noSuch(id) }
+            if case .failure(let refusal) = await admit(order, to: intent, nil, &facts) {
+                return .failure(refusal)
+            }
             return await run(.cancel(reason: reason), on: intent)
         }
     }

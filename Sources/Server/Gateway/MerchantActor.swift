@@ -302,7 +302,7 @@ actor MerchantActor: LoopActor {
             on: payment)
     }
 
-    private func runCommand(
+    func runCommand(
         _ order: TransactionActor.Order, on payment: PaymentID
     ) async -> CommandReply {
         let actor = await shard.transaction(payment)

@@ -172,6 +172,7 @@ public enum MerchantQuery: Sendable {
     case search(SearchPage)
     case setupIntent(SetupIntentID)
     case money(MoneyQuery)
+    case checkout(CheckoutQuery)
 }
 
 /// A page of a merchant's payments, newest first.
@@ -225,6 +226,7 @@ public enum QueryReply: Sendable {
     case transactions([BalanceTransaction], hasMore: Bool)
     /// A part of a file.
     case contents([UInt8])
+    indirect case checkout(CheckoutView)
     case failure(GatewayFailure)
 }
 

@@ -51,6 +51,9 @@ extension MerchantRequest {
         switch outcome {
         case .payment(let payment), .declined(let payment, _),
             .incrementDeclined(let payment, _, _), .refund(let payment, _):
+            if case .object(.checkout(.pay(let form, _))) = command {
+                return owner.has(payment) && payment.terms.details.session == form.session
+            }
             return command.concernsPayments && isAbout(payment, owner)
         case .paymentMethod(let method):
             return !command.concernsPayments && owner.has(method)
@@ -84,6 +87,9 @@ extension MerchantQuery {
         switch (reply, self) {
         case (.failure, _):
             true
+        case (_, .checkout(let query)):
+            query.isAnswered(
+                by: reply, of: MerchantMode(merchant: owner.merchant, isLive: owner.isLive))
         case (.payment(let payment), .payment(let id)):
             payment.map { $0.id == id && owner.has($0) } ?? true
         case (.paymentMethod(let method), .paymentMethod(let id)):
@@ -168,7 +174,7 @@ extension QueryReply {
             let kept = found.cut(query.isBackwards, toByteCount: byteCountMax)
             return .transactions(kept, hasMore: hasMore || kept.count < found.count)
         case .payment, .paymentMethod, .noSuchCursor, .contents, .key, .object, .noSuchObject,
-            .failure:
+            .checkout, .failure:
             return self
         }
     }
@@ -196,8 +202,9 @@ extension MerchantQuery {
         case .events(let page): if case .before = page.cursor { true } else { false }
         case .parts(let page): if case .before = page.cursor { true } else { false }
         case .money(.transactions(let page)): page.isBefore
+        case .checkout(.list(let page)): page.isBefore
         case .payment, .paymentMethod, .key, .money, .account, .customer, .endpoint, .event,
-            .search,
+            .search, .checkout,
             .setupIntent:
             false
         }

@@ -54,6 +54,9 @@ extension ObjectCommand {
             writer.write(UInt8(12))
             order.encode(to: &writer)
         case .money(let command): writer.fields(13, command)
+        case .checkout(let command):
+            writer.write(UInt8(14))
+            command.encode(to: &writer)
         }
     }
 
@@ -79,6 +82,7 @@ extension ObjectCommand {
         case 11: self = .log(try reader.read())
         case 12: self = .setUp(try SetupOrder(from: &reader, code))
         case 13: self = .money(try reader.read())
+        case 14: self = .checkout(try CheckoutCommand(from: &reader, code))
         default: throw .invalid(what: "command about an object", offset: start)
         }
     }

@@ -77,6 +77,7 @@ extension QueryReply: BinaryCodable {
         case .contents(let bytes):
             writer.write(UInt8(12))
             writer.write(bytes)
+        case .checkout(let view): writer.fields(13, view)
         }
     }
 
@@ -104,6 +105,7 @@ extension QueryReply: BinaryCodable {
             self = .parts(try reader.readPage(), hasMore: hasMore)
         case 11: self = .transactions(try reader.readPage(), hasMore: try reader.readBool())
         case 12: self = .contents(try reader.readBytes())
+        case 13: self = .checkout(try reader.read())
         default: throw .invalid(what: "query reply", offset: start)
         }
     }

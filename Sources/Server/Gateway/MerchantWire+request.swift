@@ -81,6 +81,7 @@ extension MerchantCommand {
             method?.newMethod
         case .object(.attachMethod(let method, _)): method.newMethod
         case .object(.setUp(let order)): order.method?.newMethod
+        case .object(.checkout(.pay(_, let card))): card
         case .incrementPayment, .capturePayment, .cancelPayment, .createRefund, .cancelRefund,
             .updateRefund, .object, .authenticatePayment, .answerDispute:
             nil
@@ -247,7 +248,7 @@ extension MethodSource {
 
 extension NewPaymentMethod {
     /// Writes everything but the verification code.
-    fileprivate func encode(to writer: inout ByteWriter) {
+    func encode(to writer: inout ByteWriter) {
         writer.write(id)
         writer.write(card)
         writer.write(sealedCard)
@@ -255,7 +256,7 @@ extension NewPaymentMethod {
         writer.writeArray(metadata)
     }
 
-    fileprivate init(
+    init(
         from reader: inout ByteReader, _ code: SensitiveBytes?
     ) throws(DecodingError) {
         id = try reader.read()
@@ -313,6 +314,7 @@ extension MerchantQuery: BinaryCodable {
             writer.write(UInt8(12))
             writer.write(id)
         case .money(let query): writer.fields(13, query)
+        case .checkout(let query): writer.fields(14, query)
         }
     }
 
@@ -333,6 +335,7 @@ extension MerchantQuery: BinaryCodable {
         case 11: self = .search(try reader.read())
         case 12: self = .setupIntent(try reader.read())
         case 13: self = .money(try reader.read())
+        case 14: self = .checkout(try reader.read())
         default: throw .invalid(what: "query", offset: start)
         }
     }

@@ -20,6 +20,7 @@ public enum ObjectCommand: Sendable {
     case log(AuditLine.Entry)
     case setUp(SetupOrder)
     case money(MoneyCommand)
+    case checkout(CheckoutCommand)
 }
 
 /// The facts of a new webhook endpoint.

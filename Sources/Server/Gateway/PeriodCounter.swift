@@ -26,4 +26,9 @@ package struct PeriodCounter<Key: Hashable & Sendable>: Sendable {
         let known = counts[key].flatMap { now - $0.since < period ? $0 : nil }
         counts[key] = ((known?.count ?? 0) + 1, known?.since ?? now)
     }
+
+    /// Takes back one event that was counted.
+    package mutating func subtract(_ key: Key) {
+        if let count = counts[key]?.count, count > 0 { counts[key]?.count = count - 1 }
+    }
 }

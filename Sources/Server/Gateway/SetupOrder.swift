@@ -23,6 +23,8 @@ public struct SetupOrder: Sendable {
 
     public let action: Action
     public let method: MethodSource?
+    /// The form of the payment page that has brought the card; set by the shard alone.
+    var form: CheckoutForm?
 
     public init(_ action: Action, method: MethodSource? = nil) {
         self.action = action

@@ -31,13 +31,14 @@ public enum GatewayAggregate: Hashable, Sendable {
     indirect case backup(BackupRow)
 }
 
-/// An object of which something ends by itself: a hold, a challenge, or a file.
+/// An object of which something ends by itself: a hold, a challenge, a file or a session.
 public enum ExpiringObject: Hashable, Sendable {
     case payment(PaymentID)
     case setupIntent(SetupIntentID)
     /// A payment that goes by the test clock.
     case testPayment(PaymentID)
     case file(FileID, isLive: Bool)
+    case session(SessionID, isLive: Bool)
 
     /// The owner column of objects that go by the test clock; others have none.
     static let testList = "test"
@@ -46,7 +47,7 @@ public enum ExpiringObject: Hashable, Sendable {
         switch self {
         case .payment, .setupIntent: false
         case .testPayment: true
-        case .file(_, let isLive): !isLive
+        case .file(_, let isLive), .session(_, let isLive): !isLive
         }
     }
 
@@ -54,6 +55,7 @@ public enum ExpiringObject: Hashable, Sendable {
         switch self {
         case .payment(let id), .testPayment(let id): id.stem
         case .file(let id, _): id.stem
+        case .session(let id, _): id.stem
         case .setupIntent(let id): id.stem
         }
     }
@@ -157,6 +159,7 @@ extension AggregateKey {
     static func due(_ object: ExpiringObject, in group: GroupID) -> AggregateKey {
         switch object {
         case .file(let id, _): AggregateKey(group: group, kind: .fileDue, id: id.stem.text)
+        case .session(let id, _): AggregateKey(group: group, kind: .sessionDue, id: id.stem.text)
         case .payment(let id), .testPayment(let id):
             AggregateKey(group: group, kind: .due, id: id.stem.text)
         case .setupIntent(let id): AggregateKey(group: group, kind: .setupDue, id: id.stem.text)
@@ -193,6 +196,7 @@ extension AggregateKey {
             AggregateKey(group: group, kind: .auditLine, id: line.stem.text)
         case .setupIntent(let intent): .setupIntent(intent.facts.id, in: group)
         case .money(let record): record.key(in: group)
+        case .checkout(let record): CheckoutSubject(record).key(in: group)
         }
     }
 
@@ -353,13 +357,18 @@ extension GatewayAggregate: ShardAggregate {
         case .fileDue:
             self = .due(
                 .file(try reader.read(), isLive: row.owner.isEmpty), at: try reader.readOptional())
+        case .sessionDue:
+            self = .due(
+                .session(try reader.read(), isLive: row.owner.isEmpty),
+                at: try reader.readOptional())
         case .due where row.owner == ExpiringObject.testList:
             self = .due(.testPayment(try reader.read()), at: try reader.readOptional())
         case .due:
             self = .due(.payment(try reader.read()), at: try reader.readOptional())
         case .setupDue:
             self = .due(.setupIntent(try reader.read()), at: try reader.readOptional())
-        case .account, .customer, .endpoint, .auditLine, .setupIntent, .payout, .plan, .file:
+        case .account, .customer, .endpoint, .auditLine, .setupIntent, .payout, .plan, .file,
+            .session, .paymentLink:
             self = .record(try reader.read())
         case .feed, .feedPage:
             self = .feed(try reader.read())

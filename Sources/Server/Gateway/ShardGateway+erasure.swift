@@ -50,6 +50,13 @@ extension ShardGateway {
             guard let method = await method(id) else { return .unknown }
             if let customer = method.customer { return .attached(customer) }
             return await erase(ErasureScope(customer: nil, objects: [id.stem]), of: method.merchant)
+        case .session(let id, let isLive):
+            guard let session = await replica.session(id), session.owner.isLive == isLive else {
+                return .unknown
+            }
+            if let customer = session.terms.customer { return .attached(customer) }
+            return await erase(
+                ErasureScope(customer: nil, objects: [id.stem]), of: session.owner.merchant)
         }
     }
 

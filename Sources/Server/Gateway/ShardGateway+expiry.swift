@@ -4,7 +4,8 @@ import Payments
 import Primitives
 import StateStore
 
-// Expiry: holds that were not captured, challenges that were not answered.
+// Expiry: holds that were not captured, challenges that were not answered, sessions that were not
+// paid.
 //
 //   committed events ─▶ GatewayMachine keeps a line {object, when it is due}, or takes it away
 //   every 30 s at least ─▶ a page of what is due by the shard's stamp, oldest first
@@ -55,6 +56,9 @@ extension ShardGateway {
         await expireDue(.due, byTestClock: true)
         await expireDue(.fileDue)
         await expireDue(.fileDue, byTestClock: true)
+        guard host.clusterVersion >= .seventh else { return }
+        await expireDue(.sessionDue)
+        await expireDue(.sessionDue, byTestClock: true)
     }
 
     private func expireDue(_ kind: AggregateKind, byTestClock: Bool = false) async {
@@ -101,6 +105,11 @@ extension ShardGateway {
         case .payment(let id), .testPayment(let id):
             let actor = transaction(id)
             await actor.expire()
+            passivate(actor)
+        case .session(let id, _):
+            guard let session = await replica.session(id) else { return }
+            let actor = merchant(session.owner.merchant)
+            _ = await actor.expire(session, nil)
             passivate(actor)
         case .setupIntent(let id):
             guard let owner = await setupIntent(id)?.facts.merchant else { return }

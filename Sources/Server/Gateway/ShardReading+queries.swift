@@ -45,6 +45,7 @@ extension Replica where Machine == GatewayMachine {
         case .events(let page):
             return await answer(page, by: asker)
         case .money(let query): return await answer(query, of: MerchantMode(asker))
+        case .checkout(let query): return await answer(query, of: MerchantMode(asker))
         case .search(let page):
             return await answer(page, by: asker)
         }

@@ -79,9 +79,12 @@ actor TransactionActor: LoopActor {
         var facts: [ShardEvent] = []
         /// Set when this command creates the payment.
         var creation: PaymentCreated?
+        /// The form of the payment page that has brought the card.
+        var form: CheckoutForm?
     }
 
     func decideAndCommit(_ order: Order) async -> CommandReply {
+        var order = order
         let arrived = loop.now
         guard await enterMailbox() else { return .failure(.overloaded) }
         timeline = order.timeline
@@ -93,6 +96,9 @@ actor TransactionActor: LoopActor {
         // A command must not be done after its caller was told of the timeout.
         guard loop.now < order.deadline else { return .failure(.lockTimeout) }
 
+        if let form = order.form, let refusal = await admit(form, to: &order) {
+            return await refuse(refusal, nil, order)
+        }
         let payment: Payment
         if let creation = order.creation {
             payment = Payment(creation)
@@ -101,6 +107,11 @@ actor TransactionActor: LoopActor {
                 found.isLive == order.isLive
             else { return await refuse(.noSuchPayment(id), nil, order) }
             payment = found
+        }
+        if order.form == nil, let session = payment.terms.details.session,
+            let refusal = await refusal(of: order.command, on: payment, session)
+        {
+            return await refuse(refusal, payment, order)
         }
         if let adopted = await shard.adopted(like: order.command, on: payment) {
             return .failure(.adopted(adopted))
@@ -307,6 +318,9 @@ actor TransactionActor: LoopActor {
         }
         let keeper = after.storesCard(with: events) ? await shard.merchant(after.merchant) : nil
         if let keeper { facts += await keeper.beginStoringCard(of: after) }
+        if let session = after.terms.details.session {
+            facts += await shard.follow(session, CheckoutProgress(after))
+        }
         var isCommitted = true
         if !facts.isEmpty {
             isCommitted = await timed("commit") { await shard.proposeCertainly(facts) }
@@ -371,10 +385,11 @@ actor TransactionActor: LoopActor {
     /// Takes the mailbox for an entry that changes several payments.
     func hold() async { _ = await enterMailbox(isInternal: true) }
 
-    /// Gives it back. The entry may have brought the outcome that a command waits for.
+    /// Gives it back. The entry may have brought the outcome that a command or a session waits for.
     func release() async {
         leaveMailbox()
-        if !pendingCommands.isEmpty { await advance(nil) }
+        let hasSession = await shard.payment(id)?.terms.details.session != nil
+        if !pendingCommands.isEmpty || hasSession { await advance(nil) }
         await shard.passivate(self)
     }
 

@@ -97,7 +97,8 @@ struct MerchantResponder: HTTPResponder {
         guard endpoint.service.hasForeignMerchants || request.isUpload, request.method == .post
         else { return nil }
         let head = APIRequest(
-            request.head, body: SensitiveBytes(), receivedAt: receivedAt, channel: channel)
+            request.head, body: SensitiveBytes(), receivedAt: receivedAt, channel: channel,
+            origin: origin(of: request))
         if request.isUpload, let answer = await endpoint.service.refusal(ofUpload: head) {
             return answer
         }

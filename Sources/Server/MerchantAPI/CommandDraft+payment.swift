@@ -18,13 +18,7 @@ extension CommandDraft {
         _: String, _ parameters: inout Parameters, in context: ReadingContext
     ) throws(APIError) -> CommandDraft {
         let amount = try readAmount(&parameters, in: context)
-        let capture = try parameters.choice(
-            "capture_method",
-            of: [
-                ("automatic", (CaptureMethod.automatic, isAsynchronous: false)),
-                ("automatic_async", (.automatic, isAsynchronous: true)),
-                ("manual", (.manual, isAsynchronous: false)),
-            ])
+        let capture = try parameters.captureMethod("capture_method")
         let description = try parameters.clearableText("description", characterCountMax: 1000)
         let receiptEmail = try parameters.emailAddress("receipt_email")
         let suffix = try parameters.statementSuffix()
@@ -162,6 +156,20 @@ extension CommandDraft {
                 param: "return_url")
         }
         return (automaticMethods, presence)
+    }
+}
+
+extension Parameters {
+    mutating func captureMethod(
+        _ name: String
+    ) throws(APIError) -> (CaptureMethod, isAsynchronous: Bool)? {
+        try choice(
+            name,
+            of: [
+                ("automatic", (CaptureMethod.automatic, isAsynchronous: false)),
+                ("automatic_async", (.automatic, isAsynchronous: true)),
+                ("manual", (.manual, isAsynchronous: false)),
+            ])
     }
 }
 

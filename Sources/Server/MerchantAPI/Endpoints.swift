@@ -74,6 +74,21 @@ extension Endpoint {
             "GET", "/v1/customers/:id/payment_methods", .list(.paymentMethod),
             MerchantService.customerMethods),
         query("GET", "/v1/customers/:id/sources", .plain, MerchantService.customerSources),
+        command("POST", "/v1/checkout/sessions", .session, CommandDraft.readSession),
+        command(
+            "POST", "/v1/checkout/sessions/:id/expire", .session, CommandDraft.readSessionExpiry),
+        query("GET", "/v1/checkout/sessions", .list(.session), MerchantService.sessions),
+        query("GET", "/v1/checkout/sessions/:id", .session, CheckoutKind.sessions.retrieval),
+        query(
+            "GET", "/v1/checkout/sessions/:id/line_items", .list(.lineItem),
+            CheckoutKind.sessions.lines),
+        command("POST", "/v1/payment_links", .paymentLink, CommandDraft.readLink),
+        command("POST", "/v1/payment_links/:id", .paymentLink, CommandDraft.readLinkChange),
+        query("GET", "/v1/payment_links", .list(.paymentLink), MerchantService.links),
+        query("GET", "/v1/payment_links/:id", .paymentLink, CheckoutKind.links.retrieval),
+        query(
+            "GET", "/v1/payment_links/:id/line_items", .list(.lineItem), CheckoutKind.links.lines),
+
         query("GET", "/v1/events", .plain, MerchantService.events),
         query("GET", "/v1/events/:id", .plain, MerchantService.event),
         query("POST", "/v1/events/:id/retry", .plain, MerchantService.resendEvent),

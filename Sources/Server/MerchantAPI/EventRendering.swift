@@ -114,6 +114,7 @@ extension JSONWriter {
         case .money(.payout(let payout)): self.payout(payout, expansion)
         case .money(.file(let file)): self.file(file)
         case .money(.balance(let balance)): self.balance(balance)
+        case .checkout(let record): checkout(record, CheckoutExpansion(members: expansion))
         // Merchants have none.
         case .auditLine, .money(.plan): break
         }

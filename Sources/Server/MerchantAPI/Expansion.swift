@@ -86,6 +86,7 @@ enum ExpandableObject: Sendable {
     case balanceSource
     indirect case list(ExpandableObject)
     case customer, payout
+    case session, paymentLink, lineItem, price
     /// Or a fraud warning.
     case dispute
     /// One without members that can be shown whole.
@@ -163,6 +164,19 @@ enum ExpandableObject: Sendable {
             case "default_source", "test_clock": .absent
             default: nil
             }
+        case .session:
+            switch name {
+            case "customer": .object(.customer)
+            case "line_items": .object(.list(.lineItem))
+            case "payment_intent": .object(.paymentIntent)
+            case "payment_link": .object(.paymentLink)
+            case "setup_intent": .object(.plain)
+            case "invoice", "subscription": .absent
+            default: nil
+            }
+        case .paymentLink: name == "line_items" ? .object(.list(.lineItem)) : nil
+        case .lineItem: name == "price" ? .object(.price) : nil
+        case .price: name == "product" ? .object(.plain) : nil
         case .plain: nil
         }
     }

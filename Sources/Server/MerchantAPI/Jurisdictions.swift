@@ -23,6 +23,7 @@ extension MerchantService {
     ///
     /// - Parameter head: the request without its body.
     public func misdirection(of head: APIRequest) async -> APIResponse? {
+        if let answer = misdirection(ofPaymentPage: head) { return answer }
         guard let route = try? route(of: head), route.endpoint.mayCarryCard,
             let caller = try? await caller(of: head, until: head.receivedAt + limits.deadline),
             let error = misdirection(of: route, by: caller, path: head.path)

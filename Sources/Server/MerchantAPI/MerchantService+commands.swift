@@ -59,6 +59,12 @@ extension MerchantService {
             throw .tooManyDeclines(limit ?? 0)
         case .failure(let failure):
             throw error(failure, of: subject.caller, key: exchange.headers.idempotencyKey)
+        case .outcome(.record(.checkout(let record)), let replayOf):
+            var answer = try await answer(
+                showing: record, expansion,
+                Asker(caller: subject.caller, deadline: exchange.deadline))
+            answer.replayOf = replayOf
+            return answer
         case .outcome(let outcome, let replayOf):
             exchange.timeline?.payment = outcome.subject?.description
             var expansion = try await bringMethods(
@@ -129,7 +135,7 @@ extension MerchantService {
         }
     }
 
-    private func seal(
+    func seal(
         _ draft: CardDraft?, for caller: Caller
     ) async throws(APIError) -> NewPaymentMethod? {
         guard let draft else { return nil }
@@ -366,7 +372,8 @@ extension APIError {
             self.init(
                 status: 400, kind: .invalidRequest,
                 message: "None of the newest objects matches. Name a range of time with `created` "
-                    + "to look further.", param: "created")
+                    + "to look further. A search for a value reaches older objects once they are "
+                    + "indexed; try again in a minute.", param: "created")
         case .lockTimeout:
             self.init(
                 status: 429, kind: .invalidRequest, code: "lock_timeout",

@@ -38,13 +38,16 @@ extension MerchantService {
 
 /// Fetches several objects concurrently: a page has up to a hundred payments, and their shard may
 /// be far away.
-private actor ObjectFetch: LoopActor {
+actor ObjectFetch: LoopActor {
     nonisolated let loop: any NodeLoop
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
 
     private let gateway: any MerchantGateway
     private(set) var methods: [PaymentMethodID: PaymentMethod] = [:]
     private(set) var customers: [CustomerID: Customer] = [:]
+    private(set) var payments: [PaymentID: Payment] = [:]
+    /// Setup intents and payment links.
+    private(set) var records: [IdentifierStem: MerchantRecord] = [:]
     private var openCount = 0
     private var hasFailed = false
 
@@ -75,7 +78,11 @@ private actor ObjectFetch: LoopActor {
         switch reply {
         case .paymentMethod(let method?): methods[method.id] = method
         case .object(.customer(let customer)?): customers[customer.id] = customer
-        case .paymentMethod(nil), .object: break
+        case .payment(let payment?): payments[payment.id] = payment
+        case .object(.setupIntent(let intent)?):
+            records[intent.facts.id.stem] = .setupIntent(intent)
+        case .object(.checkout(let record)?): records[record.stem] = .checkout(record)
+        case .paymentMethod(nil), .payment(nil), .object: break
         default: hasFailed = true
         }
     }

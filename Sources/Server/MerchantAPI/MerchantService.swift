@@ -23,6 +23,10 @@ public actor MerchantService {
     private(set) var directory: MerchantDirectory
     var knownKeys = KnownKeys()
     var callerLimits = CallerLimits()
+    /// Of each payment link: see `unpaidSessionCountMax`.
+    var unpaidSessions = PeriodCounter<PaymentLinkID>(period: .seconds(3600))
+    /// Requests to the payment page. They need no key, and so have a bound of their own.
+    var visitsInFlight = 0
     private var counters = RequestCounters()
     public private(set) var requestsInFlight = 0
     private let duration: MetricRegistry.Histogram

@@ -8,6 +8,8 @@ import WebAssets
 /// What the merchants' listener shows without a key, besides the API.
 enum Page {
     case challenge(ChallengeAddress)
+    /// Any address below `/pay/`: a customer with a broken one gets a page too.
+    case payment
     /// `openapi.yaml`, which describes the API.
     case description
     case asset(WebAsset)
@@ -23,6 +25,10 @@ enum Page {
             let asset = WebAsset.named(String(path.dropFirst(WebAsset.pathPrefix.count)))
         {
             self = .asset(asset)
+            return
+        }
+        if path.hasPrefix(PaymentPageAddress.prefix) {
+            self = .payment
             return
         }
         guard let challenge = ChallengeAddress(path) else { return nil }
@@ -44,6 +50,10 @@ extension MerchantService {
             let (headers, body) = asset.response(
                 query: request.query, acceptEncoding: request.header("accept-encoding"))
             return APIResponse(status: 200, headers: headers, body: body)
+        case .payment:
+            let response = await showPaymentPage(request, deadline)
+            count("\(request.shownMethod) \(PaymentPageAddress.template)", status: response.status)
+            return response
         case .description:
             count("GET /openapi.yaml", status: 200)
             return APIResponse(

@@ -51,13 +51,15 @@ extension Parameters {
     }
 
     /// `shipping`, which is replaced as a whole.
-    mutating func shippingUpdate() throws(APIError) -> FieldUpdate<BillingDetails> {
-        guard try group("shipping") else { return has("shipping") ? .set(nil) : .keep }
-        for name in ["shipping[name]", "shipping[address]"] {
+    mutating func shippingUpdate(_ root: String = "shipping") throws(APIError) -> FieldUpdate<
+        BillingDetails
+    > {
+        guard try group(root) else { return has(root) ? .set(nil) : .keep }
+        for name in ["\(root)[name]", "\(root)[address]"] {
             let isThere = name.hasSuffix("[name]") ? has(name) : try group(name)
             guard isThere else { throw .missing(name) }
         }
-        return .set(try billingDetails("shipping", hasEmail: false))
+        return .set(try billingDetails(root, hasEmail: false))
     }
 
     /// The customer of a payment.

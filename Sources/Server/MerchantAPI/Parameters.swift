@@ -162,7 +162,8 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
     }
 
     private func hasGroup(_ name: String) -> Bool {
-        entries.contains { isBelow($0, name) }
+        let prefix = "\(name)[".utf8
+        return entries.contains { $0.name.utf8.starts(with: prefix) }
     }
 
     private func isBelow(_ entry: Entry, _ name: String) -> Bool {

@@ -179,6 +179,7 @@ extension CommandDraft {
                 "The PaymentMethod \(method) belongs to a customer: pass that customer with the "
                     + "PaymentIntent to use it.", param: "customer")
         case .money(let refusal): return error(for: refusal)
+        case .checkout(let refusal): return error(for: refusal)
         case .noSuchSetup(let id):
             return .noSuch("setupintent", id.description, param: "intent", status: 404)
         case .endpointsExhausted:

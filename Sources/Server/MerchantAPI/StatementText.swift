@@ -25,14 +25,15 @@ enum StatementText {
 
 extension Parameters {
     /// `statement_descriptor_suffix`. Of `statement_descriptor` the API has no use with cards.
-    mutating func statementSuffix() throws(APIError) -> String? {
-        guard try clearableText("statement_descriptor") == nil else {
+    mutating func statementSuffix(_ named: (String) -> String = { $0 }) throws(APIError) -> String?
+    {
+        guard try clearableText(named("statement_descriptor")) == nil else {
             throw .invalid(
                 "statement_descriptor cannot be used with cards. Send statement_descriptor_suffix: "
                     + "cardholders read it behind the name of your account.",
-                param: "statement_descriptor")
+                param: named("statement_descriptor"))
         }
-        let name = "statement_descriptor_suffix"
+        let name = named("statement_descriptor_suffix")
         let text = try clearableText(name, characterCountMax: StatementText.characterCountMax)
         guard text?.utf8.allSatisfy(StatementText.isAllowed) ?? true else {
             throw .invalid(

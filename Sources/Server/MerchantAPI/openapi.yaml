@@ -252,6 +252,249 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         4XX: {$ref: "#/components/responses/Refused"}
 
+  /v1/checkout/sessions:
+    parameters: *headers
+    get:
+      operationId: listSessions
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/SessionId"}}
+        - {name: ending_before, in: query, schema: {$ref: "#/components/schemas/SessionId"}}
+        - $ref: "#/components/parameters/created"
+        - {name: customer, in: query, schema: {$ref: "#/components/schemas/CustomerId"}}
+        - {name: payment_intent, in: query, schema: {$ref: "#/components/schemas/PaymentIntentId"}}
+        - {name: payment_link, in: query, schema: {$ref: "#/components/schemas/PaymentLinkId"}}
+        - {name: status, in: query, schema: {type: string, enum: [open, complete, expired]}}
+        - name: customer_details
+          in: query
+          style: deepObject
+          explode: true
+          schema: {type: object, additionalProperties: false, properties: {email: {type: string}}}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/ExpandCheckout"}
+      responses:
+        "200": {$ref: "#/components/responses/SessionList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+    post:
+      operationId: createSession
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody:
+        content:
+          application/x-www-form-urlencoded:
+            schema: {$ref: "#/components/schemas/SessionParameters"}
+            encoding:
+              line_items: {style: deepObject, explode: true}
+              metadata: {style: deepObject, explode: true}
+              payment_intent_data: {style: deepObject, explode: true}
+              setup_intent_data: {style: deepObject, explode: true}
+              payment_method_types: {style: deepObject, explode: true}
+              allowed_payment_method_types: {style: deepObject, explode: true}
+              expand: {style: deepObject, explode: true}
+      responses:
+        "200": {$ref: "#/components/responses/Session"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/checkout/sessions/{id}:
+    parameters: *headers
+    get:
+      operationId: getSession
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/SessionId"}}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/ExpandCheckout"}
+      responses:
+        "200": {$ref: "#/components/responses/Session"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/checkout/sessions/{id}/expire:
+    parameters: *headers
+    post:
+      operationId: expireSession
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/SessionId"}}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/ExpandCheckout"}
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      responses:
+        "200": {$ref: "#/components/responses/Session"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/checkout/sessions/{id}/line_items:
+    parameters: *headers
+    get:
+      operationId: listSessionLineItems
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/SessionId"}}
+        - $ref: "#/components/parameters/limit"
+        - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/LineItemId"}}
+        - {name: ending_before, in: query, schema: {$ref: "#/components/schemas/LineItemId"}}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/ExpandCheckout"}
+      responses:
+        "200": {$ref: "#/components/responses/LineItemList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/payment_links:
+    parameters: *headers
+    get:
+      operationId: listPaymentLinks
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/PaymentLinkId"}}
+        - {name: ending_before, in: query, schema: {$ref: "#/components/schemas/PaymentLinkId"}}
+        - {name: active, in: query, schema: {type: boolean}}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/ExpandCheckout"}
+      responses:
+        "200": {$ref: "#/components/responses/PaymentLinkList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+    post:
+      operationId: createPaymentLink
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody:
+        content:
+          application/x-www-form-urlencoded:
+            schema: {$ref: "#/components/schemas/PaymentLinkParameters"}
+            encoding:
+              line_items: {style: deepObject, explode: true}
+              metadata: {style: deepObject, explode: true}
+              payment_intent_data: {style: deepObject, explode: true}
+              after_completion: {style: deepObject, explode: true}
+              payment_method_types: {style: deepObject, explode: true}
+              expand: {style: deepObject, explode: true}
+      responses:
+        "200": {$ref: "#/components/responses/PaymentLink"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/payment_links/{id}:
+    parameters: *headers
+    get:
+      operationId: getPaymentLink
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/PaymentLinkId"}}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/ExpandCheckout"}
+      responses:
+        "200": {$ref: "#/components/responses/PaymentLink"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+    post:
+      operationId: updatePaymentLink
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/PaymentLinkId"}}
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody:
+        content:
+          application/x-www-form-urlencoded:
+            schema: {$ref: "#/components/schemas/PaymentLinkChange"}
+            encoding:
+              metadata: {style: deepObject, explode: true}
+              expand: {style: deepObject, explode: true}
+      responses:
+        "200": {$ref: "#/components/responses/PaymentLink"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/payment_links/{id}/line_items:
+    parameters: *headers
+    get:
+      operationId: listPaymentLinkLineItems
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/PaymentLinkId"}}
+        - $ref: "#/components/parameters/limit"
+        - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/LineItemId"}}
+        - {name: ending_before, in: query, schema: {$ref: "#/components/schemas/LineItemId"}}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/ExpandCheckout"}
+      responses:
+        "200": {$ref: "#/components/responses/LineItemList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
   /v1/customers:
     parameters: *headers
     get:
@@ -2396,6 +2639,36 @@ components:
       content:
         application/json:
           schema: {$ref: "#/components/schemas/SetupIntentList"}
+    Session:
+      description: Checkout session.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Session"}
+    SessionList:
+      description: Checkout session list.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/SessionList"}
+    PaymentLink:
+      description: Payment link.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/PaymentLink"}
+    PaymentLinkList:
+      description: Payment link list.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/PaymentLinkList"}
+    LineItemList:
+      description: Line item list.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/LineItemList"}
     Token:
       description: Token.
       headers: *answerHeaders
@@ -3239,6 +3512,8 @@ components:
                 - {$ref: "#/components/schemas/Dispute"}
                 - {$ref: "#/components/schemas/FraudWarning"}
                 - {$ref: "#/components/schemas/File"}
+                - {$ref: "#/components/schemas/Session"}
+                - {$ref: "#/components/schemas/PaymentLink"}
             previous_attributes:
               description: >-
                 The earlier values of the members that an update has changed; of `metadata`, those
@@ -3268,7 +3543,8 @@ components:
               payout.failed, payout.paid, payout.updated, radar.early_fraud_warning.created,
               refund.created, refund.failed, refund.updated, setup_intent.canceled,
               setup_intent.created, setup_intent.requires_action, setup_intent.setup_failed,
-              setup_intent.succeeded, webhook_endpoint.disabled
+              setup_intent.succeeded, webhook_endpoint.disabled, checkout.session.completed,
+              checkout.session.expired, payment_link.created, payment_link.updated
             ]
 
     PaymentIntent:
@@ -4098,6 +4374,410 @@ components:
         service_documentation: {$ref: "#/components/schemas/FileId"}
         shipping_documentation: {$ref: "#/components/schemas/FileId"}
         uncategorized_file: {$ref: "#/components/schemas/FileId"}
+
+    # Checkout
+    SessionId: {type: string, pattern: '^cs_(test|live)_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+    PaymentLinkId: {type: string, pattern: '^plink_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+    LineItemId: {type: string, pattern: '^li_[0-9a-v]{3}[0-9A-Za-z]{16}$'}
+    PageURL: {type: string, maxLength: 2048, pattern: '^https?://[^/?#\s]\S*$'}
+    ExpandCheckout:
+      description: >-
+        Of a session `customer`, `line_items`, `payment_intent`, `payment_link` and `setup_intent`;
+        of a link `line_items`; of a line `price.product`. In lists below `data`.
+      type: array
+      maxItems: 100
+      items: {type: string, pattern: '^[a-z_]+(\.[a-z_]+){0,3}$'}
+    ProductData:
+      type: object
+      additionalProperties: false
+      required: [name]
+      properties:
+        name: {type: string, minLength: 1, maxLength: 250}
+        description: {type: string, maxLength: 1000}
+        images:
+          description: Not shown on the page.
+          type: array
+          maxItems: 8
+          items: {type: string}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+    PriceData:
+      type: object
+      additionalProperties: false
+      required: [currency, unit_amount, product_data]
+      properties:
+        currency: {$ref: "#/components/schemas/CurrencyParameter"}
+        unit_amount: {type: integer, minimum: 0, maximum: 999999999999}
+        product_data: {$ref: "#/components/schemas/ProductData"}
+    LineItemParameter:
+      type: object
+      additionalProperties: false
+      required: [price_data, quantity]
+      properties:
+        price_data: {$ref: "#/components/schemas/PriceData"}
+        quantity: {type: integer, minimum: 1, maximum: 999999}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+    PaymentIntentData:
+      type: object
+      additionalProperties: false
+      properties:
+        capture_method: {type: string, enum: [automatic, automatic_async, manual]}
+        description: {$ref: "#/components/schemas/ShortText"}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        receipt_email: {$ref: "#/components/schemas/EmailParameter"}
+        setup_future_usage: {type: string, enum: [off_session, on_session]}
+        shipping: {$ref: "#/components/schemas/ShippingParameter"}
+        statement_descriptor_suffix: {$ref: "#/components/schemas/StatementSuffix"}
+    SetupIntentData:
+      type: object
+      additionalProperties: false
+      properties:
+        description: {$ref: "#/components/schemas/ShortText"}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+    SessionParameters:
+      description: The mode `payment` needs `line_items`, and `setup` has none.
+      type: object
+      additionalProperties: false
+      required: [mode]
+      properties:
+        mode: {type: string, enum: [payment, setup]}
+        line_items:
+          type: array
+          minItems: 1
+          maxItems: 100
+          items: {$ref: "#/components/schemas/LineItemParameter"}
+        currency: {$ref: "#/components/schemas/CurrencyParameter"}
+        customer_creation: {type: string, enum: [always, if_required]}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        payment_intent_data: {$ref: "#/components/schemas/PaymentIntentData"}
+        payment_method_types: {type: array, items: {type: string, enum: [card]}}
+        submit_type: {type: string, enum: [auto, book, donate, pay]}
+        expand: {$ref: "#/components/schemas/ExpandCheckout"}
+        setup_intent_data: {$ref: "#/components/schemas/SetupIntentData"}
+        allowed_payment_method_types: {type: array, items: {type: string, enum: [card]}}
+        success_url: {$ref: "#/components/schemas/PageURL"}
+        cancel_url: {$ref: "#/components/schemas/PageURL"}
+        client_reference_id: {type: string, maxLength: 200}
+        customer: {$ref: "#/components/schemas/CustomerParameter"}
+        customer_email: {$ref: "#/components/schemas/EmailParameter"}
+        expires_at: {description: From 30 minutes to 24 hours ahead., type: integer}
+        locale:
+          type: string
+          enum:
+            [
+              auto, ar, bg, cs, da, de, el, en, en-GB, es, es-419, et, fi, fil, fr, fr-CA, he,
+              hi-IN, hr, hu, id, it, ja, ko, lt, lv, ms, mt, nb, nl, pl, pt, pt-BR, ro, ru, sk, sl,
+              sv, th, tr, vi, zh, zh-HK, zh-TW
+            ]
+        ui_mode: {type: string, enum: [hosted, hosted_page]}
+    PageRedirect:
+      type: object
+      additionalProperties: false
+      required: [url]
+      properties:
+        url: {$ref: "#/components/schemas/PageURL"}
+    Confirmation:
+      type: object
+      additionalProperties: false
+      properties:
+        custom_message: {type: [string, "null"], maxLength: 500}
+    RedirectCompletion:
+      type: object
+      additionalProperties: false
+      required: [type, redirect]
+      properties:
+        type: {type: string, enum: [redirect]}
+        redirect: {$ref: "#/components/schemas/PageRedirect"}
+    HostedCompletion:
+      type: object
+      additionalProperties: false
+      required: [type]
+      properties:
+        type: {type: string, enum: [hosted_confirmation]}
+        hosted_confirmation: {$ref: "#/components/schemas/Confirmation"}
+    PaymentLinkParameters:
+      type: object
+      additionalProperties: false
+      required: [line_items]
+      properties:
+        line_items:
+          type: array
+          minItems: 1
+          maxItems: 100
+          items: {$ref: "#/components/schemas/LineItemParameter"}
+        currency: {$ref: "#/components/schemas/CurrencyParameter"}
+        customer_creation: {type: string, enum: [always, if_required]}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        payment_intent_data: {$ref: "#/components/schemas/PaymentIntentData"}
+        payment_method_types: {type: array, items: {type: string, enum: [card]}}
+        submit_type: {type: string, enum: [auto, book, donate, pay]}
+        expand: {$ref: "#/components/schemas/ExpandCheckout"}
+        after_completion:
+          anyOf:
+            - {$ref: "#/components/schemas/RedirectCompletion"}
+            - {$ref: "#/components/schemas/HostedCompletion"}
+        inactive_message: {type: string, maxLength: 500}
+    PaymentLinkChange:
+      type: object
+      additionalProperties: false
+      properties:
+        active: {type: boolean}
+        inactive_message: {type: string, maxLength: 500}
+        metadata: {$ref: "#/components/schemas/MetadataParameter"}
+        expand: {$ref: "#/components/schemas/ExpandCheckout"}
+    Disabled:
+      type: object
+      additionalProperties: false
+      required: [enabled]
+      properties:
+        enabled: {type: boolean, enum: [false]}
+    SessionCustomer:
+      type: object
+      additionalProperties: false
+      required: [address, email, name, phone, tax_exempt, tax_ids]
+      properties:
+        address: {type: "null"}
+        email: {type: [string, "null"]}
+        name: {type: [string, "null"]}
+        phone: {type: "null"}
+        tax_exempt: {type: string, enum: [none]}
+        tax_ids: {type: array, maxItems: 0}
+    Session:
+      type: object
+      additionalProperties: false
+      required:
+        [
+          id, object, amount_subtotal, amount_total, cancel_url, client_reference_id, created,
+          currency, customer, customer_creation, customer_details, customer_email, expires_at,
+          livemode, locale, metadata, mode, payment_intent, payment_link, setup_intent,
+          payment_status, status, submit_type, success_url, total_details, ui_mode, url,
+          automatic_tax, phone_number_collection, tax_id_collection, custom_fields,
+          shipping_options, custom_text, payment_method_types, consent_collection, invoice_creation,
+          payment_method_options, shipping_address_collection, adaptive_pricing, after_expiration,
+          allow_promotion_codes, billing_address_collection, client_secret, collected_information,
+          consent, currency_conversion, customer_account, discounts, invoice, origin_context,
+          payment_method_collection, payment_method_configuration_details, permissions,
+          recovered_from, saved_payment_method_options, shipping_cost, subscription, wallet_options
+        ]
+      properties:
+        id: {$ref: "#/components/schemas/SessionId"}
+        object: {type: string, enum: [checkout.session]}
+        amount_subtotal: {type: [integer, "null"]}
+        amount_total: {type: [integer, "null"]}
+        cancel_url: {type: [string, "null"]}
+        client_reference_id: {type: [string, "null"]}
+        created: {$ref: "#/components/schemas/Time"}
+        currency: {type: [string, "null"]}
+        customer: {$ref: "#/components/schemas/ExpandableCustomer"}
+        customer_creation: {type: [string, "null"], enum: [always, if_required, null]}
+        customer_details:
+          anyOf:
+            - {$ref: "#/components/schemas/SessionCustomer"}
+            - {type: "null"}
+        customer_email: {type: [string, "null"]}
+        expires_at: {$ref: "#/components/schemas/Time"}
+        line_items: {$ref: "#/components/schemas/LineItemList"}
+        livemode: {type: boolean}
+        locale: {type: [string, "null"]}
+        metadata: {$ref: "#/components/schemas/Metadata"}
+        mode: {type: string, enum: [payment, setup]}
+        payment_intent:
+          anyOf:
+            - {$ref: "#/components/schemas/PaymentIntentId"}
+            - {$ref: "#/components/schemas/PaymentIntent"}
+            - {type: "null"}
+        payment_link:
+          anyOf:
+            - {$ref: "#/components/schemas/PaymentLinkId"}
+            - {$ref: "#/components/schemas/PaymentLink"}
+            - {type: "null"}
+        setup_intent:
+          anyOf:
+            - {$ref: "#/components/schemas/SetupIntentId"}
+            - {$ref: "#/components/schemas/SetupIntent"}
+            - {type: "null"}
+        payment_status: {type: string, enum: [no_payment_required, paid, unpaid]}
+        status: {type: string, enum: [open, complete, expired]}
+        submit_type: {type: [string, "null"], enum: [auto, book, donate, pay, null]}
+        success_url: {type: [string, "null"]}
+        total_details: {type: [object, "null"], additionalProperties: {type: integer}}
+        ui_mode: {type: string, enum: [hosted_page]}
+        url: {type: [string, "null"]}
+        automatic_tax: {$ref: "#/components/schemas/Disabled"}
+        phone_number_collection: {$ref: "#/components/schemas/Disabled"}
+        tax_id_collection: {$ref: "#/components/schemas/Disabled"}
+        custom_fields: {type: array, maxItems: 0}
+        shipping_options: {type: array, maxItems: 0}
+        custom_text: {type: object, additionalProperties: {type: "null"}}
+        payment_method_types: {type: array, items: {type: string, enum: [card]}}
+        consent_collection: {type: "null"}
+        invoice_creation: {type: "null"}
+        payment_method_options: {type: "null"}
+        shipping_address_collection: {type: "null"}
+        adaptive_pricing: {type: "null"}
+        after_expiration: {type: "null"}
+        allow_promotion_codes: {type: "null"}
+        billing_address_collection: {type: "null"}
+        client_secret: {type: "null"}
+        collected_information: {type: "null"}
+        consent: {type: "null"}
+        currency_conversion: {type: "null"}
+        customer_account: {type: "null"}
+        discounts: {type: "null"}
+        invoice: {type: "null"}
+        origin_context: {type: "null"}
+        payment_method_collection: {type: "null"}
+        payment_method_configuration_details: {type: "null"}
+        permissions: {type: "null"}
+        recovered_from: {type: "null"}
+        saved_payment_method_options: {type: "null"}
+        shipping_cost: {type: "null"}
+        subscription: {type: "null"}
+        wallet_options: {type: "null"}
+    PaymentLink:
+      type: object
+      additionalProperties: false
+      required:
+        [
+          id, object, active, after_completion, allow_promotion_codes, billing_address_collection,
+          currency, customer_creation, inactive_message, livemode, metadata, payment_intent_data,
+          payment_method_collection, submit_type, url, automatic_tax, phone_number_collection,
+          tax_id_collection, custom_fields, shipping_options, custom_text, payment_method_types,
+          consent_collection, invoice_creation, payment_method_options, shipping_address_collection,
+          application, application_fee_amount, application_fee_percent, on_behalf_of, restrictions,
+          subscription_data, transfer_data
+        ]
+      properties:
+        id: {$ref: "#/components/schemas/PaymentLinkId"}
+        object: {type: string, enum: [payment_link]}
+        active: {type: boolean}
+        after_completion:
+          anyOf:
+            - {$ref: "#/components/schemas/RedirectCompletion"}
+            - {$ref: "#/components/schemas/HostedCompletion"}
+        allow_promotion_codes: {type: boolean, enum: [false]}
+        billing_address_collection: {type: string, enum: [auto]}
+        currency: {$ref: "#/components/schemas/Currency"}
+        customer_creation: {type: string, enum: [always, if_required]}
+        inactive_message: {type: [string, "null"]}
+        line_items: {$ref: "#/components/schemas/LineItemList"}
+        livemode: {type: boolean}
+        metadata: {$ref: "#/components/schemas/Metadata"}
+        payment_intent_data: {type: object}
+        payment_method_collection: {type: string, enum: [always]}
+        submit_type: {type: string, enum: [auto, book, donate, pay]}
+        url: {type: string}
+        automatic_tax: {$ref: "#/components/schemas/Disabled"}
+        phone_number_collection: {$ref: "#/components/schemas/Disabled"}
+        tax_id_collection: {$ref: "#/components/schemas/Disabled"}
+        custom_fields: {type: array, maxItems: 0}
+        shipping_options: {type: array, maxItems: 0}
+        custom_text: {type: object, additionalProperties: {type: "null"}}
+        payment_method_types: {type: array, items: {type: string, enum: [card]}}
+        consent_collection: {type: "null"}
+        invoice_creation: {type: "null"}
+        payment_method_options: {type: "null"}
+        shipping_address_collection: {type: "null"}
+        application: {type: "null"}
+        application_fee_amount: {type: "null"}
+        application_fee_percent: {type: "null"}
+        on_behalf_of: {type: "null"}
+        restrictions: {type: "null"}
+        subscription_data: {type: "null"}
+        transfer_data: {type: "null"}
+    Product:
+      type: object
+      additionalProperties: false
+      required: [id, object, active, created, livemode, metadata, description, images, name]
+      properties:
+        id: {type: string}
+        object: {type: string, enum: [product]}
+        active: {type: boolean}
+        created: {$ref: "#/components/schemas/Time"}
+        livemode: {type: boolean}
+        metadata: {$ref: "#/components/schemas/Metadata"}
+        description: {type: [string, "null"]}
+        images: {type: array, items: {type: string}}
+        name: {type: string}
+    Price:
+      type: object
+      additionalProperties: false
+      required:
+        [
+          id, object, active, created, livemode, metadata, billing_scheme, currency, product,
+          tax_behavior, type, unit_amount, unit_amount_decimal, custom_unit_amount, lookup_key,
+          nickname, recurring, tiers_mode, transform_quantity
+        ]
+      properties:
+        id: {type: string}
+        object: {type: string, enum: [price]}
+        active: {type: boolean}
+        created: {$ref: "#/components/schemas/Time"}
+        livemode: {type: boolean}
+        metadata: {$ref: "#/components/schemas/Metadata"}
+        billing_scheme: {type: string, enum: [per_unit]}
+        currency: {$ref: "#/components/schemas/Currency"}
+        product:
+          anyOf:
+            - {type: string}
+            - {$ref: "#/components/schemas/Product"}
+        tax_behavior: {type: string, enum: [unspecified]}
+        type: {type: string, enum: [one_time]}
+        unit_amount: {type: integer}
+        unit_amount_decimal: {type: string}
+        custom_unit_amount: {type: "null"}
+        lookup_key: {type: "null"}
+        nickname: {type: "null"}
+        recurring: {type: "null"}
+        tiers_mode: {type: "null"}
+        transform_quantity: {type: "null"}
+    LineItem:
+      type: object
+      additionalProperties: false
+      required:
+        [
+          id, object, adjustable_quantity, amount_discount, amount_subtotal, amount_tax,
+          amount_total, currency, description, metadata, price, quantity
+        ]
+      properties:
+        id: {$ref: "#/components/schemas/LineItemId"}
+        object: {type: string, enum: [item]}
+        adjustable_quantity: {type: "null"}
+        amount_discount: {type: integer}
+        amount_subtotal: {type: integer}
+        amount_tax: {type: integer}
+        amount_total: {type: integer}
+        currency: {$ref: "#/components/schemas/Currency"}
+        description: {type: string}
+        metadata: {$ref: "#/components/schemas/Metadata"}
+        price: {$ref: "#/components/schemas/Price"}
+        quantity: {type: integer}
+    SessionList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: {$ref: "#/components/schemas/Session"}}
+        has_more: {type: boolean}
+        url: {type: string}
+    PaymentLinkList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: {$ref: "#/components/schemas/PaymentLink"}}
+        has_more: {type: boolean}
+        url: {type: string}
+    LineItemList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: {$ref: "#/components/schemas/LineItem"}}
+        has_more: {type: boolean}
+        url: {type: string}
 
     ErrorAnswer:
       type: object

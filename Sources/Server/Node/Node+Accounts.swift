@@ -158,7 +158,7 @@ extension MerchantRecord {
         switch self {
         case .account(let account): account.id.stem
         case .auditLine(let line): line.stem
-        case .customer, .method, .endpoint, .setupIntent, .money: nil
+        case .customer, .method, .endpoint, .setupIntent, .money, .checkout: nil
         }
     }
 }

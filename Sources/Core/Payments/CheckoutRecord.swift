@@ -1,0 +1,158 @@
+public import Primitives
+
+public enum PaymentLinkKind: ObjectKind {
+    public static var prefix: String { "plink_" }
+}
+
+public typealias PaymentLinkID = ObjectID<PaymentLinkKind>
+
+/// An address at which any number of customers pay the same order, each in a session of their own.
+public struct PaymentLink: Hashable, Sendable {
+    public let id: PaymentLinkID
+    public let owner: MerchantMode
+    public let created: Timestamp
+    public private(set) var version: UInt64 = 1
+    public private(set) var terms: CheckoutTerms
+    public private(set) var isActive = true
+    /// Shown instead of the form while it is not active.
+    public private(set) var inactiveMessage: String?
+
+    public init(
+        id: PaymentLinkID, owner: MerchantMode, created: Timestamp, terms: CheckoutTerms,
+        inactiveMessage: String?
+    ) {
+        self.id = id
+        self.owner = owner
+        self.created = created
+        self.terms = terms
+        self.inactiveMessage = inactiveMessage
+    }
+
+    public func applying(_ update: PaymentLinkUpdate) -> PaymentLink {
+        var next = self
+        next.isActive = update.isActive ?? isActive
+        next.inactiveMessage = update.inactiveMessage.applied(to: inactiveMessage)
+        next.terms.metadata = update.metadata.applied(to: terms.metadata)
+        if next != self { next.version += 1 }
+        return next
+    }
+}
+
+public struct PaymentLinkUpdate: Hashable, Sendable {
+    public var isActive: Bool?
+    public var inactiveMessage = FieldUpdate<String>.keep
+    public var metadata = MetadataUpdate.none
+
+    public init() {}
+}
+
+/// A merchant's object of the payment page. From version 7 of the cluster on.
+public enum CheckoutRecord: Hashable, Sendable {
+    case session(CheckoutSession)
+    case link(PaymentLink)
+
+    public var owner: MerchantMode {
+        switch self {
+        case .session(let session): session.owner
+        case .link(let link): link.owner
+        }
+    }
+
+    public var terms: CheckoutTerms {
+        switch self {
+        case .session(let session): session.terms
+        case .link(let link): link.terms
+        }
+    }
+
+    public var stem: IdentifierStem {
+        switch self {
+        case .session(let session): session.id.stem
+        case .link(let link): link.id.stem
+        }
+    }
+
+    public var created: Timestamp {
+        switch self {
+        case .session(let session): session.created
+        case .link(let link): link.created
+        }
+    }
+
+    var version: UInt64 {
+        switch self {
+        case .session(let session): session.version
+        case .link(let link): link.version
+        }
+    }
+
+    /// Whether a restore must not undo it, as the page would take money again.
+    public var endsPayments: Bool {
+        switch self {
+        case .session(let session): session.status != .open
+        case .link(let link): !link.isActive
+        }
+    }
+}
+
+/// Reasons to reject a command about a session or a link.
+public enum CheckoutRefusal: String, Error, Hashable, Sendable, CaseIterable, BinaryCodable {
+    case noSuchSession, noSuchLink
+    case notOpen, linkInactive
+    /// The issuer's answer is not known yet.
+    case attemptUnderWay
+    /// The same form has brought a card before.
+    case formRepeated
+    case cardsExhausted
+    /// A merchant's command about the intent of a session, which only its page may give.
+    case intentOfSession
+}
+
+extension PaymentLink: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(id, owner, created, version)
+        writer.fields(terms, isActive, inactiveMessage)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        id = try reader.field()
+        owner = try reader.field()
+        created = try reader.field()
+        version = try reader.field()
+        terms = try reader.field()
+        isActive = try reader.field()
+        inactiveMessage = try reader.field()
+    }
+}
+
+extension PaymentLinkUpdate: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(isActive)
+        writer.write(inactiveMessage)
+        writer.write(metadata)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        isActive = try reader.field()
+        inactiveMessage = try reader.readTextUpdate()
+        metadata = try reader.read()
+    }
+}
+
+extension CheckoutRecord: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .session(let session): writer.fields(0, session)
+        case .link(let link): writer.fields(1, link)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .session(try reader.field())
+        case 1: self = .link(try reader.field())
+        default: throw .invalid(what: "record of a checkout", offset: start)
+        }
+    }
+}

@@ -1,0 +1,294 @@
+public import Primitives
+
+// One customer's visit to the payment page.
+//
+//  from      input                          to        function
+//  --------  -----------------------------  --------  -----------
+//  (none)    create                         open      init
+//  open      the page's form                open      admitting
+//  open      its intent has succeeded       complete  following
+//  complete  its hold was captured          complete  following
+//  open      expire, no attempt under way   expired   expiring
+//
+// A session has one intent for life, and every card is an attempt of that intent. An intent
+// succeeds at most once, and so a session is paid at most once.
+
+/// A checkout session: `cs_test_<stem>` or `cs_live_<stem>`. The id alone opens the page, so that
+/// no other id is derived from it in a way that could be undone.
+public struct SessionID: Hashable, Sendable {
+    public let stem: IdentifierStem
+
+    public init(stem: IdentifierStem) {
+        self.stem = stem
+    }
+
+    /// Nil when the text is not the id of a session in this mode.
+    public init?(_ text: some StringProtocol, isLive: Bool) {
+        guard let stem = IdentifierStem(prefix: Self.prefix(isLive: isLive), text) else {
+            return nil
+        }
+        self.stem = stem
+    }
+
+    public static func prefix(isLive: Bool) -> String { isLive ? "cs_live_" : "cs_test_" }
+
+    public func text(isLive: Bool) -> String { Self.prefix(isLive: isLive) + stem.text }
+}
+
+/// The state of a session's intent, as far as the session and its page depend on it.
+public enum CheckoutProgress: Hashable, Sendable {
+    case untried
+    case declined(Decline.Reason)
+    case notAuthenticated
+    /// The cardholder has to answer the challenge of this number, at the page of this secret.
+    case challenged(UInt64, clientSecret: String)
+    case processing
+    case succeeded(CardBrand, lastFour: String, isCaptured: Bool)
+    case canceled
+
+    public init(_ payment: Payment?) {
+        guard let payment else {
+            self = .untried
+            return
+        }
+        switch payment.status {
+        case .requiresPaymentMethod(nil), .requiresConfirmation: self = .untried
+        case .requiresPaymentMethod(.authentication?): self = .notAuthenticated
+        case .requiresPaymentMethod(.attempt(let number)?):
+            if case .declined(let decline) = payment.attempts[number].state {
+                self = .declined(decline.reason)
+            } else {
+                self = .declined(.processingError)
+            }
+        case .requiresAction(let challenge):
+            self = .challenged(challenge.number, clientSecret: payment.clientSecret)
+        case .processing: self = .processing
+        case .requiresCapture(let number), .succeeded(let number):
+            let card = payment.attempts[number].method.card
+            self = .succeeded(
+                card.brand, lastFour: card.lastFour, isCaptured: payment.amountReceived > 0)
+        case .canceled: self = .canceled
+        }
+    }
+
+    public init(_ intent: SetupIntent) {
+        switch intent.status {
+        case .requiresPaymentMethod(nil), .requiresConfirmation: self = .untried
+        case .requiresPaymentMethod(.authentication?): self = .notAuthenticated
+        case .requiresPaymentMethod(.declined(let decline)?): self = .declined(decline.reason)
+        case .requiresAction(let challenge):
+            self = .challenged(challenge.number, clientSecret: intent.facts.clientSecret)
+        case .processing: self = .processing
+        case .succeeded(let method, _, _):
+            self = .succeeded(method.card.brand, lastFour: method.card.lastFour, isCaptured: false)
+        case .canceled: self = .canceled
+        }
+    }
+}
+
+public struct CheckoutSession: Hashable, Sendable {
+    public enum Status: Hashable, Sendable {
+        case open
+        case complete(isCaptured: Bool)
+        case expired
+    }
+
+    public let id: SessionID
+    public let owner: MerchantMode
+    public let created: Timestamp
+    public let expires: Timestamp
+    public let link: PaymentLinkID?
+    /// The stem of its setup intent, or of its payment, which begins with the first card.
+    public let intent: IdentifierStem
+    public private(set) var version: UInt64 = 1
+    public private(set) var status = Status.open
+    public private(set) var terms: CheckoutTerms
+    /// The cards that were tried, oldest first.
+    public private(set) var cards: [PaymentMethodID] = []
+    /// The entries that came with the last card.
+    public private(set) var payer = BillingDetails()
+    /// The random name of the form that brought it.
+    public private(set) var form = ""
+    public private(set) var isErased = false
+
+    /// A customer with several cards and slow fingers needs fewer; a tester of stolen cards more.
+    public static let cardCountMax = 10
+    /// The shortest and the longest life, in seconds, as the public API has them.
+    public static let lifetimeSeconds: ClosedRange<Int64> = 1800...86_400
+
+    public init(
+        id: SessionID, owner: MerchantMode, created: Timestamp, expires: Timestamp,
+        link: PaymentLinkID?, intent: IdentifierStem, terms: CheckoutTerms
+    ) {
+        self.id = id
+        self.owner = owner
+        self.created = created
+        self.expires = expires
+        self.link = link
+        self.intent = intent
+        self.terms = terms
+    }
+
+    /// Nil for a setup, and before the first card.
+    public var payment: PaymentID? {
+        terms.payment == nil || cards.isEmpty ? nil : PaymentID(stem: intent)
+    }
+
+    public var setup: SetupIntentID? { terms.payment == nil ? SetupIntentID(stem: intent) : nil }
+
+    /// The terms of its payment; nil for a setup.
+    public var paymentTerms: PaymentTerms? {
+        guard let old = terms.payment else { return nil }
+        var details = old.details
+        details.customer = terms.customer
+        details.session = id
+        return PaymentTerms(
+            amount: old.amount, capture: old.capture, description: old.description,
+            receiptEmail: old.receiptEmail, statementDescriptor: old.statementDescriptor,
+            statementDescriptorSuffix: old.statementDescriptorSuffix, metadata: old.metadata,
+            holdOptions: old.holdOptions, details: details)
+    }
+
+    public func takesCards(at now: Timestamp) -> Bool { status == .open && now < expires }
+
+    /// The state with one more card, which the intent is then confirmed with.
+    ///
+    /// - Parameters:
+    ///   - customer: the session's, or a new one.
+    ///   - isNew: whether the card is committed with the creation.
+    public func admitting(
+        _ card: PaymentMethodSnapshot, form: String, customer: CustomerID?, isNew: Bool,
+        at now: Timestamp
+    ) -> Result<CheckoutSession, CheckoutRefusal> {
+        guard takesCards(at: now), !isErased else { return .failure(.notOpen) }
+        guard form != self.form else { return .failure(.formRepeated) }
+        guard cards.count < Self.cardCountMax else { return .failure(.cardsExhausted) }
+        var next = self
+        if !isNew { next.version += 1 }
+        next.cards.append(card.id)
+        next.payer = card.billing
+        next.form = form
+        next.terms.customer = customer
+        return .success(next)
+    }
+
+    /// The state that its intent's success leads to; nil where nothing changes.
+    public func following(_ progress: CheckoutProgress) -> CheckoutSession? {
+        guard case .succeeded(_, _, let isCaptured) = progress,
+            status == .open || (status == .complete(isCaptured: false) && isCaptured)
+        else { return nil }
+        return with(.complete(isCaptured: isCaptured))
+    }
+
+    /// The expired session, whose intent is canceled in the same entry.
+    public func expiring(_ progress: CheckoutProgress) -> Result<CheckoutSession, CheckoutRefusal> {
+        guard status == .open else { return .failure(.notOpen) }
+        switch progress {
+        case .succeeded: return .failure(.notOpen)
+        case .processing: return .failure(.attemptUnderWay)
+        case .untried, .declined, .notAuthenticated, .challenged, .canceled:
+            return .success(with(.expired))
+        }
+    }
+
+    private func with(_ status: Status) -> CheckoutSession {
+        var next = self
+        next.version += 1
+        next.status = status
+        return next
+    }
+
+    /// The same version without personal data. It takes no more cards.
+    public var erased: CheckoutSession {
+        var copy = self
+        copy.terms = terms.erased
+        copy.payer = BillingDetails()
+        copy.isErased = true
+        return copy
+    }
+}
+
+extension PaymentCommand {
+    /// Whether the command would take a session's payment out of the hands of its page.
+    public func bypassesSession(of payment: Payment) -> Bool {
+        guard payment.terms.details.session != nil else { return false }
+        switch self {
+        case .confirm: return true
+        case .cancel: return payment.openHold == nil
+        case .update(let update, let method): return method != nil || update.isForOpenPayments
+        default: return false
+        }
+    }
+}
+
+extension SessionID: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) { writer.write(stem) }
+    public init(from reader: inout ByteReader) throws(DecodingError) { stem = try reader.read() }
+}
+
+extension CheckoutProgress: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .untried: writer.fields(0)
+        case .declined(let reason): writer.fields(1, Decline(reason: reason))
+        case .notAuthenticated: writer.fields(2)
+        case .challenged(let number, let secret): writer.fields(3, number, secret)
+        case .processing: writer.fields(4)
+        case .succeeded(let brand, let lastFour, let isCaptured):
+            writer.fields(5, Int(brand.rawValue), lastFour, isCaptured)
+        case .canceled: writer.fields(6)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .untried
+        case 1: self = .declined(try reader.read(Decline.self).reason)
+        case 2: self = .notAuthenticated
+        case 3: self = .challenged(try reader.field(), clientSecret: try reader.field())
+        case 4: self = .processing
+        case 5:
+            self = .succeeded(
+                try reader.readEnum(), lastFour: try reader.field(), isCaptured: try reader.field())
+        case 6: self = .canceled
+        default: throw .invalid(what: "progress of a checkout", offset: start)
+        }
+    }
+}
+
+extension CheckoutSession: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(id, owner, created, expires)
+        writer.fields(link, intent, version)
+        switch status {
+        case .open: writer.fields(0)
+        case .complete(let isCaptured): writer.fields(1, isCaptured)
+        case .expired: writer.fields(2)
+        }
+        writer.fields(terms, cards, payer)
+        writer.fields(form, isErased)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        id = try reader.field()
+        owner = try reader.field()
+        created = try reader.field()
+        expires = try reader.field()
+        link = try reader.field()
+        intent = try reader.field()
+        version = try reader.field()
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: status = .open
+        case 1: status = .complete(isCaptured: try reader.field())
+        case 2: status = .expired
+        default: throw .invalid(what: "status of a session", offset: start)
+        }
+        terms = try reader.field()
+        cards = try reader.field()
+        payer = try reader.field()
+        form = try reader.field()
+        isErased = try reader.field()
+    }
+}

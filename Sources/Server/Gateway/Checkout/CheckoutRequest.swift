@@ -1,0 +1,139 @@
+public import Payments
+public import Primitives
+import Vault
+
+/// A command about a session or a link. From version 7 of the cluster on, as the queries.
+public enum CheckoutCommand: Sendable {
+    /// Without a time, it lives as long as a session can.
+    case createSession(CheckoutTerms, expires: Timestamp?)
+    case expireSession(SessionID)
+    case createLink(CheckoutTerms, inactiveMessage: String?)
+    case updateLink(PaymentLinkID, PaymentLinkUpdate)
+    /// Of the page.
+    case pay(CheckoutForm, NewPaymentMethod)
+}
+
+/// A form that a customer has sent, without its card. It has no amount: that is the session's.
+public struct CheckoutForm: Hashable, Sendable {
+    public enum Source: Hashable, Sendable {
+        case session(SessionID)
+        /// With the merchant's name for the order, which the link's address may have.
+        case link(PaymentLinkID, reference: String?)
+    }
+
+    public let source: Source
+    /// Random, and new each time that the page shows a form.
+    public let name: String
+    public let presence: Presence
+
+    public init(_ source: Source, name: String, presence: Presence) {
+        self.source = source
+        self.name = name
+        self.presence = presence
+    }
+
+    /// The session that the form pays. That of a link follows from the form's name, so that a form
+    /// that is sent twice meets its own session.
+    public static func session(of source: Source, name: String) -> SessionID {
+        switch source {
+        case .session(let id): id
+        case .link(let link, _): SessionID(stem: link.stem.derived(for: "session \(name)"))
+        }
+    }
+
+    var session: SessionID { Self.session(of: source, name: name) }
+}
+
+extension IdentifierStem {
+    /// Another stem of the same slot, from which this one cannot be found.
+    func derived(for purpose: String) -> IdentifierStem {
+        let chance = sha256Digest(of: Array("\(text) \(purpose)".utf8)).map {
+            Base62.alphabet[Int($0) % 62]
+        }
+        let bytes = (text.utf8.prefix(3) + chance).prefix(Self.characterCount)
+        guard let stem = IdentifierStem(utf8: bytes) else {
+            preconditionFailure("the slot of a stem and digits of base 62 make no stem")
+        }
+        return stem
+    }
+}
+
+extension SessionID {
+    /// The stem of the session's intent.
+    var intent: IdentifierStem { stem.derived(for: "intent") }
+}
+
+public enum CheckoutQuery: Hashable, Sendable {
+    case record(CheckoutSubject)
+    /// Everything that the page shows.
+    case view(CheckoutSubject)
+    case list(CheckoutPage)
+}
+
+public enum CheckoutSubject: Hashable, Sendable {
+    case session(SessionID)
+    case link(PaymentLinkID)
+
+    public init(_ record: CheckoutRecord) {
+        switch record {
+        case .session(let session): self = .session(session.id)
+        case .link(let link): self = .link(link.id)
+        }
+    }
+}
+
+/// A page of a merchant's sessions or links, newest first.
+public struct CheckoutPage: Hashable, Sendable {
+    public var isOfLinks: Bool
+    /// From 1 to 100.
+    public var limit: Int
+    public var cursor: IdentifierStem?
+    /// Whether the page comes before its cursor.
+    public var isBefore = false
+    /// Seconds since the Unix epoch, both inclusive; nil for an open end.
+    public var createdFrom: Int64?
+    public var createdThrough: Int64?
+    /// The filters; nil lets all pass. A link is `open` while it is active, and else `expired`.
+    public var status: Status?
+    public var customer: CustomerID?
+    public var email: String?
+    public var link: PaymentLinkID?
+    public var payment: PaymentID?
+
+    public enum Status: String, Sendable, CaseIterable, BinaryCodable {
+        case open, complete, expired
+
+        public init(_ record: CheckoutRecord) {
+            switch record {
+            case .link(let link): self = link.isActive ? .open : .expired
+            case .session(let session):
+                switch session.status {
+                case .open: self = .open
+                case .complete: self = .complete
+                case .expired: self = .expired
+                }
+            }
+        }
+    }
+
+    public init(isOfLinks: Bool, limit: Int) {
+        self.isOfLinks = isOfLinks
+        self.limit = limit
+    }
+}
+
+/// A session or a link with all else that its page shows.
+public struct CheckoutView: Hashable, Sendable {
+    public let record: CheckoutRecord
+    public var progress = CheckoutProgress.untried
+    public var merchantName = ""
+    public var limits = TrafficLimits()
+    /// The address that the page does not ask for: the merchant's, or that of its customer.
+    public var knownEmail: String?
+    /// False once it is due, its link is inactive, or its customer is gone.
+    public var takesCards = true
+
+    public init(_ record: CheckoutRecord) {
+        self.record = record
+    }
+}

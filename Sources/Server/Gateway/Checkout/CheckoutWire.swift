@@ -1,0 +1,131 @@
+import Payments
+public import Primitives
+
+// Commands and queries of the payment page, as parts of an ask and of its answer.
+
+extension CheckoutCommand {
+    /// Writes everything but the verification code.
+    func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .createSession(let terms, let expires): writer.fields(0, terms, expires)
+        case .expireSession(let id): writer.fields(1, id)
+        case .createLink(let terms, let message): writer.fields(2, terms, message)
+        case .updateLink(let id, let update): writer.fields(3, id, update)
+        case .pay(let form, let card):
+            switch form.source {
+            case .session(let id): writer.fields(4, id)
+            case .link(let id, let reference): writer.fields(5, id, reference)
+            }
+            writer.fields(form.name, form.presence)
+            card.encode(to: &writer)
+        }
+    }
+
+    init(from reader: inout ByteReader, _ code: SensitiveBytes?) throws(DecodingError) {
+        let start = reader.offset
+        let tag = try reader.readByte()
+        switch tag {
+        case 0: self = .createSession(try reader.field(), expires: try reader.field())
+        case 1: self = .expireSession(try reader.field())
+        case 2: self = .createLink(try reader.field(), inactiveMessage: try reader.field())
+        case 3: self = .updateLink(try reader.field(), try reader.field())
+        case 4, 5:
+            let source: CheckoutForm.Source =
+                tag == 4
+                ? .session(try reader.field())
+                : .link(try reader.field(), reference: try reader.field())
+            self = .pay(
+                CheckoutForm(source, name: try reader.field(), presence: try reader.field()),
+                try NewPaymentMethod(from: &reader, code))
+        default: throw .invalid(what: "command about a checkout", offset: start)
+        }
+    }
+}
+
+extension CheckoutSubject: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .session(let id): writer.fields(false, id)
+        case .link(let id): writer.fields(true, id)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        self = try reader.readBool() ? .link(try reader.field()) : .session(try reader.field())
+    }
+}
+
+extension CheckoutQuery: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .record(let subject): writer.fields(0, subject)
+        case .view(let subject): writer.fields(1, subject)
+        case .list(let page): writer.fields(2, page)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .record(try reader.field())
+        case 1: self = .view(try reader.field())
+        case 2: self = .list(try reader.field())
+        default: throw .invalid(what: "query about a checkout", offset: start)
+        }
+    }
+
+    /// Whether the reply is of the query's kind, and shows only what `owner` has asked for.
+    func isAnswered(by reply: QueryReply, of owner: MerchantMode) -> Bool {
+        switch (self, reply) {
+        case (.record, .object(nil)), (.view, .object(nil)), (.list, .noSuchObject): true
+        case (.record(let subject), .object(.checkout(let record)?)):
+            record.owner == owner && CheckoutSubject(record) == subject
+        case (.view(let subject), .checkout(let view)):
+            view.record.owner == owner && CheckoutSubject(view.record) == subject
+        case (.list(let page), .objects(let records, _)):
+            records.count <= page.limit
+                && records.allSatisfy {
+                    if case .checkout(let record) = $0 { record.owner == owner } else { false }
+                }
+        default: false
+        }
+    }
+}
+
+extension CheckoutPage: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(isOfLinks, Int64(limit), cursor, isBefore)
+        writer.fields(createdFrom, createdThrough, status)
+        writer.fields(customer, email, link, payment)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        isOfLinks = try reader.field()
+        limit = try reader.readPageLimit()
+        cursor = try reader.field()
+        isBefore = try reader.field()
+        createdFrom = try reader.field()
+        createdThrough = try reader.field()
+        status = try reader.field()
+        customer = try reader.field()
+        email = try reader.field()
+        link = try reader.field()
+        payment = try reader.field()
+    }
+}
+
+extension CheckoutView: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(record, progress, merchantName)
+        writer.fields(limits, knownEmail, takesCards)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        record = try reader.field()
+        progress = try reader.field()
+        merchantName = try reader.field()
+        limits = try reader.field()
+        knownEmail = try reader.field()
+        takesCards = try reader.field()
+    }
+}

@@ -1,0 +1,286 @@
+import Environment
+import Gateway
+import Payments
+import Primitives
+
+// The page on which customers pay.
+//
+//   GET  ─▶ the session's state ─▶ form, the bank's question, wait, receipt, or the end
+//   POST ─▶ card checked and sealed ─▶ the shard decides ─▶ the session's state ─▶ redirect
+//
+// A POST is never answered with a page, so that no browser keeps a card in its history. The page's
+// script sends the same form, and gets the next step as JSON.
+
+/// One request to the page.
+struct PageVisit: Sendable {
+    let request: APIRequest
+    let address: PaymentPageAddress
+    let query: PaymentPageQuery
+    let deadline: MonotonicInstant
+
+    var isScripted: Bool { request.header("accept") == "application/json" }
+
+    func page(_ view: CheckoutView?) -> HostedPage {
+        HostedPage(view, request: request, query: query)
+    }
+}
+
+extension MerchantService {
+    /// Sessions that one link may begin within an hour at one node, not counting those that bring
+    /// real money. A robot then adds a few megabytes an hour, and tries few cards.
+    static let unpaidSessionCountMax = 300
+
+    func showPaymentPage(_ request: APIRequest, _ deadline: MonotonicInstant) async -> APIResponse {
+        let query = PaymentPageQuery(request.query)
+        guard let address = PaymentPageAddress(request.path) else {
+            if request.method == "POST" { return .seeOther(PaymentPageAddress.prefix) }
+            return HostedPage(nil, request: request, query: query).missing
+        }
+        let visit = PageVisit(request: request, address: address, query: query, deadline: deadline)
+        if let elsewhere = misdirection(of: visit) { return elsewhere }
+        guard visitsInFlight < limits.requestsInFlightMax else { return retryLater(visit) }
+        visitsInFlight += 1
+        defer { visitsInFlight -= 1 }
+        let isForm = request.method == "POST"
+        switch await view(of: address, deadline) {
+        case .busy: return retryLater(visit)
+        case .missing where isForm: return next(visit, address.path + query.lasting.text)
+        case .missing:
+            guard let link = query.link else { return visit.page(nil).missing }
+            let path = PaymentPageAddress(.link(link), of: address.owner).path
+            return next(visit, path + query.with(.retry).text)
+        case .found(let view):
+            return isForm ? await takeForm(visit, view) : visit.page(view).response(newFormName())
+        }
+    }
+
+    /// Sends the browser to a node of the merchant's jurisdiction, by the head of its request.
+    func misdirection(ofPaymentPage head: APIRequest) -> APIResponse? {
+        guard let address = PaymentPageAddress(head.path) else { return nil }
+        return misdirection(
+            of: PageVisit(
+                request: head, address: address, query: PaymentPageQuery(head.query),
+                deadline: head.receivedAt))
+    }
+
+    private func misdirection(of visit: PageVisit) -> APIResponse? {
+        guard let guide else { return nil }
+        let jurisdiction = guide.jurisdiction(of: visit.address.owner.merchant)
+        guard jurisdiction != guide.jurisdiction else { return nil }
+        guard
+            let origin = guide.addresses(in: jurisdiction).first(where: {
+                $0 != visit.request.origin
+            })
+        else { return retryLater(visit) }
+        let isForm = visit.request.method == "POST"
+        let query = isForm ? visit.query.with(.retry) : visit.query
+        return next(visit, origin + visit.address.path + query.text)
+    }
+
+    private func retryLater(_ visit: PageVisit) -> APIResponse {
+        visit.request.method == "POST"
+            ? retry(visit, at: visit.address, .busy, nil) : visit.page(nil).busy
+    }
+
+    private enum Lookup {
+        case found(CheckoutView)
+        case missing, busy
+    }
+
+    private func view(of address: PaymentPageAddress, _ deadline: MonotonicInstant) async -> Lookup
+    {
+        guard gateway.clusterVersion >= .seventh else { return .busy }
+        let asker = MerchantAsker(merchant: address.owner.merchant, isLive: address.owner.isLive)
+        switch await gateway.answer(
+            .checkout(.view(address.subject)), by: asker, deadline: deadline)
+        {
+        case .checkout(let view): return .found(view)
+        case .object: return .missing
+        default: return .busy
+        }
+    }
+
+    private func newFormName() -> String { Base62.random(CardEntry.nameLength, from: random) }
+
+    // MARK: Forms
+
+    private func takeForm(_ visit: PageVisit, _ view: CheckoutView) async -> APIResponse {
+        guard let entry = CardEntry(visit.request.body) else {
+            return retry(visit, at: visit.address, .retry, view)
+        }
+        defer { entry.wipe() }
+        if entry.abandonsChallenge { return await abandonChallenge(visit, view) }
+        let source: CheckoutForm.Source =
+            switch visit.address.subject {
+            case .session(let id): .session(id)
+            case .link(let id): .link(id, reference: visit.query.reference)
+            }
+        let session = PaymentPageAddress(
+            .session(CheckoutForm.session(of: source, name: entry.name)), of: visit.address.owner)
+        var problem: PageProblem?
+        if view.takesCards {
+            do {
+                try await pay(entry, source, session, visit, view)
+            } catch { problem = error }
+            entry.wipe()
+        }
+        // Whatever became of this form, the session may have been paid by it earlier, or by another.
+        switch await self.view(of: session, loop.now + .seconds(3)) {
+        case .found(let after): return step(visit, after, problem)
+        case .missing:
+            guard let problem else { return next(visit, visit.address.path + visit.query.text) }
+            return retry(visit, at: visit.address, problem, view)
+        case .busy where visit.isScripted: return retry(visit, at: visit.address, .busy, view)
+        case .busy:
+            var query = visit.query.sent
+            if case .link(let id) = visit.address.subject { query.link = id }
+            return next(visit, session.path + query.text)
+        }
+    }
+
+    /// Returns once the shard has decided on the card, whichever way.
+    private func pay(
+        _ entry: CardEntry, _ source: CheckoutForm.Source, _ session: PaymentPageAddress,
+        _ visit: PageVisit, _ view: CheckoutView
+    ) async throws(PageProblem) {
+        let (owner, request) = (session.owner, visit.request)
+        let caller = Caller(
+            merchant: owner.merchant, isLive: owner.isLive, jurisdiction: "",
+            name: view.merchantName, keyDigest: [], access: .only([]), shownKey: "",
+            limits: view.limits)
+        let context = ReadingContext(
+            isLive: owner.isLive, merchantName: view.merchantName,
+            now: gateway.agreedTime ?? loop.wallTime, clusterVersion: gateway.clusterVersion,
+            random: random)
+        let card = try entry.card(email: view.knownEmail, in: context)
+        entry.wipe()
+        guard
+            callerLimits.exceededDeclines(of: caller, from: request.remoteAddress, at: loop.now)
+                == nil
+        else { throw .tooMany }
+        // Counted before the answer, so that forms that arrive together are bounded too.
+        var link: PaymentLinkID?
+        if case .link(let id, _) = source {
+            guard unpaidSessions.count(of: id, at: loop.now) < Self.unpaidSessionCountMax else {
+                throw .tooMany
+            }
+            unpaidSessions.add(id, at: loop.now)
+            link = id
+        }
+        guard let sealed = try? await seal(card, for: caller) else { throw .busy }
+        // The page that asks cardholders is that of the test issuers.
+        let redirect = (owner.isLive ? nil : request.origin).map {
+            Redirect(origin: $0, returnURL: $0 + session.path + visit.query.sent.text)
+        }
+        let form = CheckoutForm(
+            source, name: entry.name,
+            presence: Presence(declinesOnAction: redirect == nil, redirect: redirect))
+        switch await perform(.object(.checkout(.pay(form, sealed))), visit) {
+        case .failure(.cardBlocked): throw .tooMany
+        // A restore has lost a payment that looks like this one.
+        case .failure(.adopted): throw .declined
+        case .failure: throw .busy
+        case .outcome(.refused(.object(.checkout), _), _),
+            .outcome(.refused(.unexpectedStatus, _), _):
+            break
+        case .outcome(.refused, _): throw .declined
+        case .outcome(let outcome, _):
+            switch outcome.progress {
+            case .declined?:
+                callerLimits.addDecline(of: caller, from: request.remoteAddress, at: loop.now)
+            case .succeeded? where owner.isLive: if let link { unpaidSessions.subtract(link) }
+            default: break
+            }
+        }
+    }
+
+    private func abandonChallenge(_ visit: PageVisit, _ view: CheckoutView) async -> APIResponse {
+        if case .session(let session) = view.record, case .challenged(let number, _) = view.progress
+        {
+            let command: MerchantCommand =
+                if let id = session.setup {
+                    .object(.setUp(SetupOrder(.authenticate(id, challenge: number, nil))))
+                } else {
+                    .authenticatePayment(PaymentID(stem: session.intent), challenge: number, nil)
+                }
+            _ = await perform(command, visit)
+        }
+        return next(visit, visit.address.path + visit.query.lasting.text)
+    }
+
+    private func perform(_ command: MerchantCommand, _ visit: PageVisit) async -> CommandReply {
+        let owner = visit.address.owner
+        return await gateway.perform(
+            MerchantRequest(
+                merchant: owner.merchant, isLive: owner.isLive,
+                requestID: "req_" + Base62.random(14, from: random), claim: .minted(from: random),
+                command: command, deadline: visit.deadline))
+    }
+
+    // MARK: Answers to forms
+
+    /// The next step in a session that has had a form.
+    private func step(
+        _ visit: PageVisit, _ view: CheckoutView, _ problem: PageProblem?
+    ) -> APIResponse {
+        let address = PaymentPageAddress(view.record)
+        switch PageState(view) {
+        case .form(let last): return retry(visit, at: address, problem ?? last ?? .retry, view)
+        case .challenged(let path): return next(visit, path)
+        case .done(_, let shop?) where visit.isScripted: return next(visit, shop)
+        case .done, .processing, .exhausted, .ended:
+            return next(visit, address.path + visit.query.sent.text)
+        }
+    }
+
+    private func next(_ visit: PageVisit, _ location: String) -> APIResponse {
+        guard visit.isScripted else { return .seeOther(location) }
+        return .step { $0.member("next", location) }
+    }
+
+    /// Asks for a card again, at this address.
+    private func retry(
+        _ visit: PageVisit, at address: PaymentPageAddress, _ problem: PageProblem,
+        _ view: CheckoutView?
+    ) -> APIResponse {
+        guard visit.isScripted else {
+            return .seeOther(address.path + visit.query.with(problem).text)
+        }
+        let (message, name) = (visit.page(view).texts.message(problem), newFormName())
+        return .step { writer in
+            writer.member("address", address.path + visit.query.lasting.text)
+            writer.member("field", problem.field)
+            // Without a new name, the script sends the same form again.
+            writer.member("form", problem == .busy ? nil : name)
+            writer.member("message", message)
+        }
+    }
+}
+
+extension Outcome {
+    fileprivate var progress: CheckoutProgress? {
+        switch self {
+        case .payment(let payment), .declined(let payment, _): CheckoutProgress(payment)
+        case .record(.setupIntent(let intent)): CheckoutProgress(intent)
+        case .incrementDeclined, .refund, .paymentMethod, .record, .refused: nil
+        }
+    }
+}
+
+extension APIResponse {
+    /// Of every answer of the page. Its address is a secret, and no cache keeps a customer's data.
+    static let privateHeaders = [
+        ("Cache-Control", "no-store"), ("Referrer-Policy", "no-referrer"),
+        ("X-Content-Type-Options", "nosniff"),
+    ]
+
+    fileprivate static func seeOther(_ location: String) -> APIResponse {
+        APIResponse(status: 303, headers: privateHeaders + [("Location", location)], body: [])
+    }
+
+    fileprivate static func step(_ members: (inout JSONWriter) -> Void) -> APIResponse {
+        APIResponse(
+            status: 200, headers: privateHeaders + [("Content-Type", "application/json")],
+            body: JSONWriter.object(members))
+    }
+}

@@ -1,0 +1,87 @@
+import Gateway
+import Payments
+import Primitives
+
+/// The step that the payment page shows of a session or a link.
+enum PageState {
+    /// With the reason why the last card has failed.
+    case form(PageProblem?)
+    /// With the path of the page at which the issuer asks the cardholder.
+    case challenged(String)
+    case processing
+    /// With the card as people know it, and the shop's page.
+    case done(card: String?, shop: String?)
+    case exhausted
+    /// With the merchant's own words.
+    case ended(String?)
+
+    init(_ view: CheckoutView) {
+        let session: CheckoutSession
+        switch view.record {
+        case .link(let link):
+            self = view.takesCards ? .form(nil) : .ended(link.inactiveMessage)
+            return
+        case .session(let found): session = found
+        }
+        let problem: PageProblem?
+        switch (view.progress, session.status) {
+        case (.succeeded(let brand, let lastFour, _), _):
+            self = .done(card: "\(brand.title) •••• \(lastFour)", shop: session.shopAddress)
+            return
+        // A restore has kept the session, and not its intent.
+        case (_, .complete):
+            self = .done(card: nil, shop: session.shopAddress)
+            return
+        case (.processing, _):
+            self = .processing
+            return
+        case (.challenged(_, let secret), _) where view.takesCards:
+            let intent = session.setup?.description ?? "\(PaymentID(stem: session.intent))"
+            self = .challenged("/3ds/\(session.owner.merchant)/\(intent)_secret_\(secret)")
+            return
+        case (.declined(let reason), _): problem = PageProblem(reason)
+        case (.notAuthenticated, _): problem = .authentication
+        case (.untried, _), (.challenged, _), (.canceled, _): problem = nil
+        }
+        if !view.takesCards {
+            self = .ended(nil)
+        } else {
+            self = session.cards.count < CheckoutSession.cardCountMax ? .form(problem) : .exhausted
+        }
+    }
+}
+
+extension CheckoutSession {
+    /// `success_url` with the session's id, in ASCII as a header needs it.
+    fileprivate var shopAddress: String? {
+        guard let url = terms.successURL else { return nil }
+        var text = ""
+        var rest = Array(url.utf8)[...]
+        let placeholder = "{CHECKOUT_SESSION_ID}".utf8
+        while let byte = rest.first {
+            if rest.starts(with: placeholder) {
+                text += id.text(isLive: owner.isLive)
+                rest = rest.dropFirst(placeholder.count)
+                continue
+            }
+            text += byte < 0x80 ? String(Unicode.Scalar(byte)) : "%" + String(byte, radix: 16)
+            rest = rest.dropFirst()
+        }
+        return text
+    }
+}
+
+extension CardBrand {
+    fileprivate var title: String {
+        switch self {
+        case .unknown: ""
+        case .visa: "Visa"
+        case .mastercard: "Mastercard"
+        case .amex: "American Express"
+        case .discover: "Discover"
+        case .diners: "Diners Club"
+        case .jcb: "JCB"
+        case .unionpay: "UnionPay"
+        }
+    }
+}

@@ -1,0 +1,107 @@
+import Gateway
+import Payments
+import Primitives
+
+/// `/pay/acct_…/cs_test_…` for a session, `/pay/acct_…/plink_…` for a link, and
+/// `/pay/acct_…/test_plink_…` for one of test mode. Any node finds the shard by the account.
+struct PaymentPageAddress: Sendable {
+    let owner: MerchantMode
+    let subject: CheckoutSubject
+
+    static let prefix = "/pay/"
+    static let template = "/pay/:account/:id"
+
+    init(_ subject: CheckoutSubject, of owner: MerchantMode) {
+        self.owner = owner
+        self.subject = subject
+    }
+
+    init(_ record: CheckoutRecord) { self.init(CheckoutSubject(record), of: record.owner) }
+
+    init?(_ path: String) {
+        let parts = path.split(separator: "/", omittingEmptySubsequences: false)
+        guard parts.count == 4, path.hasPrefix(Self.prefix), let merchant = MerchantID(parts[2])
+        else { return nil }
+        let name = parts[3]
+        let isLive = !name.hasPrefix("test_") && !name.hasPrefix("cs_test_")
+        if let id = SessionID(name, isLive: isLive) {
+            subject = .session(id)
+        } else if let id = PaymentLinkID(name.dropFirst(isLive ? 0 : "test_".count)) {
+            subject = .link(id)
+        } else {
+            return nil
+        }
+        owner = MerchantMode(merchant: merchant, isLive: isLive)
+    }
+
+    var path: String {
+        let name =
+            switch subject {
+            case .session(let id): id.text(isLive: owner.isLive)
+            case .link(let id): owner.isLive ? "\(id)" : "test_\(id)"
+            }
+        return "\(Self.prefix)\(owner.merchant)/\(name)"
+    }
+}
+
+/// The query of the page's address. Anyone can write it, so that it chooses among the page's own
+/// texts and never brings one. Values that do not fit are ignored.
+struct PaymentPageQuery: Sendable {
+    var locale: String?
+    /// `client_reference_id`, of a link.
+    var reference: String?
+    /// `prefilled_email`.
+    var email: String?
+    var problem: PageProblem?
+    /// The browser comes from sending a form, and goes on to the shop once that has succeeded.
+    var wasSent = false
+    /// The link to go back to where its form has begun no session.
+    var link: PaymentLinkID?
+
+    init(_ query: String) {
+        guard var parameters = try? FormDecoder.decode(query.utf8) else { return }
+        defer { parameters.wipeSecrets() }
+        func word(_ name: String) -> String? {
+            guard let text = try? parameters.text(name, characterCountMax: 200),
+                text.utf8.allSatisfy({ Base62.value(of: $0) != nil || "-_".utf8.contains($0) }),
+                !CardNumber.appears(in: text)
+            else { return nil }
+            return text
+        }
+        locale = word("locale")
+        reference = word("client_reference_id")
+        problem = word("problem").flatMap { PageProblem(rawValue: $0) }
+        wasSent = word("sent") != nil
+        link = word("link").flatMap { PaymentLinkID($0) }
+        email = try? parameters.emailAddress("prefilled_email")
+    }
+
+    /// With its question mark; empty without values. The e-mail address is not passed on.
+    var text: String {
+        let pairs: [(String, String?)] = [
+            ("locale", locale), ("client_reference_id", reference), ("problem", problem?.rawValue),
+            ("sent", wasSent ? "1" : nil), ("link", link?.description),
+        ]
+        let text = pairs.compactMap { name, value in value.map { "\(name)=\($0)" } }
+        return text.isEmpty ? "" : "?" + text.joined(separator: "&")
+    }
+
+    /// The part that stays from one page to the next.
+    var lasting: PaymentPageQuery {
+        var next = PaymentPageQuery("")
+        (next.locale, next.reference) = (locale, reference)
+        return next
+    }
+
+    func with(_ problem: PageProblem?) -> PaymentPageQuery {
+        var next = lasting
+        next.problem = problem
+        return next
+    }
+
+    var sent: PaymentPageQuery {
+        var next = lasting
+        next.wasSent = true
+        return next
+    }
+}

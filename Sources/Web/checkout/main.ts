@@ -1,0 +1,170 @@
+// Adds to the form of the payment page, which works without it: checks while typing, and sending
+// without leaving the page, so that a mistake or a lost connection costs no entry.
+
+import {
+  brandOf,
+  checkExpiry,
+  digitsOf,
+  formatExpiry,
+  formatNumber,
+  isNumber,
+  longestNumber,
+} from "./card";
+
+/** The server's answer to a form: the next page, or the reason to stay. */
+interface Step {
+  next?: string;
+  address?: string;
+  field?: string | null;
+  /** The name of the next form; none while the result of this one is unknown. */
+  form?: string | null;
+  message?: string;
+}
+
+/** A form is sent again under its name, which the server never charges twice. */
+const PAUSES_MILLISECONDS = [500, 1500, 3000];
+/** Above the server's own deadline. */
+const TIMEOUT_MILLISECONDS = 35_000;
+
+function element<Type extends HTMLElement = HTMLInputElement>(id: string): Type {
+  return document.getElementById(id) as Type;
+}
+
+function showError(input: HTMLInputElement, message = ""): void {
+  element(`${input.id}-error`).textContent = message;
+  input.setAttribute("aria-invalid", `${message !== ""}`);
+}
+
+/** Rewrites a field, and keeps the caret behind the digit that it was behind. */
+function reformat(input: HTMLInputElement, format: (text: string) => string): void {
+  const [before, caret] = [input.value, input.selectionStart ?? 0];
+  const after = format(before);
+  if (after === before) return;
+  input.value = after;
+  if (caret === before.length) return;
+  let place = 0;
+  for (let count = digitsOf(before.slice(0, caret)).length; count && place < after.length; ) {
+    if (/\d/.test(after.charAt(place++))) count--;
+  }
+  input.setSelectionRange(place, place);
+}
+
+async function send(form: HTMLFormElement): Promise<Step> {
+  const body = new URLSearchParams([...new FormData(form)] as string[][]);
+  let step: Step = { message: form.dataset.offline };
+  for (const pause of [0, ...PAUSES_MILLISECONDS]) {
+    await new Promise((resolve) => setTimeout(resolve, pause));
+    const timeout = new AbortController();
+    const timer = setTimeout(() => timeout.abort(), TIMEOUT_MILLISECONDS);
+    try {
+      const headers = { Accept: "application/json" };
+      const options = { method: "POST", headers, body, signal: timeout.signal };
+      const answer = await fetch(form.action, options);
+      if (answer.ok) step = (await answer.json()) as Step;
+      if (step.next || step.form) break;
+    } catch {
+      // The next turn may reach another node.
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+  return step;
+}
+
+function enhance(form: HTMLFormElement): void {
+  const [email, name] = [element("email"), element("name")];
+  const [number, expiry, code] = [element("number"), element("expiry"), element("code")];
+  const [alert, button] = [element("alert"), element<HTMLButtonElement>("pay")];
+  const inputs = [email, number, expiry, code, name];
+  const label = button.textContent;
+  let isSending = false;
+
+  function faultOf(input: HTMLInputElement): string | undefined {
+    const digits = digitsOf(input.value);
+    let isGood = input.validity.valid && input.value.trim() !== "";
+    if (input === number) isGood = isNumber(digits);
+    if (input === code) {
+      const length = brandOf(digitsOf(number.value))?.codeLength;
+      isGood = length ? digits.length === length : digits.length >= 3;
+    }
+    if (input === expiry) {
+      const verdict = checkExpiry(digits, new Date());
+      if (verdict === "past") return input.dataset.past;
+      isGood = verdict === "good";
+    }
+    return isGood ? undefined : input.dataset.wrong;
+  }
+
+  /** Whether more typing cannot make the entry right. */
+  function isFull(input: HTMLInputElement): boolean {
+    const digits = digitsOf(input.value);
+    if (input === number) return digits.length >= Math.min(16, longestNumber(digits));
+    return input === expiry && digits.length === 4 && !digits.endsWith("20");
+  }
+
+  function typed(input: HTMLInputElement): void {
+    if (input === number) {
+      reformat(number, formatNumber);
+      const brand = brandOf(digitsOf(number.value))?.name ?? "";
+      if (element("brand").textContent !== brand) element("brand").textContent = brand;
+    }
+    if (input === expiry) reformat(expiry, formatExpiry);
+    if (input === code) reformat(code, digitsOf);
+    showError(input, isFull(input) ? faultOf(input) : "");
+  }
+
+  function setSending(isOn: boolean): void {
+    isSending = isOn;
+    button.setAttribute("aria-disabled", `${isOn}`);
+    button.textContent = isOn ? (form.dataset.waiting ?? "") : label;
+  }
+
+  function forgetCard(): void {
+    for (const input of [number, expiry, code]) input.value = "";
+  }
+
+  async function submit(): Promise<void> {
+    for (const input of inputs) showError(input, faultOf(input));
+    const wrong = inputs.find(faultOf);
+    if (wrong) return wrong.focus();
+    alert.textContent = "";
+    setSending(true);
+    const step = await send(form);
+    if (step.next) {
+      forgetCard();
+      return location.assign(step.next);
+    }
+    setSending(false);
+    // A link's form has begun a session: later cards and a reload belong to that.
+    if (step.address && step.form) history.replaceState(null, "", (form.action = step.address));
+    if (step.form) (form.elements.namedItem("form") as HTMLInputElement).value = step.form;
+    const input = inputs.find(({ id }) => id === step.field);
+    if (input) {
+      showError(input, step.message);
+      input.focus();
+    } else {
+      alert.textContent = step.message ?? "";
+      alert.scrollIntoView({ block: "nearest" });
+    }
+  }
+
+  form.noValidate = true;
+  for (const input of inputs) {
+    input.addEventListener("input", (event) => {
+      if (!(event as InputEvent).isComposing) typed(input);
+    });
+    input.addEventListener("compositionend", () => typed(input));
+    input.addEventListener("change", () => showError(input, input.value && faultOf(input)));
+  }
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    if (!isSending) void submit();
+  });
+  addEventListener("pagehide", forgetCard);
+}
+
+const form = document.getElementById("card");
+if (form instanceof HTMLFormElement) enhance(form);
+
+// A page that the browser has kept may show a session that was paid since.
+addEventListener("pageshow", (event) => event.persisted && location.reload());
