@@ -34,6 +34,7 @@ struct Sunny: ParsableCommand {
             DemoCommand.self, NodeCommand.self, AcquirerCommand.self, BankCommand.self,
             ClusterCommand.self,
             PayCommand.self, PaymentsCommand.self, EventsCommand.self, TriggerCommand.self,
+            PaymentLinksCommand.self,
             MerchantsCommand.self, KeysCommand.self, AuditCommand.self, LinksCommand.self,
             SettlementCommand.self, PayoutsCommand.self, ClockCommand.self,
             VaultCommand.self, BackupCommand.self, LogsCommand.self, TopCommand.self,
