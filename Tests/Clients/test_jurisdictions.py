@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 import stripe
-from support import cards, wire
+from support import cards, checkout, wire
 from support.amounts import next_amount
 from support.cluster import pay
 from support.demo import run
@@ -189,3 +189,16 @@ def test_an_impossible_goal_is_refused(cluster: TwoJurisdictions, tmp_path: Path
     done = run("config", "check", file, "--without-certificate")
     assert done.returncode != 0
     assert "could not lose one" in done.stderr
+
+
+def test_the_payment_page_is_shown_and_sent_only_at_home(cluster: TwoJurisdictions) -> None:
+    home, abroad = cluster.base(cluster.home), cluster.base(cluster.abroad)
+    v1 = cluster.client(cluster.abroad).v1
+    session = eventually(lambda: checkout.new_session(v1, next_amount()))
+    there = session.url.replace(abroad, home)
+    assert checkout.fetch(session.url).headers["location"] == there
+    form = checkout.new_form(there)
+    assert checkout.send_form(session.url, form) == f"{there}?problem=retry"
+    assert v1.checkout.sessions.retrieve(session.id).payment_intent is None
+    checkout.send_form(there, form)
+    assert v1.checkout.sessions.retrieve(session.id).payment_status == "paid"

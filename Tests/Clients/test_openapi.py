@@ -14,7 +14,7 @@ import jsonschema_rs
 import pytest
 import schemathesis
 import yaml
-from support import cards, wire
+from support import cards, checkout, wire
 from support.amounts import next_amount
 from support.demo import Demo, run
 from support.hooks import HookServer, hook_server
@@ -272,6 +272,7 @@ def test_every_route_answers_as_documented(call: Caller, hooks: HookServer) -> N
     use_charges(call)
     use_setups(call)
     use_money(call)
+    use_checkout(call)
     assert call.routes == documented_routes()
 
 
@@ -334,6 +335,29 @@ def use_money(call: Caller) -> None:
         call(f"GET /v1/{name}/{{id}}", call(f"GET /v1/{name}")["data"][0]["id"])
     call("GET /v1/balance_transactions", expand=["data.source"])
     call("GET /v1/events", limit=30)
+
+
+def use_checkout(call: Caller) -> None:
+    lines = [checkout.line(next_amount(), images=["https://shop.example/tea.png"])]
+    route = "/v1/checkout/sessions"
+    paid = call(f"POST {route}", mode="payment", line_items=lines, customer_creation="always")
+    checkout.send_form(paid["url"])
+    paths = ["customer", "line_items.data.price.product", "payment_intent.payment_method"]
+    assert call(f"GET {route}/{{id}}", paid["id"], expand=paths)["status"] == "complete"
+    call(f"GET {route}/{{id}}/line_items", paid["id"])
+    setup = call(f"POST {route}", mode="setup", locale="de", expand=["setup_intent"])
+    call(f"POST {route}/{{id}}/expire", setup["id"])
+
+    after = {"type": "redirect", "redirect": {"url": "https://shop.example/"}}
+    link = call("POST /v1/payment_links", line_items=lines, after_completion=after)
+    checkout.send_form(link["url"])
+    call("POST /v1/payment_links/{id}", link["id"], active=False)
+    call("GET /v1/payment_links/{id}", link["id"], expand=["line_items"])
+    call("GET /v1/payment_links/{id}/line_items", link["id"])
+    call("POST /v1/payment_links", line_items=lines)
+    call("GET /v1/payment_links")
+    assert len(call(f"GET {route}", expand=["data.payment_link"])["data"]) == 3
+    assert len(call("GET /v1/events", types=["checkout.*", "payment_link.*"])["data"]) == 6
 
 
 def use_setups(call: Caller) -> None:
@@ -558,6 +582,7 @@ def generated_document(account: str) -> dict[str, Any]:
         "CustomerQuery": one_of("email:null", "created>1 AND -metadata['a']:'b'"),
         "EventId": ids("evt"),
         "ExpandCharge": paths("balance_transaction.source", "customer", "refunds.data"),
+        "ExpandCheckout": paths("line_items", "data.line_items"),
         "ExpandChargeList": paths("data.customer", "data.payment_intent"),
         "ExpandPaymentIntent": paths("customer", "latest_charge.refunds", "payment_method"),
         "ExpandPaymentIntentList": paths("data.customer", "data.latest_charge"),
