@@ -160,14 +160,11 @@ let server = layer(
                 "CDocuments", "WebAssets",
             ], excluding: ["openapi.yaml"]),
         room(
-            "Console",
-            ["Primitives", "Environment", "Payments", "Gateway", "MerchantAPI", "WebAssets"]),
-        room(
             "Node",
             [
                 "Primitives", "Environment", "Payments", "Raft", "Topology", "Journal",
                 "StateStore", "Vault", "Telemetry", "Cluster", "Gateway", "MerchantAPI",
-                "Resilience", "Keyring", "Clearing", "Archive", "Console",
+                "Resilience", "Keyring", "Clearing", "Archive",
             ]),
         room("Signing", ["Primitives", "Environment", "PeerWire", "Renewal", "NodeTLS"]),
         room(
@@ -242,7 +239,7 @@ let commandLine = layer(
                 "Linearizability", "Ingress", "Settings", "AdminPages", "Reconciliation",
                 "CProcess", "ISO8583", "PeerWire", "NodeTLS", "Renewal", "Signing",
                 "Resilience", "Webhooks", "Chaos", "CFaults", "Keyring", "HSM", "PostQuantum",
-                "Clearing", "BackOffice", "Bank", "Archive", "Remote", "WebAssets", "Console",
+                "Clearing", "BackOffice", "Bank", "Archive", "Remote", "WebAssets",
                 logging, lifecycle, argumentParser,
             ] + collections,
             swiftSettings: strict,

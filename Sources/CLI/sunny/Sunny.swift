@@ -38,7 +38,7 @@ struct Sunny: ParsableCommand {
             MerchantsCommand.self, KeysCommand.self, AuditCommand.self, LinksCommand.self,
             SettlementCommand.self, PayoutsCommand.self, ClockCommand.self,
             VaultCommand.self, BackupCommand.self, LogsCommand.self, TopCommand.self,
-            OperatorConsoleCommand.self,
+            OperatorConsoleCommand.self, MerchantTeamCommand.self,
             ConfigCommand.self, ReconcileCommand.self, JournalCommand.self,
             SimulateCommand.self,
             ChaosCommand.self, BenchCommand.self, VersionCommand.self,

@@ -1,6 +1,6 @@
 public import Primitives
 
-// The operators' log: who asked for what, and what became of it.
+// The audit log: what operators and merchants' teams asked for, and what became of it.
 //
 //   request ──▶ line with the signed request ──▶ the change ──▶ line with its result
 //
@@ -33,6 +33,8 @@ public struct OperatorRequest: Hashable, Sendable {
 public struct AuditLine: Hashable, Sendable {
     public enum Entry: Hashable, Sendable {
         case requested(OperatorRequest)
+        /// From version 7 of the cluster on.
+        case acted(TeamAction)
         /// The request of that line was carried out, or not; `text` says what was before and after.
         case concluded(request: UInt64, isDone: Bool, text: String)
     }
@@ -95,6 +97,7 @@ extension AuditLine.Entry: BinaryCodable {
         case .requested(let request):
             writer.write(UInt8(0))
             writer.write(request)
+        case .acted(let action): writer.fields(2, action)
         case .concluded(let request, let isDone, let text):
             writer.write(UInt8(1))
             writer.writeVarint(request)
@@ -111,6 +114,7 @@ extension AuditLine.Entry: BinaryCodable {
             self = .concluded(
                 request: try reader.readVarint(), isDone: try reader.readBool(),
                 text: try reader.readString())
+        case 2: self = .acted(try reader.read())
         default: throw .invalid(what: "entry of the operators' log", offset: start)
         }
     }

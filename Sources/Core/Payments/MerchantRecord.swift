@@ -12,6 +12,7 @@ public enum MerchantRecord: Hashable, Sendable {
     indirect case money(MoneyRecord)
     /// From version 7 on.
     indirect case checkout(CheckoutRecord)
+    indirect case teamMember(TeamMember)
 
     public var merchant: MerchantID {
         switch self {
@@ -20,6 +21,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .method(let method): method.merchant
         case .endpoint(let endpoint): endpoint.merchant
         case .auditLine: .operators
+        case .teamMember(let member): member.merchant
         case .setupIntent(let intent): intent.facts.merchant
         case .money(let record): record.owner.merchant
         case .checkout(let record): record.owner.merchant
@@ -29,7 +31,7 @@ public enum MerchantRecord: Hashable, Sendable {
     /// Accounts count as of test mode.
     public var isLive: Bool {
         switch self {
-        case .account, .auditLine: false
+        case .account, .auditLine, .teamMember: false
         case .customer(let customer): customer.isLive
         case .method(let method): method.isLive
         case .endpoint(let endpoint): endpoint.isLive
@@ -46,6 +48,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .method(let method): method.created
         case .endpoint(let endpoint): endpoint.created
         case .auditLine(let line): line.at
+        case .teamMember(let member): member.created
         case .setupIntent(let intent): intent.facts.at
         case .money(let record): record.created
         case .checkout(let record): record.created
@@ -54,7 +57,7 @@ public enum MerchantRecord: Hashable, Sendable {
 
     public var metadata: Metadata {
         switch self {
-        case .account, .auditLine: []
+        case .account, .auditLine, .teamMember: []
         case .customer(let customer): customer.details?.metadata ?? []
         case .method(let method): method.metadata
         case .endpoint(let endpoint): endpoint.metadata
@@ -72,6 +75,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .account, .method, .auditLine, .setupIntent, .money, .checkout: false
         case .customer(let customer): customer.details == nil
         case .endpoint(let endpoint): endpoint.isDeleted
+        case .teamMember(let member): member.state == .removed
         }
     }
 
@@ -83,6 +87,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .method(let method): method.version
         case .endpoint(let endpoint): endpoint.version
         case .auditLine: 1
+        case .teamMember(let member): member.version
         case .setupIntent(let intent): intent.revision
         case .money(let record): record.version
         case .checkout(let record): record.version
@@ -93,6 +98,7 @@ public enum MerchantRecord: Hashable, Sendable {
 /// Reasons to reject a command about a merchant's object.
 public enum ObjectRefusal: Hashable, Sendable {
     case account(AccountRefusal)
+    case team(TeamRefusal)
     case noSuchCustomer(CustomerID)
     case noSuchEndpoint(EndpointID)
     /// The method belongs to another customer.
@@ -127,6 +133,7 @@ extension MerchantRecord: BinaryCodable {
         case .auditLine(let line):
             writer.write(UInt8(4))
             writer.write(line)
+        case .teamMember(let member): writer.fields(40, member)
         case .setupIntent(let intent):
             writer.write(UInt8(5))
             writer.write(intent)
@@ -143,6 +150,7 @@ extension MerchantRecord: BinaryCodable {
         case 2: self = .method(try reader.read())
         case 3: self = .endpoint(try reader.read())
         case 4: self = .auditLine(try reader.read())
+        case 40: self = .teamMember(try reader.read())
         case 5: self = .setupIntent(try reader.read())
         case 6: self = .money(try reader.read())
         case 7: self = .checkout(try reader.read())
@@ -157,6 +165,7 @@ extension ObjectRefusal: BinaryCodable {
         case .account(let refusal):
             writer.write(UInt8(0))
             writer.write(refusal.rawValue)
+        case .team(let refusal): writer.fields(40, refusal)
         case .noSuchCustomer(let id):
             writer.write(UInt8(1))
             writer.write(id)
@@ -190,6 +199,7 @@ extension ObjectRefusal: BinaryCodable {
         let start = reader.offset
         switch try reader.readByte() {
         case 0: self = .account(try reader.readEnum())
+        case 40: self = .team(try reader.field())
         case 1: self = .noSuchCustomer(try reader.read())
         case 2: self = .noSuchEndpoint(try reader.read())
         case 3: self = .methodHasCustomer(try reader.read())

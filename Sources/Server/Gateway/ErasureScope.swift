@@ -91,7 +91,7 @@ extension MerchantRecord {
             )
         case .checkout(.session(let session)):
             (session.terms.customer, [session.id.stem, session.intent] + session.cards.map(\.stem))
-        case .account, .endpoint, .auditLine, .money, .checkout(.link): nil
+        case .account, .endpoint, .auditLine, .teamMember, .money, .checkout(.link): nil
         }
     }
 }
@@ -118,7 +118,9 @@ extension GatewayAggregate {
         case .eventCopy(let copy): copy.record.person
         case .idempotency(let record, _):
             if case .completed(let outcome) = record.state { outcome.person } else { nil }
-        case .books, .backup, .shard, .attempt, .due, .feed, .delivery, .place, .money: nil
+        case .books, .backup, .shard, .attempt, .due, .feed, .delivery, .place, .money, .totals,
+            .auditPlace:
+            nil
         }
     }
 
@@ -135,7 +137,9 @@ extension GatewayAggregate {
                 record.state = .completed(outcome.erased)
             }
             return .idempotency(record, merchant: merchant)
-        case .books, .backup, .shard, .attempt, .due, .feed, .delivery, .place, .money: return self
+        case .books, .backup, .shard, .attempt, .due, .feed, .delivery, .place, .money, .totals,
+            .auditPlace:
+            return self
         }
     }
 }

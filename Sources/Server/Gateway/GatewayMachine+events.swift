@@ -11,6 +11,7 @@ struct EntryContext {
     let group: GroupID
     let stamp: Timestamp
     let keepsEvents: Bool
+    let keepsTotals: Bool
     let requestID: String?
     /// Nil before version 5 of the cluster.
     private(set) var testLead: Int64?
@@ -19,6 +20,7 @@ struct EntryContext {
         self.group = group
         stamp = entry.stamp
         keepsEvents = entry.events.first == .eventsKept
+        keepsTotals = entry.keepsTotals
         requestID = entry.requestID
         if case .testClock(let lead)? = entry.events.dropFirst().first { testLead = lead }
     }
@@ -32,6 +34,12 @@ struct EntryContext {
         EventLine(
             type: announcement.type, at: time(isLive: payment.isLive), requestID: requestID,
             subject: .payment(payment.id, version: payment.version, part: announcement.part))
+    }
+}
+
+extension ShardEntry {
+    var keepsTotals: Bool {
+        if case .totalsKept? = events.dropFirst(2).first { true } else { false }
     }
 }
 

@@ -35,6 +35,9 @@ public enum GatewayMachine: ShardMachine {
                     keys.known.append(.purse(MerchantMode(scope), scope.currency, in: group))
                 }
                 if keepsEvents { keys.known.append(.feed(MerchantMode(scope), in: group)) }
+                if entry.keepsTotals {
+                    keys.known.append(.totals(MerchantMode(scope), at: entry.stamp, in: group))
+                }
             case .methodCreated(let method):
                 keys.created.append(.method(method.id, in: group))
             case .keyClaimed(let facts, _):
@@ -63,7 +66,8 @@ public enum GatewayMachine: ShardMachine {
                 keys.known += balance.funds.map { .purse(balance.owner, $0.currency, in: group) }
             case .recordCarried(let record):
                 keys.known.append(.record(record, in: group))
-            case .clockCorrected, .eventsKept, .testClock, .stored, .backup, .jumped:
+            case .clockCorrected, .eventsKept, .testClock, .stored, .backup, .jumped, .totalsKept,
+                .auditPlaced:
                 break
             }
         }
@@ -151,7 +155,7 @@ public enum GatewayMachine: ShardMachine {
             case .completed: return key
             }
         case .clockCorrected, .eventsKept, .delivered, .cardsResealed, .erased, .testClock, .stored,
-            .balanceTold, .backup, .recordCarried, .jumped:
+            .balanceTold, .backup, .recordCarried, .jumped, .totalsKept, .auditPlaced:
             return nil
         }
     }
@@ -218,7 +222,9 @@ public enum GatewayMachine: ShardMachine {
         case .jumped(let eras, let traces):
             facts.era = (facts.era + UInt8(eras % Int(EventID.eraCount))) % EventID.eraCount
             facts.nextTraceSequence &+= traces
-        case .clockCorrected, .eventsKept:
+        case .auditPlaced(let place):
+            table.set(place.key(in: group), .auditPlace(place))
+        case .clockCorrected, .eventsKept, .totalsKept:
             break
         }
     }
@@ -233,6 +239,7 @@ public enum GatewayMachine: ShardMachine {
             if case .payment(let recorded) = table[key] { recorded } else { nil }
         let postedCount = current?.payment.ledger.count ?? 0
         let wasDue = current?.payment.expires
+        let received = current?.payment.amountReceived ?? 0
         var lines: [EventLine] = []
         for (place, event) in events.enumerated() {
             facts.note(tracesOf: event)
@@ -264,6 +271,9 @@ public enum GatewayMachine: ShardMachine {
                 context, &table)
         }
         table.set(key, .payment(current!))
+        if context.keepsTotals {
+            count(events, of: scope, captured: payment.amountReceived - received, context, &table)
+        }
         if context.keepsEvents { list(events, of: payment, group, &table) }
         tell(lines, to: MerchantMode(scope), group, &table)
         let due = payment.expires

@@ -53,6 +53,8 @@ extension MerchantActor {
         switch command {
         case .account(let command):
             return await decide(command, &facts)
+        case .team(let command):
+            return await decide(command, &facts)
         case .createCustomer(let update, let source):
             return await createCustomer(update, source, request, &facts)
         case .updateCustomer(let id, let update):
@@ -109,6 +111,7 @@ extension MerchantActor {
                 number: (last?.number ?? 0) + 1, at: await shard.nextStamp(),
                 previous: last.map { sha256Digest(of: $0.encoded) } ?? AuditLine.noDigest,
                 entry: entry)
+            if let place = await shard.place(of: line) { facts.append(.auditPlaced(place)) }
             return put(.auditLine(line), nil, &facts)
         case .money: preconditionFailure("the treasury decides on the money of \(id)")
         case .checkout: preconditionFailure("\(id) decides on sessions and links elsewhere")
@@ -137,6 +140,21 @@ extension MerchantActor {
             if let account, next.version == account.version { return .success(.account(account)) }
             return put(.account(next), nil, &facts)
         case .failure(let refusal): return .failure(.object(.account(refusal)))
+        }
+    }
+
+    private func decide(
+        _ command: TeamCommand, _ facts: inout [ShardEvent]
+    ) async -> Result<MerchantRecord, Refusal> {
+        guard await shard.account(id) != nil else { return .failure(.object(.account(.missing))) }
+        let team = await shard.replica.team(of: id, only: command.onlyMember)
+        let newID = TeamMemberID(stem: await shard.newStem(in: id.stem.slot))
+        let now = await shard.nextStamp()
+        do throws(TeamRefusal) {
+            let member = try command.decide(on: team, of: id, newID: newID, now: now)
+            return put(.teamMember(member), nil, &facts)
+        } catch {
+            return .failure(.object(.team(error)))
         }
     }
 

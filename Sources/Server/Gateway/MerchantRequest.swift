@@ -170,6 +170,7 @@ public enum MerchantQuery: Sendable {
     case event(UInt64)
     case events(EventPage)
     case search(SearchPage)
+    case console(ConsoleQuery)
     case setupIntent(SetupIntentID)
     case money(MoneyQuery)
     case checkout(CheckoutQuery)
@@ -224,6 +225,7 @@ public enum QueryReply: Sendable {
     case noSuchObject
     case events([MerchantEvent], hasMore: Bool)
     case transactions([BalanceTransaction], hasMore: Bool)
+    case report(ConsoleReport)
     /// A part of a file.
     case contents([UInt8])
     indirect case checkout(CheckoutView)

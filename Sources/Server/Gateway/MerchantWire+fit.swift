@@ -109,6 +109,12 @@ extension MerchantQuery {
         case (.objects(let records, _), .objects(let page)):
             records.count <= page.limit
                 && records.allSatisfy { page.kind == .accounts || owner.has($0) }
+        case (.object(let record), .console): record.map { owner.has($0) } ?? true
+        case (.report(.totals(let hours)), .console(.totals)):
+            hours.allSatisfy { $0.owner.merchant == owner.merchant }
+        case (.report(.delivery(let progress, _, _)), .console(.delivery(let id))):
+            progress.endpoint == id
+        case (.report(.changes), .console(.changes)): true
         case (.noSuchObject, .parts):
             true
         case (.parts(let parts, _), .parts(let page)):
@@ -174,7 +180,7 @@ extension QueryReply {
             let kept = found.cut(query.isBackwards, toByteCount: byteCountMax)
             return .transactions(kept, hasMore: hasMore || kept.count < found.count)
         case .payment, .paymentMethod, .noSuchCursor, .contents, .key, .object, .noSuchObject,
-            .checkout, .failure:
+            .checkout, .report, .failure:
             return self
         }
     }
@@ -204,7 +210,7 @@ extension MerchantQuery {
         case .money(.transactions(let page)): page.isBefore
         case .checkout(.list(let page)): page.isBefore
         case .payment, .paymentMethod, .key, .money, .account, .customer, .endpoint, .event,
-            .search, .checkout,
+            .search, .checkout, .console,
             .setupIntent:
             false
         }

@@ -11,6 +11,7 @@ extension ObjectCommand {
         case .account(let command):
             writer.write(UInt8(0))
             writer.write(command)
+        case .team(let command): writer.fields(40, command)
         case .createCustomer(let update, let method):
             writer.write(UInt8(1))
             writer.write(update)
@@ -64,6 +65,7 @@ extension ObjectCommand {
         let start = reader.offset
         switch try reader.readByte() {
         case 0: self = .account(try reader.read())
+        case 40: self = .team(try reader.read())
         case 1:
             self = .createCustomer(try reader.read(), method: try reader.readOptionalSource(code))
         case 2: self = .updateCustomer(try reader.read(), try reader.read())
@@ -119,6 +121,7 @@ extension ObjectPage: BinaryCodable {
         case .endpoints: writer.write(UInt8(2))
         case .accounts: writer.write(UInt8(3))
         case .auditLines: writer.write(UInt8(4))
+        case .teamMembers: writer.write(UInt8(40))
         case .setupIntents: writer.write(UInt8(5))
         case .payouts: writer.write(UInt8(6))
         case .files: writer.write(UInt8(7))
@@ -145,6 +148,7 @@ extension ObjectPage: BinaryCodable {
         case 2: kind = .endpoints
         case 3: kind = .accounts
         case 4: kind = .auditLines
+        case 40: kind = .teamMembers
         case 5: kind = .setupIntents
         case 6: kind = .payouts
         case 7: kind = .files

@@ -74,6 +74,7 @@ extension QueryReply: BinaryCodable {
             writer.write(hasMore)
             writer.writeArray(parts)
         case .transactions(let transactions, let hasMore): writer.fields(11, transactions, hasMore)
+        case .report(let report): writer.fields(40, report)
         case .contents(let bytes):
             writer.write(UInt8(12))
             writer.write(bytes)
@@ -97,6 +98,7 @@ extension QueryReply: BinaryCodable {
             let hasMore = try reader.readBool()
             self = .objects(try reader.readPage(), hasMore: hasMore)
         case 8: self = .noSuchObject
+        case 40: self = .report(try reader.read())
         case 9:
             let hasMore = try reader.readBool()
             self = .events(try reader.readPage(), hasMore: hasMore)

@@ -307,6 +307,7 @@ extension MerchantQuery: BinaryCodable {
         case .parts(let page):
             writer.write(UInt8(10))
             writer.write(page)
+        case .console(let query): writer.fields(40, query)
         case .search(let page):
             writer.write(UInt8(11))
             writer.write(page)
@@ -332,6 +333,7 @@ extension MerchantQuery: BinaryCodable {
         case 8: self = .event(try reader.readVarint())
         case 9: self = .events(try reader.read())
         case 10: self = .parts(try reader.read())
+        case 40: self = .console(try reader.read())
         case 11: self = .search(try reader.read())
         case 12: self = .setupIntent(try reader.read())
         case 13: self = .money(try reader.read())

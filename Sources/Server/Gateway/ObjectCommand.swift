@@ -5,6 +5,7 @@ public import Primitives
 public enum ObjectCommand: Sendable {
     /// Of an operator.
     case account(AccountCommand)
+    case team(TeamCommand)
     case createCustomer(CustomerUpdate, method: MethodSource?)
     case updateCustomer(CustomerID, CustomerUpdate)
     case deleteCustomer(CustomerID)
@@ -54,6 +55,7 @@ public struct ObjectPage: Hashable, Sendable {
         /// Of operators: all accounts of the asked merchant's shard.
         case accounts
         case auditLines
+        case teamMembers
         case setupIntents
         case payouts, files
     }

@@ -29,6 +29,8 @@ public enum GatewayAggregate: Hashable, Sendable {
     case place(AttemptPlace)
     indirect case money(MoneyRow)
     indirect case backup(BackupRow)
+    indirect case totals(HourTotals)
+    indirect case auditPlace(AuditPlace)
 }
 
 /// An object of which something ends by itself: a hold, a challenge, a file or a session.
@@ -192,8 +194,8 @@ extension AggregateKey {
         case .customer(let customer): .customer(customer.id, in: group)
         case .method(let method): .method(method.id, in: group)
         case .endpoint(let endpoint): .endpoint(endpoint.id, in: group)
-        case .auditLine(let line):
-            AggregateKey(group: group, kind: .auditLine, id: line.stem.text)
+        case .auditLine(let line): .auditLine(line.number, in: group)
+        case .teamMember(let member): .teamMember(member.id, in: group)
         case .setupIntent(let intent): .setupIntent(intent.facts.id, in: group)
         case .money(let record): record.key(in: group)
         case .checkout(let record): CheckoutSubject(record).key(in: group)
@@ -321,6 +323,12 @@ extension GatewayAggregate: ShardAggregate {
         case .money(let row):
             writer.write(row)
             (owner, created, isOpen) = row.columns
+        case .totals(let totals):
+            writer.write(totals)
+            (owner, created) = (totals.owner.listText, totals.hour)
+        case .auditPlace(let place):
+            writer.write(place)
+            (owner, created) = ("\(place.merchant)", Int64(clamping: place.request))
         case .backup(let row):
             writer.write(row)
             owner = ""
@@ -382,6 +390,9 @@ extension GatewayAggregate: ShardAggregate {
         case .transaction, .share, .purse, .cursor, .progress, .clearingBreak, .piece, .submission:
             self = .money(try reader.read())
         case .backup: self = .backup(try reader.read())
+        case .teamMember: self = .record(try reader.read())
+        case .totals: self = .totals(try reader.read())
+        case .auditPlace: self = .auditPlace(try reader.read())
         default:
             throw .invalid(what: "aggregate kind", offset: 0)
         }

@@ -67,6 +67,10 @@ public enum ShardEvent: Hashable, Sendable {
     case recordCarried(MerchantRecord)
     /// Ids of events and traces leave out those that the original may have used.
     case jumped(eras: Int, traces: UInt64)
+    /// The entry's payments count in their merchants' totals: third in an entry. From version 7 on,
+    /// as what follows.
+    case totalsKept
+    case auditPlaced(AuditPlace)
 }
 
 /// A row within its shard.
@@ -136,7 +140,7 @@ public struct ShardEntry: Hashable, Sendable {
             case .keyClaimed(let facts, _), .keyCompleted(let facts, _, _): return facts.requestID
             case .payment, .methodCreated, .clockCorrected, .eventsKept, .recordChanged,
                 .delivered, .cardsResealed, .erased, .testClock, .stored, .balanceTold, .backup,
-                .recordCarried, .jumped:
+                .recordCarried, .jumped, .totalsKept, .auditPlaced:
                 continue
             }
         }
@@ -281,6 +285,8 @@ extension ShardEvent: BinaryCodable {
         case .backup(let row): writer.fields(13, row)
         case .recordCarried(let record): writer.fields(14, record)
         case .jumped(let eras, let traces): writer.fields(15, eras, traces)
+        case .totalsKept: writer.fields(40)
+        case .auditPlaced(let place): writer.fields(41, place)
         }
     }
 
@@ -307,6 +313,8 @@ extension ShardEvent: BinaryCodable {
         case 13: self = .backup(try reader.field())
         case 14: self = .recordCarried(try reader.field())
         case 15: self = .jumped(eras: try reader.field(), traces: try reader.field())
+        case 40: self = .totalsKept
+        case 41: self = .auditPlaced(try reader.field())
         default: throw .invalid(what: "shard event", offset: start)
         }
     }

@@ -104,6 +104,7 @@ extension Replica where Machine == GatewayMachine {
             case .endpoints: (.endpoint, nil)
             case .accounts: (.account, nil)
             case .auditLines: (.auditLine, nil)
+            case .teamMembers: (.teamMember, nil)
             case .setupIntents: (.setupIntent, nil)
             case .payouts: (.payout, nil)
             case .files: (.file, nil)

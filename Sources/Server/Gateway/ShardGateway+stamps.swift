@@ -34,6 +34,9 @@ extension ShardGateway {
         let stamp = nextStamp()
         var kept: [ShardEvent] = host.clusterVersion >= .third ? [.eventsKept] : []
         if host.clusterVersion >= .fifth { kept.append(.testClock(lead: testLead)) }
+        if host.clusterVersion >= .seventh, events.contains(where: { $0.isCounted }) {
+            kept.append(.totalsKept)
+        }
         let corrections: [ShardEvent] = stamps.isCorrected ? [.clockCorrected] : []
         return ShardEntry(stamp: stamp, events: kept + events + corrections)
     }

@@ -308,7 +308,7 @@ actor ShardGateway: LoopActor {
                 deliveries.onLoop { $0.eventsCommitted(of: balance.owner) }
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
                 .recordChanged, .delivered, .cardsResealed, .erased, .testClock, .stored, .backup,
-                .recordCarried, .jumped:
+                .recordCarried, .jumped, .totalsKept, .auditPlaced:
                 continue
             }
         }

@@ -25,6 +25,7 @@ extension Replica where Machine == GatewayMachine {
             return await answer(page, by: asker)
         case .key(let digest):
             return await key(digest, of: asker.merchant)
+        case .console(let query): return await answer(query, by: asker)
         case .account:
             return .object(await account(asker.merchant).map { .account($0) })
         case .customer(let id):

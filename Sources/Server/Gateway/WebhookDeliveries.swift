@@ -18,11 +18,14 @@ import Vault
 public struct WebhookParts: Sendable {
     let sender: any WebhookSender
     let render: @Sendable (MerchantEvent) -> [UInt8]
+    let activity: MerchantActivity?
 
     /// - Parameter render: the body for an event: the same whenever it is called.
     public init(
-        sender: any WebhookSender, render: @escaping @Sendable (MerchantEvent) -> [UInt8]
+        sender: any WebhookSender, render: @escaping @Sendable (MerchantEvent) -> [UInt8],
+        activity: MerchantActivity? = nil
     ) {
+        self.activity = activity
         self.sender = sender
         self.render = render
     }
@@ -201,7 +204,12 @@ actor WebhookDeliveries: LoopActor {
         var answer = WebhookAnswer.status(200)
         // An event that cannot be shown any more is given up.
         if let event = await shard.replica.event(one.number, of: lane.owner) {
+            let begun = loop.now
             answer = await send(event, one, to: lane.endpoint)
+            parts.activity?.add(
+                DeliveryAttempt(
+                    of: event, to: id, number: one.attemptCount + 1, answer, at: loop.wallTime,
+                    after: loop.now - begun), of: lane.owner)
             await shard.webhookAnswered(answer)
         }
         let now = await now(of: id)

@@ -1,13 +1,14 @@
 import HTTPTypes
 import Hummingbird
-public import MerchantAPI
+package import MerchantAPI
 import NIOCore
-public import Primitives
-public import Telemetry
+package import Primitives
+package import Telemetry
 
 /// The merchants' API as a listener sees it.
 public struct MerchantEndpoint: Sendable {
     let service: MerchantService
+    let console: ConsoleService
     let now: @Sendable () -> MonotonicInstant
     let duration: MetricRegistry.Histogram
     let refusals: MetricRegistry.Counter
@@ -16,11 +17,12 @@ public struct MerchantEndpoint: Sendable {
     /// - Parameters:
     ///   - now: The boot-time clock of the node's loop, from any thread.
     ///   - metrics: Gets `sunny_http_request_seconds` and `sunny_http_refused_total`.
-    public init(
-        service: MerchantService, now: @escaping @Sendable () -> MonotonicInstant,
+    package init(
+        service: MerchantService, console: ConsoleService, now: @escaping @Sendable () -> MonotonicInstant,
         metrics: MetricRegistry
     ) {
         self.service = service
+        self.console = console
         self.now = now
         duration = metrics.histogram(
             "sunny_http_request_seconds", "From a request's head to its answer.",
@@ -28,6 +30,11 @@ public struct MerchantEndpoint: Sendable {
         refusals = metrics.counter(
             "sunny_http_refused_total", "Requests that were refused before the API saw them.",
             labels: "status")
+    }
+
+    func respond(to request: APIRequest) async -> APIResponse {
+        ConsoleService.serves(request.path)
+            ? await console.respond(to: request) : await service.respond(to: request)
     }
 
     func refused(_ refusal: RequestRefusal) {
@@ -70,7 +77,7 @@ struct MerchantResponder: HTTPResponder {
                 }
                 defer { if request.isUpload { endpoint.uploads.release() } }
                 let body = try await body(of: request, since: receivedAt, context.channel)
-                let answer = await endpoint.service.respond(
+                let answer = await endpoint.respond(
                     to: APIRequest(
                         request.head, body: body,
                         receivedAt: request.isUpload ? endpoint.now() : receivedAt,
@@ -99,6 +106,7 @@ struct MerchantResponder: HTTPResponder {
         let head = APIRequest(
             request.head, body: SensitiveBytes(), receivedAt: receivedAt, channel: channel,
             origin: origin(of: request))
+        if ConsoleService.serves(head.path) { return await endpoint.console.refusal(ofHead: head) }
         if request.isUpload, let answer = await endpoint.service.refusal(ofUpload: head) {
             return answer
         }

@@ -19,5 +19,7 @@ final class UploadSlots: Sendable {
 }
 
 extension Request {
-    var isUpload: Bool { method == .post && head.path == "/v1/files" }
+    var isUpload: Bool {
+        method == .post && (head.path == "/v1/files" || head.path == "/console/api/v1/files")
+    }
 }

@@ -20,6 +20,8 @@ public struct APIRequest: Sendable, CustomStringConvertible, CustomReflectable {
     public let remoteAddress: String?
     /// Scheme and authority under which the caller reached this node; nil where they are unclear.
     public let origin: String?
+    /// The team member whose session the console has checked; nil for a request with a key.
+    var member: Caller?
 
     public init(
         method: String, path: String, query: String = "",

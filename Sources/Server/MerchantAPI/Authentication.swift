@@ -15,6 +15,8 @@ struct Caller: Sendable {
     /// The key as it may be shown.
     let shownKey: String
     let limits: TrafficLimits
+    /// True for a team member in the console, whose `keyDigest` is known to no account.
+    var isMember = false
 }
 
 /// The key of a request.

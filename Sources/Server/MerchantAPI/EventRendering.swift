@@ -116,7 +116,7 @@ extension JSONWriter {
         case .money(.balance(let balance)): self.balance(balance)
         case .checkout(let record): checkout(record, CheckoutExpansion(members: expansion))
         // Merchants have none.
-        case .auditLine, .money(.plan): break
+        case .auditLine, .teamMember, .money(.plan): break
         }
     }
 }

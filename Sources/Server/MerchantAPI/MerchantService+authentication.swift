@@ -10,6 +10,7 @@ extension MerchantService {
     func caller(
         of request: APIRequest, until deadline: MonotonicInstant
     ) async throws(APIError) -> Caller {
+        if let member = request.member { return member }
         let key = try Authentication.key(authorization: request.header("authorization")) {
             tokenizer.sha256(of: $0)
         }
@@ -77,6 +78,7 @@ extension Caller {
     /// The digest of the key for the account's shard, which older clusters do not ask for.
     func asker(in version: ClusterVersion) -> MerchantAsker {
         MerchantAsker(
-            merchant: merchant, isLive: isLive, keyDigest: version >= .third ? keyDigest : nil)
+            merchant: merchant, isLive: isLive, 
+            keyDigest: version >= .third && !isMember ? keyDigest : nil)
     }
 }

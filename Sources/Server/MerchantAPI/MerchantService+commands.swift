@@ -79,6 +79,7 @@ extension MerchantService {
             }
             var answer = draft.answer(outcome, expansion)
             answer.replayOf = replayOf
+            answer.outcome = outcome
             if draft.tries, answer.status == 402, replayOf == nil {
                 callerLimits.addDecline(
                     of: subject.caller, from: exchange.request.remoteAddress, at: loop.now)

@@ -7,7 +7,7 @@ public import Telemetry
 /// The merchants' API: takes requests, and answers each of them, whatever it holds.
 ///
 /// Lives on the node's loop like the shards that it calls. It keeps nothing between requests but
-/// its directory and its counters, and logs nothing.
+/// its directory, its counters and merchants' request logs.
 public actor MerchantService {
     let loop: any NodeLoop
     let gateway: any MerchantGateway
@@ -31,6 +31,7 @@ public actor MerchantService {
     public private(set) var requestsInFlight = 0
     private let duration: MetricRegistry.Histogram
     private let tracer: Tracer?
+    public nonisolated let activity: MerchantActivity
     /// Idempotency keys whose ordered fault has happened: a retry goes well.
     var faultedKeys: Set<String> = []
 
@@ -43,8 +44,9 @@ public actor MerchantService {
         directory: MerchantDirectory, guide: (any JurisdictionGuide)? = nil,
         webhooks: (any WebhookSender)? = nil, random: any RandomSource,
         limits: MerchantAPILimits = MerchantAPILimits(), metrics: MetricRegistry = MetricRegistry(),
-        tracer: Tracer? = nil
+        tracer: Tracer? = nil, activity: MerchantActivity = MerchantActivity()
     ) {
+        self.activity = activity
         duration = metrics.histogram(
             "sunny_api_request_seconds", "From a request's head to the API's answer.",
             labels: "route")
@@ -78,12 +80,17 @@ public actor MerchantService {
     /// Answers a request; never throws, and waits past the deadline only for the gateway, which
     /// knows the deadline.
     public func respond(to request: APIRequest) async -> APIResponse {
+        await answer(request).response
+    }
+
+    /// The same, with the API's answer; a page has none.
+    func answer(_ request: APIRequest) async -> (response: APIResponse, answer: Answer?) {
         var exchange = Exchange(
             request: request, id: "req_" + Base62.random(14, from: random),
             deadline: request.receivedAt + limits.deadline)
         // At the latest: a request that is refused early never has its body read.
         defer { request.body.wipe() }
-        if let page = Page(request) { return await show(page, request, exchange.deadline) }
+        if let page = Page(request) { return (await show(page, request, exchange.deadline), nil) }
         if tracer != nil { exchange.timeline = Timeline(from: request.receivedAt) }
         let answer: Answer
         do throws(APIError) {
@@ -97,10 +104,11 @@ public actor MerchantService {
             answer = Answer(error)
         }
         record(&exchange, status: answer.status)
+        log(exchange, answer)
         if let fault = exchange.fault, answer.replayOf == nil {
-            return await spoiled(exchange.response(answer), by: fault)
+            return (await spoiled(exchange.response(answer), by: fault), answer)
         }
-        return exchange.response(answer)
+        return (exchange.response(answer), answer)
     }
 
     /// Ends a request in the metrics and in its trace.
@@ -140,7 +148,7 @@ public actor MerchantService {
         // Known before the authentication, so that rejections are counted by route too.
         exchange.route = Route(method: request.method, segments: segments)
         let caller = try await caller(of: request, until: exchange.deadline)
-        exchange.merchant = caller.merchant
+        exchange.caller = caller
         exchange.timeline?.addWait(
             "receive and authenticate", from: request.receivedAt, to: loop.now)
         guard let route = exchange.route else { throw RequestPath.unrecognized(request) }
@@ -185,7 +193,8 @@ struct Exchange: Sendable {
     /// What was ordered to go wrong.
     var fault: OrderedFault?
     /// Nil until the caller is known.
-    var merchant: MerchantID?
+    var caller: Caller?
+    var merchant: MerchantID? { caller?.merchant }
     /// Nil while traces are off.
     var timeline: Timeline?
     var trace: TraceContext?
@@ -265,6 +274,9 @@ struct Answer: Sendable {
     var replayOf: String?
     /// Where the request should have gone.
     var location: String?
+    var errorCode: String?
+    /// Of a command.
+    var outcome: Outcome?
 
     /// 200 with an object.
     init(_ body: (inout JSONWriter) -> Void) {
@@ -292,6 +304,7 @@ struct Answer: Sendable {
 
     init(_ error: APIError) {
         status = error.status
+        errorCode = error.code
         shouldRetry = error.shouldRetry
         location = error.location
         body = JSONWriter.object { $0.error(error) }

@@ -190,7 +190,7 @@ extension Payment {
     var clientSecretText: String { "\(id)_secret_\(clientSecret)" }
 
     /// The payment's amount, in minor units: the hold's, once it was incremented.
-    fileprivate var shownAmount: Int64 {
+    var shownAmount: Int64 {
         max(terms.amount.minorUnits, latestChargedAttempt?.shownAmount ?? 0)
     }
 

@@ -47,7 +47,7 @@ extension JSONWriter {
 }
 
 extension Refund {
-    fileprivate var statusWord: String {
+    var statusWord: String {
         switch state {
         case .requested, .pending: "pending"
         case .succeeded: "succeeded"

@@ -161,6 +161,7 @@ extension CommandDraft {
                 status: isNamed ? 404 : 400)
         case .noSuchEndpoint(let id):
             return .noSuch("webhook endpoint", id.description, param: "id", status: 404)
+        case .team(let refusal): return APIError(refusal)
         case .methodHasCustomer:
             return .invalid(
                 "The payment method you provided has already been attached to a customer.",

@@ -122,30 +122,53 @@ extension Node {
         return line
     }
 
-    /// The whole log, the oldest line first; nil when its shard does not answer.
-    public func auditLines() async -> [AuditLine]? {
+    /// The end of the log, the oldest line first; nil when its shard does not answer.
+    public func auditLines(last count: Int = .max) async -> [AuditLine]? {
         guard cluster.version >= .third else { return [] }
-        return await records(.auditLines, of: .operators)?.reversed().compactMap { record in
-            if case .auditLine(let line) = record { line } else { nil }
-        }
+        return await records(.auditLines, of: .operators, count: count)?.reversed().auditLines
     }
 
-    /// Everything of a list, newest first.
-    private func records(
-        _ kind: ObjectPage.Kind, of merchant: MerchantID
+    /// The same for the lines that follow one.
+    public func auditLines(after line: UInt64, count: Int) async -> [AuditLine]? {
+        guard let newest = await auditLines(last: 1) else { return nil }
+        guard let end = newest.first?.number, line < end else { return [] }
+        // Lists are read backwards, from behind a line that exists.
+        let wanted = Int(min(end - line, UInt64(count)))
+        let next = line + UInt64(wanted) + 1
+        guard next <= end else {
+            let older = await records(
+                .auditLines, of: .operators, after: AuditLine.stem(of: end), count: wanted - 1)
+            return older.map { $0.reversed().auditLines + newest }
+        }
+        return await records(
+            .auditLines, of: .operators, after: AuditLine.stem(of: next), count: wanted)?
+            .reversed().auditLines
+    }
+
+    /// A list from its beginning or from behind an object, newest first.
+    func records(
+        _ kind: ObjectPage.Kind, of merchant: MerchantID, after start: IdentifierStem? = nil,
+        count: Int = .max
     ) async -> [MerchantRecord]? {
         var found: [MerchantRecord] = []
         let asker = MerchantAsker(merchant: merchant, isLive: false)
-        while true {
+        while found.count < count {
             let page = ObjectPage(
-                kind: kind, limit: 100, cursor: found.last?.stem.map { .after($0) },
-                createdFrom: nil, createdThrough: nil)
+                kind: kind, limit: min(100, count - found.count),
+                cursor: (found.last?.stem ?? start).map { .after($0) }, createdFrom: nil, createdThrough: nil)
             let reply = await router.answer(
                 .objects(page), by: asker, deadline: loop.now + Self.accountDeadline)
             guard case .objects(let records, let hasMore) = reply else { return nil }
             found += records
-            guard hasMore, !records.isEmpty else { return found }
+            guard hasMore, !records.isEmpty else { break }
         }
+        return found
+    }
+}
+
+extension Sequence<MerchantRecord> {
+    fileprivate var auditLines: [AuditLine] {
+        compactMap { if case .auditLine(let line) = $0 { line } else { nil } }
     }
 }
 
@@ -158,6 +181,7 @@ extension MerchantRecord {
         switch self {
         case .account(let account): account.id.stem
         case .auditLine(let line): line.stem
+        case .teamMember(let member): member.id.stem
         case .customer, .method, .endpoint, .setupIntent, .money, .checkout: nil
         }
     }

@@ -136,11 +136,12 @@ public actor Node: LoopActor {
         digests = RequestDigests(keys, cluster, jurisdiction: jurisdiction)
         let cards = NodeCards(
             keys: keys, cluster: cluster, digests: digests, jurisdiction: jurisdiction)
+        let activity = MerchantActivity()
         router = GatewayRouter(
             replicas: replicas, node: cluster, region: configuration.region,
             links: configuration.links, options: configuration.gateway, cards: cards,
             webhooks: environment.webhooks.map {
-                WebhookParts(sender: $0, render: EventRendering.body)
+                WebhookParts(sender: $0, render: EventRendering.body, activity: activity)
             }, exchange: environment.exchange,
             archive: Self.archiveParts(configuration, environment), loop: environment.loop,
             network: environment.network,
@@ -166,7 +167,7 @@ public actor Node: LoopActor {
                 jurisdiction: configuration.jurisdiction, cluster: cluster,
                 hasOthers: configuration.hasOtherJurisdictions),
             webhooks: environment.webhooks, random: environment.random, limits: configuration.api,
-            metrics: metrics, tracer: environment.tracer)
+            metrics: metrics, tracer: environment.tracer, activity: activity)
     }
 
     private let storedIndexes: [GroupID: LogIndex]

@@ -76,6 +76,8 @@ public struct NodeFile: Sendable {
     public let allowsInsecure: Bool
     public let webhooks: Webhooks
     public let operators: Operators
+    /// The domain that the console's passkeys belong to; nil where they are off.
+    public let passkeyDomain: String?
     public let vault: VaultSetting
     package let backup: BackupPart?
     package let monitoring: MonitoringPart?
@@ -100,7 +102,7 @@ public struct NodeFile: Sendable {
             keys: [
                 "cluster", "environment", "node", "listen", "insecure_listen", "vault", "links",
                 "merchants", "fees", "test_mode", "webhooks", "operators", "banks", "backup",
-                "monitoring", "traces",
+                "monitoring", "traces", "console",
             ])
         let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
         let node = try root.section(
@@ -135,6 +137,7 @@ public struct NodeFile: Sendable {
         self.vault = vault.setting
         webhooks = try Self.readWebhooks(root, folder)
         operators = try Self.readOperators(root, folder, credentials)
+        passkeyDomain = try Self.readPasskeyDomain(root)
         let shardCount = try Self.readShardCount(node, cluster.plan)
         let merchants = try Self.readMerchants(
             root, MerchantPlaces(plan: cluster.plan, shardCount: shardCount))
@@ -249,6 +252,22 @@ public struct NodeFile: Sendable {
                 remedy: "name one: operators.authorities")
         }
         return Operators(areRequired: areRequired, authorities: authorities)
+    }
+
+    private static func readPasskeyDomain(
+        _ root: ConfigurationSection
+    ) throws(CommandFailure) -> String? {
+        guard root.has("console") else { return nil }
+        return try root.section("console", keys: ["passkey_domain"]).value(
+            "passkey_domain", expecting: "a domain in lower case, such as pay.example, and no address"
+        ) { domain in
+            let labels = domain.split(separator: ".", omittingEmptySubsequences: false)
+            let isName = labels.allSatisfy { label in
+                !label.isEmpty
+                    && label.allSatisfy { $0.isASCII && ($0.isLowercase || $0.isNumber || $0 == "-") }
+            }
+            return isName && labels.last?.allSatisfy(\.isNumber) == false ? domain : nil
+        }
     }
 
     private static let shardCountDefault = 4

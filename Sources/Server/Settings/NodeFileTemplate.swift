@@ -60,6 +60,8 @@ public struct NodeFileTemplate: Sendable {
     public var peerListener: SocketAddress?
     /// The authority of operators' certificates, where it is not that of the nodes.
     public var operatorAuthorities: String?
+    /// The domain of the console's passkeys; nil for none.
+    public var passkeyDomain: String?
 
     public init(
         heading: String, clusterName: String, plan: ClusterPlan, jurisdiction: String,
@@ -226,7 +228,13 @@ public struct NodeFileTemplate: Sendable {
             operators:
               required: false
               \(authoritiesLine)
-            """
+            """ + consoleLines
+    }
+
+    private var consoleLines: String {
+        guard let passkeyDomain else { return "" }
+        return "\n# Passkeys work at this domain and below it.\nconsole:\n"
+            + "  passkey_domain: \(passkeyDomain)\n"
     }
 
     private var peerListenerLine: String {

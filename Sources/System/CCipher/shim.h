@@ -1,3 +1,5 @@
 #pragma once
 
 #include <openssl/evp.h>
+#include <openssl/err.h>
+#include <openssl/x509.h>

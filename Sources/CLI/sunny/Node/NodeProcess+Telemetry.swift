@@ -1,6 +1,8 @@
 import AdminPages
+import Gateway
 import Glibc
 import Logging
+import MerchantAPI
 import Node
 import Primitives
 import Remote
@@ -53,6 +55,7 @@ extension NodeProcess {
         let argument = String(name.drop { $0 != "/" }.dropFirst())
         return switch name.prefix(while: { $0 != "/" }) {
         case "metrics": Array((metrics.exposition() + (await presentMetrics())).utf8)
+        case "activity": node.service.activity.page(name)
         case "cluster": JSON.line(await ClusterPage(served))
         case "logs": Int(argument).map { JSON.line(LineLog.page(from: $0)) }
         case "traces":

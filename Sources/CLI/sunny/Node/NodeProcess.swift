@@ -6,6 +6,7 @@ import Gateway
 import Ingress
 import Journal
 import Logging
+import MerchantAPI
 import Node
 import NodeTLS
 import PostQuantum
@@ -21,6 +22,7 @@ struct NodeProcess: Sendable {
     let file: NodeFile
     let loop: UVLoop
     let node: Node
+    let console: ConsoleService
     let metrics: MetricRegistry
     /// Nil while traces are off.
     let tracer: Tracer?
@@ -77,6 +79,7 @@ struct NodeProcess: Sendable {
             // it, and the installation of a snapshot, or the end, can.
             workers = try [
                 "journal", "state writer", "state reader", "vault", "snapshots", "folders",
+                "passwords",
             ].map {
                 try WorkerThread(name: $0, loop: loop, yields: $0 == "state writer")
             }
@@ -123,6 +126,9 @@ struct NodeProcess: Sendable {
                 .badConfiguration, "\(error)", at: folder,
                 remedy: "the folder is left as it was; keep a copy of it before anything else")
         }
+        console = ConsoleService(
+            api: node.service, peers: node.pages, worker: workers[6],
+            passkeyDomain: file.passkeyDomain)
     }
 
     private static func readCertificate(

@@ -127,8 +127,15 @@ extension NodeService {
                         Array((JSON.text($0) + "\n").utf8)
                     }
                 }),
-                "audit": .init(page: { _ in
-                    await AuditPage(process.served).map { Array((JSON.text($0) + "\n").utf8) }
+                "team": .init(
+                    page: { await TeamPage(process.node, $0).map(JSON.line) },
+                    change: { request in
+                        await desk.change(AdminChange(request), .business) {
+                            await TeamPage.change(request.name, request.parameters, on: process.node)
+                        }
+                    }),
+                "audit": .init(page: {
+                    await AuditPage(process.served, $0).map { Array((JSON.text($0) + "\n").utf8) }
                 }),
             ])
     }

@@ -154,7 +154,8 @@ final class NodeService: Sendable {
 
     private static func merchantEndpoint(_ process: NodeProcess) -> MerchantEndpoint {
         MerchantEndpoint(
-            service: process.node.service, now: { [loop = process.loop] in loop.now },
+            service: process.node.service, console: process.console,
+            now: { [loop = process.loop] in loop.now },
             metrics: process.metrics)
     }
 

@@ -32,6 +32,8 @@ extension AdminOption {
         return Files.exists(folder.files.key) ? folder : nil
     }
 
+    var operatorFolderPath: String? { credentials?.path }
+
     /// The authority beside the operator's certificate.
     var operatorAuthority: String? { credentials?.files.authorities }
 

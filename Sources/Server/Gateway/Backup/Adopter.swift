@@ -183,11 +183,11 @@ actor Adopter: LoopActor {
 }
 
 extension ShardEvent {
-    /// Whether a restore must not undo it: keys, secrets and bank accounts, and withdrawn consent.
+    /// Whether a restore must not undo it: keys, teams, secrets, bank accounts, withdrawn consent.
     var outlivesRestore: Bool {
         switch self {
         case .erased, .recordChanged(.account, _), .recordChanged(.endpoint, _),
-            .recordChanged(.money(.plan), _):
+            .recordChanged(.money(.plan), _), .recordChanged(.teamMember, _):
             true
         case .recordChanged(.method(let method), _): method.owner == .detached
         case .recordChanged(let record, _): record.isDeleted

@@ -1,0 +1,29 @@
+public import Primitives
+
+/// Something that a role may do in the console.
+public enum TeamPermission: String, CaseIterable, Sendable {
+    case read
+    /// Also to capture and to cancel.
+    case refund
+    case disputes, customers, payouts, export
+    /// Keys, webhooks, the request log, and new payments.
+    case develop
+    case team, audit
+}
+
+/// The role of a team member.
+public enum TeamRole: String, CaseIterable, Sendable, BinaryField {
+    /// Only an owner makes, changes or removes an owner.
+    case owner
+    case admin, developer, support, viewer
+
+    public var permissions: [TeamPermission] {
+        switch self {
+        case .owner, .admin: TeamPermission.allCases
+        // A key that a developer makes can do all of this.
+        case .developer: [.read, .refund, .disputes, .customers, .payouts, .export, .develop]
+        case .support: [.read, .refund, .disputes, .customers]
+        case .viewer: [.read, .export]
+        }
+    }
+}

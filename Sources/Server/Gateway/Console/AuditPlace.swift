@@ -1,0 +1,66 @@
+import Cluster
+public import Payments
+public import Primitives
+import StateStore
+
+/// A line of the index of the audit log by merchant.
+public struct AuditPlace: Hashable, Sendable {
+    let merchant: MerchantID
+    let request: UInt64
+    var result: UInt64?
+
+    func key(in group: GroupID) -> AggregateKey { .auditPlace(request, in: group) }
+}
+
+extension AggregateKey {
+    static func auditPlace(_ line: UInt64, in group: GroupID) -> AggregateKey {
+        AggregateKey(group: group, kind: .auditPlace, id: AuditLine.stem(of: line).text)
+    }
+
+    static func auditLine(_ line: UInt64, in group: GroupID) -> AggregateKey {
+        AggregateKey(group: group, kind: .auditLine, id: AuditLine.stem(of: line).text)
+    }
+}
+
+extension OperatorRequest {
+    /// The merchant whose settings, keys, team or payouts it changes.
+    fileprivate var merchant: MerchantID? {
+        let parts = (text.split(separator: "\n").last ?? "").split { $0 == "?" || $0 == "&" }
+        let sections = ["merchants", "settlement", "team"]
+        guard !name.isEmpty, let path = parts.first,
+            sections.contains(where: { path.hasPrefix("POST /admin/\($0)/") })
+        else { return nil }
+        let prefix = "merchant="
+        return parts.last { $0.hasPrefix(prefix) }.flatMap { MerchantID($0.dropFirst(prefix.count)) }
+    }
+}
+
+extension ShardGateway {
+    /// The place of a new line in its merchant's list; nil for a line about no merchant.
+    func place(of line: AuditLine) async -> AuditPlace? {
+        // Its sender has seen the version.
+        if case .acted = line.entry { host.prove(.seventh) }
+        guard host.clusterVersion >= .seventh else { return nil }
+        switch line.entry {
+        case .requested(let request):
+            return request.merchant.map { AuditPlace(merchant: $0, request: line.number) }
+        case .acted(let action):
+            return AuditPlace(merchant: action.merchant, request: line.number)
+        case .concluded(let request, _, _):
+            guard case .auditPlace(var place)? = await replica.fetch(.auditPlace(request, in: group))
+            else { return nil }
+            place.result = line.number
+            return place
+        }
+    }
+}
+
+extension AuditPlace: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) { writer.fields(merchant, request, result) }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        merchant = try reader.field()
+        request = try reader.field()
+        result = try reader.field()
+    }
+}

@@ -1,0 +1,91 @@
+import Cluster
+import Payments
+import Primitives
+import StateStore
+
+extension AggregateKind {
+    static let teamMember = AggregateKind(rawValue: 40)
+    static let totals = AggregateKind(rawValue: 41)
+    static let auditPlace = AggregateKind(rawValue: 42)
+}
+
+extension AggregateKey {
+    static func teamMember(_ id: TeamMemberID, in group: GroupID) -> AggregateKey {
+        AggregateKey(group: group, kind: .teamMember, id: id.stem.text)
+    }
+}
+
+extension Replica where Machine == GatewayMachine {
+    func answer(_ query: ConsoleQuery, by asker: MerchantAsker) async -> QueryReply {
+        func reply(_ member: TeamMember?) -> QueryReply { .object(member.map { .teamMember($0) }) }
+        switch query {
+        case .member(let id):
+            return reply(await team(of: asker.merchant, only: id).first)
+        case .memberWithEmail(let email):
+            return reply(await team(of: asker.merchant).first { $0.email == email })
+        case .memberWithInvitation(let digest):
+            let now = host.clusterTime.timestamp
+            return reply(await team(of: asker.merchant).first { $0.isInvited(by: digest, at: now) })
+        case .totals(let hour):
+            let rows = await list(
+                AggregateQuery(
+                    group: group, kind: .totals, owner: MerchantMode(asker).listText,
+                    createdFrom: hour, limit: Int(HourTotals.hourCount)))
+            return .report(
+                .totals(rows.compactMap { if case .totals(let one) = $0 { one } else { nil } }))
+        case .delivery(let id):
+            guard let endpoint = await endpoint(id), endpoint.merchant == asker.merchant,
+                endpoint.isLive == asker.isLive, !endpoint.isDeleted,
+                case .delivery(let progress)? = await fetch(.delivery(id, in: group))
+            else { return .object(nil) }
+            let owner = MerchantMode(asker)
+            var ids: [String?] = []
+            for one in progress.waiting.prefix(100) {
+                ids.append(await event(one.number, of: owner)?.id.description)
+            }
+            return .report(.delivery(progress, feedEnd: await feed(owner).next, waiting: ids))
+        case .changes(let merchant, let before, let limit):
+            guard asker.merchant == .operators else { return .object(nil) }
+            return .report(await changes(of: merchant, before: before, limit: min(limit, 100)))
+        }
+    }
+
+    /// The members that are not removed, or one of them.
+    func team(of merchant: MerchantID, only id: TeamMemberID? = nil) async -> [TeamMember] {
+        let rows: [GatewayAggregate?] =
+            if let id {
+                [await fetch(.teamMember(id, in: group))]
+            } else {
+                await list(
+                    AggregateQuery(
+                        group: group, kind: .teamMember,
+                        owner: objectOwner(merchant, isLive: false), limit: TeamMember.countMax))
+            }
+        return rows.compactMap { row in
+            guard case .record(.teamMember(let member))? = row else { return nil }
+            return member.merchant == merchant && member.state != .removed ? member : nil
+        }
+    }
+
+    private func changes(of merchant: MerchantID, before: UInt64?, limit: Int) async
+        -> ConsoleReport
+    {
+        let query = AggregateQuery(
+            group: group, kind: .auditPlace, owner: "\(merchant)",
+            createdThrough: before.map { Int64(clamping: $0) - 1 }, limit: limit + 1)
+        let places = await list(query)
+        var changes: [AuditedChange] = []
+        for case .auditPlace(let place) in places.prefix(limit) {
+            guard let request = await auditLine(place.request) else { continue }
+            changes.append(AuditedChange(request: request, result: await auditLine(place.result)))
+        }
+        return .changes(changes, hasMore: places.count > limit)
+    }
+
+    private func auditLine(_ number: UInt64?) async -> AuditLine? {
+        guard let number,
+            case .record(.auditLine(let line))? = await fetch(.auditLine(number, in: group))
+        else { return nil }
+        return line
+    }
+}

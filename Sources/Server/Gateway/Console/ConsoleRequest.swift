@@ -1,0 +1,85 @@
+public import Payments
+public import Primitives
+
+/// A question of the console to a shard. From version 7 of the cluster on.
+public enum ConsoleQuery: Hashable, Sendable {
+    case member(TeamMemberID)
+    case memberWithEmail(String)
+    case memberWithInvitation(digest: String)
+    /// The hours from this one on, counted from 1970.
+    case totals(fromHour: Int64)
+    case delivery(EndpointID)
+    /// Of `MerchantID.operators`: the changes of a merchant before a line, the newest first.
+    case changes(of: MerchantID, before: UInt64?, limit: Int)
+}
+
+/// The answer to a `ConsoleQuery` other than one for a member.
+public enum ConsoleReport: Hashable, Sendable {
+    case totals([HourTotals])
+    /// With the number of the feed's next event, and the id of each event that waits.
+    case delivery(DeliveryProgress, feedEnd: UInt64, waiting: [String?])
+    case changes([AuditedChange], hasMore: Bool)
+}
+
+/// A request in the audit log, and its result if that is there.
+public struct AuditedChange: Hashable, Sendable {
+    public let request: AuditLine
+    public let result: AuditLine?
+}
+
+extension ConsoleQuery: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .member(let id): writer.fields(0, id)
+        case .memberWithEmail(let email): writer.fields(1, email)
+        case .memberWithInvitation(let digest): writer.fields(2, digest)
+        case .totals(let hour): writer.fields(3, hour)
+        case .delivery(let id): writer.fields(4, id)
+        case .changes(let merchant, let line, let limit): writer.fields(5, merchant, line, limit)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .member(try reader.field())
+        case 1: self = .memberWithEmail(try reader.field())
+        case 2: self = .memberWithInvitation(digest: try reader.field())
+        case 3: self = .totals(fromHour: try reader.field())
+        case 4: self = .delivery(try reader.field())
+        case 5:
+            self = .changes(
+                of: try reader.field(), before: try reader.field(), limit: try reader.field())
+        default: throw .invalid(what: "query of the console", offset: start)
+        }
+    }
+}
+
+extension ConsoleReport: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .totals(let hours): writer.fields(0, hours)
+        case .delivery(let progress, let end, let ids): writer.fields(1, progress, end, ids)
+        case .changes(let changes, let hasMore): writer.fields(2, changes, hasMore)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .totals(try reader.field())
+        case 1: self = .delivery(try reader.field(), feedEnd: try reader.field(), waiting: try reader.field())
+        case 2: self = .changes(try reader.field(), hasMore: try reader.field())
+        default: throw .invalid(what: "report for the console", offset: start)
+        }
+    }
+}
+
+extension AuditedChange: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) { writer.fields(request, result) }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        request = try reader.field()
+        result = try reader.field()
+    }
+}

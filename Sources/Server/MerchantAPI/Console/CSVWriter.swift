@@ -1,0 +1,66 @@
+import Payments
+import Primitives
+
+/// Writes rows of a table for spreadsheets (RFC 4180), in which no cell is a formula.
+package struct CSVWriter {
+    package private(set) var bytes: [UInt8] = []
+    private var isInRow = false
+
+    package init() {}
+
+    /// Begins a file. By the byte order mark Excel knows UTF-8.
+    mutating func header(_ names: [String]) {
+        bytes += "\u{FEFF}".utf8
+        for name in names { text(name) }
+        endRow()
+    }
+
+    /// A text that a spreadsheet would evaluate gets an apostrophe before it. So does one behind a
+    /// semicolon, a tab or a line's end, where a spreadsheet of another locale begins a cell.
+    package mutating func text(_ text: String?) {
+        guard let text, !text.isEmpty else { return cell("") }
+        var (quoted, mayBeginCell) = ("\"", true)
+        for scalar in text.unicodeScalars {
+            if mayBeginCell, "=+-@＝＋－＠".unicodeScalars.contains(scalar) { quoted += "'" }
+            quoted.unicodeScalars.append(scalar)
+            if scalar == "\"" { quoted += "\"" }
+            mayBeginCell =
+                ";\t\r\n".unicodeScalars.contains(scalar)
+                || mayBeginCell && (scalar.properties.isWhitespace || scalar == "\"")
+        }
+        cell(quoted + "\"")
+    }
+
+    /// In major units, such as `10.99`.
+    mutating func amount(_ minorUnits: Int64, _ currency: Currency) {
+        let count = currency.apiExponent
+        let digits = String(minorUnits.magnitude)
+        let padded = String(repeating: "0", count: max(0, count + 1 - digits.count)) + digits
+        let fraction = count > 0 ? ".\(padded.suffix(count))" : ""
+        cell("\(minorUnits < 0 ? "-" : "")\(padded.dropLast(count))\(fraction)")
+    }
+
+    /// In UTC, such as `2026-12-25 18:30:00`.
+    mutating func time(_ time: Timestamp?) {
+        guard let time else { return cell("") }
+        let civil = CivilTime(time)
+        let clock = [civil.hour, civil.minute, civil.second].map { String($0 + 100).dropFirst() }
+        cell("\(CivilDay(time)) \(clock.joined(separator: ":"))")
+    }
+
+    /// As `key=value`, a line for each.
+    mutating func metadata(_ metadata: Metadata) {
+        text(metadata.map { "\($0.key)=\($0.value)" }.joined(separator: "\n"))
+    }
+
+    package mutating func endRow() {
+        bytes += "\r\n".utf8
+        isInRow = false
+    }
+
+    private mutating func cell(_ text: String) {
+        if isInRow { bytes.append(UInt8(ascii: ",")) }
+        bytes += text.utf8
+        isInRow = true
+    }
+}
