@@ -74,7 +74,7 @@ struct DemoStartCommand: ParsableCommand {
             if settings.isTemporary { Files.remove(folder.path) }
             throw error
         }
-        Console.print(DemoText.text(demo, folder, program: CommandLine.arguments[0]))
+        Console.print(DemoText.text(demo, folder, merchant: settings.keys.merchant, program: CommandLine.arguments[0]))
         if detach {
             Console.print(
                 "It runs in the background: sunny demo stop --dir \(folder.path) ends it.")

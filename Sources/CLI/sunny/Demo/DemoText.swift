@@ -1,6 +1,8 @@
 /// The message of a demo that is ready.
 enum DemoText {
-    static func text(_ demo: DemoFile, _ folder: DemoFolder, program: String) -> String {
+    static func text(
+        _ demo: DemoFile, _ folder: DemoFolder, merchant: String, program: String
+    ) -> String {
         let node = demo.nodes[0]
         // Apart from the text, where it would read as an import of this file.
         let importLine = "import stripe"
@@ -43,6 +45,11 @@ enum DemoText {
               export CURL_CA_BUNDLE=\(folder.authorityCertificate)
               curl \(node.https ?? "")/v1/payment_intents -u \(demo.apiKey): \\
                 -d amount=1099 -d currency=usd -d payment_method=pm_card_visa -d confirm=true
+
+            Get a link to the merchant's console, open the operators', and let a customer pay:
+
+              \(program) team invite \(merchant) you@shop.example --role owner --dir \(folder.path)
+              \(program) console --dir \(folder.path)
 
             Let two days pass: the money is settled, and paid out.
 
