@@ -197,7 +197,7 @@ bench: build setup ## Measure this machine.
 	@"$(BINARY)" bench $(ARGS)
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" bench_iso8583.py
 
-.PHONY: bench-settlement bench-operations
+.PHONY: bench-settlement bench-operations bench-search
 bench-settlement: build setup ## Measure a settlement file of a million lines, and reconcile.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_settlement.py $(ARGS)
@@ -205,6 +205,10 @@ bench-settlement: build setup ## Measure a settlement file of a million lines, a
 bench-operations: build setup ## Measure the cost of telemetry and backups, and a restore.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_operations.py $(ARGS)
+
+bench-search: build setup ## Measure lists and searches of a million payments.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  bench_search.py $(ARGS)
 
 clean: ## Remove what was built.
 	swift package --scratch-path "$(SUNNY_SCRATCH)" clean

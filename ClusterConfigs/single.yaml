@@ -119,6 +119,10 @@ fees:
 # operators:
 #   authorities: authority.crt
 
+# The domain under which browsers reach the console, for its passkeys: docs/console.md.
+# console:
+#   passkey_domain: localhost
+
 # The test world, where slow rules can be watched.
 test_mode:
   # How long a hold lasts that nobody captures, 1s to 60min. Without this line seven days, as in the

@@ -8,7 +8,7 @@ enum CommandCase: CaseIterable {
     case createPaymentMethod, createPayment, confirmPayment, incrementPayment, capturePayment
     case cancelPayment, createRefund, cancelRefund, updatePayment, updateRefund
     case account, createCustomer, updateCustomer, deleteCustomer, attachMethod, detachMethod
-    case updateMethod, createEndpoint, updateEndpoint, deleteEndpoint, resendEvent, log
+    case updateMethod, createEndpoint, updateEndpoint, deleteEndpoint, resendEvent, log, team
     case confirmPaymentPresent, authenticatePayment, setUp, answerDispute, money, checkout
 
     init(_ command: MerchantCommand) {
@@ -46,6 +46,7 @@ enum CommandCase: CaseIterable {
             case .deleteEndpoint: .deleteEndpoint
             case .resendEvent: .resendEvent
             case .log: .log
+            case .team: .team
             case .setUp: .setUp
             case .money: .money
             case .checkout: .checkout
@@ -87,6 +88,7 @@ enum QueryCase: CaseIterable {
     case key, account, customer, endpoint, customers, methods, endpoints, charges, refunds
     case customerPayments, event, events, accounts, auditLines, search, setupIntent
     case setupIntents, payouts, files, disputes, fraudWarnings, money, checkout
+    case teamMembers, console
 
     init(_ query: MerchantQuery) {
         switch query {
@@ -104,6 +106,7 @@ enum QueryCase: CaseIterable {
                 case .endpoints: .endpoints
                 case .accounts: .accounts
                 case .auditLines: .auditLines
+                case .teamMembers: .teamMembers
                 case .setupIntents: .setupIntents
                 case .payouts: .payouts
                 case .files: .files
@@ -119,6 +122,7 @@ enum QueryCase: CaseIterable {
                 }
         case .event: self = .event
         case .events: self = .events
+        case .console: self = .console
         case .search: self = .search
         case .money: self = .money
         case .checkout: self = .checkout
@@ -136,7 +140,7 @@ enum QueryCase: CaseIterable {
 
 enum ReplyCase: CaseIterable {
     case payment, declined, incrementDeclined, refund, paymentMethod, refused, failure
-    case queriedPayment, queriedMethod, payments, noSuchCursor, queryFailure
+    case queriedPayment, queriedMethod, payments, noSuchCursor, queryFailure, report
     case record, key, object, objects, parts, noSuchObject, events, transactions, contents
     case checkout
 
@@ -162,6 +166,7 @@ enum ReplyCase: CaseIterable {
                 case .payments: .payments
                 case .noSuchCursor: .noSuchCursor
                 case .failure: .queryFailure
+                case .report: .report
                 case .key: .key
                 case .object: .object
                 case .objects: .objects

@@ -18,7 +18,8 @@ public struct MerchantEndpoint: Sendable {
     ///   - now: The boot-time clock of the node's loop, from any thread.
     ///   - metrics: Gets `sunny_http_request_seconds` and `sunny_http_refused_total`.
     package init(
-        service: MerchantService, console: ConsoleService, now: @escaping @Sendable () -> MonotonicInstant,
+        service: MerchantService, console: ConsoleService,
+        now: @escaping @Sendable () -> MonotonicInstant,
         metrics: MetricRegistry
     ) {
         self.service = service

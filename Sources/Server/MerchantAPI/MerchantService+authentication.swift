@@ -78,7 +78,7 @@ extension Caller {
     /// The digest of the key for the account's shard, which older clusters do not ask for.
     func asker(in version: ClusterVersion) -> MerchantAsker {
         MerchantAsker(
-            merchant: merchant, isLive: isLive, 
+            merchant: merchant, isLive: isLive,
             keyDigest: version >= .third && !isMember ? keyDigest : nil)
     }
 }

@@ -155,7 +155,8 @@ extension Node {
         while found.count < count {
             let page = ObjectPage(
                 kind: kind, limit: min(100, count - found.count),
-                cursor: (found.last?.stem ?? start).map { .after($0) }, createdFrom: nil, createdThrough: nil)
+                cursor: (found.last?.stem ?? start).map { .after($0) }, createdFrom: nil,
+                createdThrough: nil)
             let reply = await router.answer(
                 .objects(page), by: asker, deadline: loop.now + Self.accountDeadline)
             guard case .objects(let records, let hasMore) = reply else { return nil }

@@ -259,12 +259,15 @@ public struct NodeFile: Sendable {
     ) throws(CommandFailure) -> String? {
         guard root.has("console") else { return nil }
         return try root.section("console", keys: ["passkey_domain"]).value(
-            "passkey_domain", expecting: "a domain in lower case, such as pay.example, and no address"
+            "passkey_domain",
+            expecting: "a domain in lower case, such as pay.example, and no address"
         ) { domain in
             let labels = domain.split(separator: ".", omittingEmptySubsequences: false)
             let isName = labels.allSatisfy { label in
                 !label.isEmpty
-                    && label.allSatisfy { $0.isASCII && ($0.isLowercase || $0.isNumber || $0 == "-") }
+                    && label.allSatisfy {
+                        $0.isASCII && ($0.isLowercase || $0.isNumber || $0 == "-")
+                    }
             }
             return isName && labels.last?.allSatisfy(\.isNumber) == false ? domain : nil
         }

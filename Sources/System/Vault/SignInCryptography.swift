@@ -24,7 +24,7 @@ public func sha1AuthenticationCode(of message: [UInt8], key: [UInt8]) -> [UInt8]
     /// Nil for bytes that are no SubjectPublicKeyInfo, and for a key of another kind or size.
     public init?(publicKey: [UInt8]) {
         let read = unsafe publicKey.withUnsafeBufferPointer { bytes in
-            var next = unsafe bytes.baseAddress
+            var next = bytes.baseAddress
             return unsafe d2i_PUBKEY(nil, &next, bytes.count)
         }
         ERR_clear_error()

@@ -122,6 +122,8 @@ struct DemoSettings: Codable, Sendable {
     var isTemporary: Bool
     /// Nil in a folder of an older release, which has the software vault.
     var usesHsm: Bool? = DemoVault.isInstalled
+    /// Nil for clusters of chaos runs, whose nodes may be of a release without this setting.
+    var passkeyDomain: String?
 
     static let nodeCounts = [1, 3, 5]
     /// The regions of a demo's nodes, in the order of their use.

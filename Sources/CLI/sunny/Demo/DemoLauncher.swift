@@ -275,7 +275,7 @@ enum DemoConfiguration {
             }, merchant: demo.keys.section(name: "Demo shop"))
         if demo.usesHsm == true { template.vaultFolder = "\(node.id).vault" }
         template.allowsPrivateWebhooks = true
-        template.passkeyDomain = "localhost"
+        template.passkeyDomain = demo.passkeyDomain
         template.hasFolders = true
         template.peerListener = node.listenPort.map { local($0, node.host) }
         template.https = (local(node.httpsPort ?? 0, node.host), "https/node.crt", "https/node.key")

@@ -66,7 +66,8 @@ struct DemoStartCommand: ParsableCommand {
         let folder = try makeFolder()
         guard let supervisor = try FileLock(folder.supervisorLock) else { throw running(folder) }
         try refuseRunning(folder)
-        let settings = try settings(folder)
+        var settings = try settings(folder)
+        settings.passkeyDomain = "localhost"
         let demo: DemoFile
         do {
             demo = try start(settings, folder)
@@ -74,7 +75,9 @@ struct DemoStartCommand: ParsableCommand {
             if settings.isTemporary { Files.remove(folder.path) }
             throw error
         }
-        Console.print(DemoText.text(demo, folder, merchant: settings.keys.merchant, program: CommandLine.arguments[0]))
+        Console.print(
+            DemoText.text(
+                demo, folder, merchant: settings.keys.merchant, program: CommandLine.arguments[0]))
         if detach {
             Console.print(
                 "It runs in the background: sunny demo stop --dir \(folder.path) ends it.")

@@ -78,7 +78,8 @@ struct AuditCommand: ParsableCommand {
         } catch {
             // An operator's folder may be read-only.
             guard head == nil else { throw error }
-            Console.complain("The last line is not kept for the next check: name a file with --head.")
+            Console.complain(
+                "The last line is not kept for the next check: name a file with --head.")
         }
         return nil
     }
@@ -102,7 +103,8 @@ struct AuditCommand: ParsableCommand {
         var table = TextTable("LINE", "AT", "WHO", "WHAT")
         for line in page.lines {
             if let request = line.request {
-                let name = line.member.map { "\($0) of \(line.merchant ?? "")" } ?? line.operator ?? ""
+                let name =
+                    line.member.map { "\($0) of \(line.merchant ?? "")" } ?? line.operator ?? ""
                 table.add("\(line.number)", line.at, name.isEmpty ? "(unnamed)" : name, request)
             } else {
                 let words = (line.result ?? "").split(whereSeparator: \.isNewline)

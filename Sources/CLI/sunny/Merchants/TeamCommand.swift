@@ -87,7 +87,8 @@ struct TeamInviteCommand: ParsableCommand {
         let origin = try origin()
         guard let merchant = MerchantID(member.merchant) else { return }
         let token = InvitationToken(of: merchant, random: SystemRandom())
-        let invited = try member.change("invite", [("role", role.rawValue), ("digest", token.digest)])
+        let invited = try member.change(
+            "invite", [("role", role.rawValue), ("digest", token.digest)])
         let link = token.url(at: origin)
         member.output.tell(
             Report(member: invited, invitationUrl: link),
@@ -128,7 +129,8 @@ struct TeamListCommand: ParsableCommand {
     func run() throws {
         let page: TeamPage = try node.page("team?" + PercentCoding.query([("merchant", merchant)]))
         if let problem = page.problem {
-            throw CommandFailure(.usage, problem, remedy: "sunny merchants list shows the merchants")
+            throw CommandFailure(
+                .usage, problem, remedy: "sunny merchants list shows the merchants")
         }
         var table = TextTable("E-MAIL", "NAME", "ROLE", "STATUS", "LAST SEEN")
         for one in page.members {

@@ -131,7 +131,8 @@ extension NodeService {
                     page: { await TeamPage(process.node, $0).map(JSON.line) },
                     change: { request in
                         await desk.change(AdminChange(request), .business) {
-                            await TeamPage.change(request.name, request.parameters, on: process.node)
+                            await TeamPage.change(
+                                request.name, request.parameters, on: process.node)
                         }
                     }),
                 "audit": .init(page: {

@@ -1,5 +1,5 @@
 import Cluster
-public import Payments
+import Payments
 public import Primitives
 import StateStore
 
@@ -31,7 +31,9 @@ extension OperatorRequest {
             sections.contains(where: { path.hasPrefix("POST /admin/\($0)/") })
         else { return nil }
         let prefix = "merchant="
-        return parts.last { $0.hasPrefix(prefix) }.flatMap { MerchantID($0.dropFirst(prefix.count)) }
+        return parts.last { $0.hasPrefix(prefix) }.flatMap {
+            MerchantID($0.dropFirst(prefix.count))
+        }
     }
 }
 
@@ -47,7 +49,8 @@ extension ShardGateway {
         case .acted(let action):
             return AuditPlace(merchant: action.merchant, request: line.number)
         case .concluded(let request, _, _):
-            guard case .auditPlace(var place)? = await replica.fetch(.auditPlace(request, in: group))
+            guard
+                case .auditPlace(var place)? = await replica.fetch(.auditPlace(request, in: group))
             else { return nil }
             place.result = line.number
             return place

@@ -68,7 +68,9 @@ extension ConsoleReport: BinaryCodable {
         let start = reader.offset
         switch try reader.readByte() {
         case 0: self = .totals(try reader.field())
-        case 1: self = .delivery(try reader.field(), feedEnd: try reader.field(), waiting: try reader.field())
+        case 1:
+            self = .delivery(
+                try reader.field(), feedEnd: try reader.field(), waiting: try reader.field())
         case 2: self = .changes(try reader.field(), hasMore: try reader.field())
         default: throw .invalid(what: "report for the console", offset: start)
         }

@@ -11,13 +11,18 @@ public final class MerchantActivity: Sendable {
         case minutes, requests, failures, deliveries
     }
 
-    private struct Recent {
+    private struct Recent: Sendable {
         var minutes: [TrafficMinute] = []
         var requests = Ring<LoggedRequest>()
         /// Apart, so that many good requests do not evict a rare error.
         var failures = Ring<LoggedRequest>()
         var deliveries = Ring<DeliveryAttempt>()
         var lastUse: UInt64 = 0
+
+        mutating func use(_ count: UInt64, _ body: (inout Recent) -> Void) {
+            lastUse = count
+            body(&self)
+        }
     }
 
     private let state = Mutex<(recent: [MerchantMode: Recent], useCount: UInt64)>(([:], 0))
@@ -47,18 +52,15 @@ public final class MerchantActivity: Sendable {
         change(owner) { $0.deliveries.append(attempt) }
     }
 
-    private func change(_ owner: MerchantMode, _ body: (inout Recent) -> Void) {
+    private func change(_ owner: MerchantMode, _ body: @Sendable (inout Recent) -> Void) {
         state.withLock { state in
             if state.recent.count >= Self.merchantCountMax, state.recent[owner] == nil {
                 let limit = state.recent.values.map(\.lastUse).sorted()[Self.merchantCountMax / 10]
                 state.recent = state.recent.filter { $0.value.lastUse >= limit }
             }
             state.useCount += 1
-            func use(_ recent: inout Recent, at count: UInt64) {
-                recent.lastUse = count
-                body(&recent)
-            }
-            use(&state.recent[owner, default: Recent()], at: state.useCount)
+            let count = state.useCount
+            state.recent[owner, default: Recent()].use(count, body)
         }
     }
 
@@ -87,7 +89,7 @@ public final class MerchantActivity: Sendable {
 }
 
 /// The last elements, in no order.
-private struct Ring<Element> {
+private struct Ring<Element: Sendable>: Sendable {
     private(set) var elements: [Element] = []
     private var next = 0
 

@@ -30,7 +30,9 @@ struct ConsoleCall: Sendable {
         guard text.isFitForLogs else {
             throw .invalid("The \(name) must be one line of text.", param: name)
         }
-        guard !CardNumber.appears(in: text) else { throw .cardNumber(in: "The \(name)", param: name) }
+        guard !CardNumber.appears(in: text) else {
+            throw .cardNumber(in: "The \(name)", param: name)
+        }
         return text
     }
 }

@@ -1,5 +1,5 @@
 import Gateway
-import Payments
+package import Payments
 
 extension APIError {
     static let signedOut = APIError(

@@ -80,7 +80,8 @@ extension ConsoleService {
         let found = await service.gather(
             isFailed ? .failures : .requests, LoggedRequest.self, user, call)
         let newest = found.lines.sorted { $0.line.at > $1.line.at }
-        return .console(list: newest.prefix(MerchantActivity.lineCountMax), more: found.writeCounts) {
+        return .console(list: newest.prefix(MerchantActivity.lineCountMax), more: found.writeCounts)
+        {
             writer, found in
             let (request, words) = (found.line, found.line.template.split(separator: " "))
             writer.member("id", request.id)
@@ -146,7 +147,8 @@ extension JSONWriter {
         member("approved", hours.reduce(0) { $0 &+ $1.approvedCount })
         member("declined", hours.reduce(0) { $0 &+ $1.declinedCount })
         let volumes = Dictionary(
-            hours.flatMap(\.volumes).map { ($0.currency.code, $0.minorUnits) }, uniquingKeysWith: &+)
+            hours.flatMap(\.volumes).map { ($0.currency.code, $0.minorUnits) }, uniquingKeysWith: &+
+        )
         object("volume") { writer in
             for (code, amount) in volumes.sorted(by: <) { writer.member(code, amount) }
         }

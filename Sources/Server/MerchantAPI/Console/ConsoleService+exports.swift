@@ -141,7 +141,8 @@ extension CSVWriter {
                 [payment.shownAmount, payment.amountReceived, payment.amountRefunded],
                 terms.amount.currency)
             csv.texts(
-                payment.status.name.word, method.map { "\($0.card.brand.name) \($0.card.lastFour)" },
+                payment.status.name.word,
+                method.map { "\($0.card.brand.name) \($0.card.lastFour)" },
                 terms.details.customer?.description, terms.receiptEmail ?? method?.billing.email,
                 terms.description)
             csv.metadata(terms.metadata)

@@ -35,7 +35,8 @@ struct SessionCookie: Sendable {
         let agent = (call.request.header("user-agent") ?? "").utf8.prefix(200)
         let shown = String(decoding: agent.filter { (0x20..<0x7F).contains($0) }, as: UTF8.self)
         return ConsoleSession(
-            digest: digest, address: call.address, agent: CardNumber.appears(in: shown) ? "" : shown)
+            digest: digest, address: call.address, agent: CardNumber.appears(in: shown) ? "" : shown
+        )
     }
 
     func header(_ call: ConsoleCall) -> (name: String, value: String) {
@@ -180,7 +181,7 @@ extension ConsoleService {
     // MARK: A member's own credentials
 
     private func change(
-        _ own: AccessChange, of user: SignedIn, as name: String, _ text: String = "",
+        _ own: AccessChange, of user: SignedIn, as name: String, _ text: String,
         _ call: ConsoleCall
     ) async throws(APIError) {
         try call.parameters.finish()
@@ -230,7 +231,8 @@ extension ConsoleService {
     ) async throws(APIError) -> APIResponse {
         let codes = RecoveryCodes(from: service.random)
         try await service.change(
-            .setRecoveryCodes(digests: codes.digests), of: user, as: "recovery_codes.update", call)
+            .setRecoveryCodes(digests: codes.digests), of: user, as: "recovery_codes.update",
+            "the old ones work no more", call)
         return .console { $0.texts("recovery_codes", codes.codes) }
     }
 }

@@ -46,7 +46,9 @@ extension ConsoleService {
             recoveryDigests: codes.digests, session: cookie.session(call))
         try await service.audited(invited, "team_member.join", nil, call) { () throws(APIError) in
             try await service.change(.join(invited.id, enrollment), of: invited.merchant, call)
-            return ((), "as \(invited.role.rawValue), with a \(hasPasskey ? "passkey" : "password")")
+            return (
+                (), "as \(invited.role.rawValue), with a \(hasPasskey ? "passkey" : "password")"
+            )
         }
         return .console(
             Answer { $0.texts("recovery_codes", codes.codes) }, more: [cookie.header(call)])

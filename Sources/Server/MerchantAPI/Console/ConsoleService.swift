@@ -140,7 +140,8 @@ package actor ConsoleService {
 
     // MARK: The merchants' API
 
-    private func forward(_ route: Route, _ call: ConsoleCall) async throws(APIError) -> APIResponse {
+    private func forward(_ route: Route, _ call: ConsoleCall) async throws(APIError) -> APIResponse
+    {
         let user = try await authorize(call, ConsoleRoute.permission(for: route.endpoint))
         let request = try await apiRequest(call, as: user)
         guard request.method != "GET" else { return await api.respond(to: request).notSniffed }

@@ -104,8 +104,9 @@ extension ConsoleService {
         else { return nil }
         let head = Array(response.challenge.prefix(24))
         var reader = ByteReader(head)
-        guard let written: UInt64 = try? reader.readFixed(),
-            areEqualSecrets(try await seal(ofChallenge: head, call), response.challenge.dropFirst(24))
+        guard let written = try? reader.readFixed(UInt64.self),
+            areEqualSecrets(
+                try await seal(ofChallenge: head, call), response.challenge.dropFirst(24))
         else { return nil }
         let time = Int64(clamping: written)
         guard abs(now.milliseconds - time) < Self.challengeLifetime else { return nil }
@@ -113,7 +114,8 @@ extension ConsoleService {
     }
 
     func newPasskey(_ call: inout ConsoleCall) async throws(APIError) -> Passkey {
-        let name = call.parameters.has("passkey[name]") ? try call.label("passkey[name]") : "Passkey"
+        let name =
+            call.parameters.has("passkey[name]") ? try call.label("passkey[name]") : "Passkey"
         let key = try call.parameters.binary("passkey[public_key]")
         guard let (response, _) = try await passkeyResponse("webauthn.create", &call),
             key.count <= 1024, PasskeyVerifier.knows(key)

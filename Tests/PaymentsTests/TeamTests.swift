@@ -1,0 +1,137 @@
+import Payments
+import Primitives
+import Testing
+
+@Suite("A merchant's team")
+struct TeamTests {
+    /// A team as its shard keeps it, with a clock.
+    private struct Team {
+        var members: [TeamMember] = []
+        var now = Samples.at
+        private var count: UInt64 = 0
+
+        @discardableResult
+        mutating func run(_ command: TeamCommand) throws -> TeamMember {
+            count += 1
+            let next = try command.decide(
+                on: members, of: Fixture.merchant,
+                newID: TeamMemberID(stem: AuditLine.stem(of: count)), now: now)
+            #expect(try TeamCommand(encoded: command.encoded) == command)
+            #expect(try TeamMember(encoded: next.encoded) == next)
+            #expect(next.version == (members.first { $0.id == next.id }?.version ?? 0) + 1)
+            members = members.filter { $0.id != next.id } + (next.state == .removed ? [] : [next])
+            return next
+        }
+
+        mutating func refusal(of command: TeamCommand) -> TeamRefusal? {
+            do { try run(command) } catch { return error as? TeamRefusal }
+            return nil
+        }
+
+        mutating func add(_ role: TeamRole) throws -> TeamMemberID {
+            let id = try run(.invite(email: "\(count)@shop", role, digest: "link", by: nil)).id
+            return try run(.join(id, enrollment("link"))).id
+        }
+
+        mutating func pass(minutes: Int64) { now = now.advanced(byMilliseconds: minutes * 60_000) }
+
+        func isSignedIn(_ id: TeamMemberID, _ session: String) -> Bool {
+            members.first { $0.id == id }?.access?.session(session, at: now) != nil
+        }
+    }
+
+    private static func session(_ digest: String) -> ConsoleSession {
+        ConsoleSession(digest: digest, address: "192.0.2.1", agent: "browser")
+    }
+
+    private static func enrollment(_ digest: String) -> TeamEnrollment {
+        TeamEnrollment(
+            invitationDigest: digest, name: "Ada",
+            credential: .password(TeamPassword(hash: "hash", totpSecret: "secret", step: 10)),
+            recoveryDigests: ["one", "two"], session: session("first"))
+    }
+
+    private func signIn(_ id: TeamMemberID, _ proof: SignInProof, _ session: String = "next")
+        -> TeamCommand
+    {
+        .own(id, .signIn(proof, Self.session(session)))
+    }
+
+    private var team = Team()
+
+    @Test("an invitation works once, for a week")
+    mutating func invitation() throws {
+        let id = try team.run(.invite(email: "a@shop", .viewer, digest: "old", by: nil)).id
+        team.pass(minutes: 7 * 24 * 60)
+        #expect(team.refusal(of: .join(id, Self.enrollment("old"))) == .wrongProof)
+        #expect(try team.run(.invite(email: "a@shop", .admin, digest: "new", by: nil)).id == id)
+        #expect(team.refusal(of: .join(id, Self.enrollment("old"))) == .wrongProof)
+        #expect(try team.run(.join(id, Self.enrollment("new"))).role == .admin)
+        #expect(team.refusal(of: .join(id, Self.enrollment("new"))) == .wrongProof)
+        let again = TeamCommand.invite(email: "a@shop", .owner, digest: "third", by: nil)
+        #expect(team.refusal(of: again) == .emailIsTaken)
+    }
+
+    @Test("a session ends after half an hour without use, and after twelve hours with it")
+    mutating func sessions() throws {
+        let id = try team.add(.viewer)
+        try team.run(signIn(id, .code(step: 11), "busy"))
+        for turn in 1..<36 {
+            team.pass(minutes: 20)
+            let access = try team.run(.own(id, .touch(session: "busy"))).access
+            #expect(team.isSignedIn(id, "first") == (turn == 1))
+            #expect(access?.session("busy", at: team.now)?.isFresh(at: team.now) == false)
+        }
+        team.pass(minutes: 20)
+        #expect(!team.isSignedIn(id, "busy"))
+        #expect(team.refusal(of: .own(id, .touch(session: "busy"))) == .wrongProof)
+    }
+
+    @Test("a further session ends the oldest")
+    mutating func sessionCount() throws {
+        let id = try team.add(.viewer)
+        for step in 1...Int64(TeamAccess.sessionCountMax) {
+            #expect(team.isSignedIn(id, "first"))
+            try team.run(signIn(id, .code(step: 10 + step), "\(step)"))
+        }
+        #expect(!team.isSignedIn(id, "first") && team.isSignedIn(id, "1"))
+    }
+
+    @Test("a thief of the password gets some 500 guesses a year, and learns nothing while locked")
+    mutating func guesses() throws {
+        let id = try team.add(.owner)
+        var count = 0
+        for _ in 0..<365 * 4 {
+            while team.refusal(of: .own(id, .wrongCode)) == nil { count += 1 }
+            #expect(team.refusal(of: signIn(id, .code(step: 11))) == .locked)
+            team.pass(minutes: 6 * 60)
+        }
+        #expect((480...540).contains(count))
+        try team.run(signIn(id, .recoveryCode(digest: "two")))
+        #expect(team.refusal(of: signIn(id, .recoveryCode(digest: "two"))) == .wrongProof)
+    }
+
+    @Test("a passkey that is added again still knows the challenges that it has answered")
+    mutating func passkeys() throws {
+        let id = try team.add(.owner)
+        let key = Passkey(id: "key", publicKey: "der", name: "phone", counter: 0, created: team.now)
+        let answer = signIn(id, .passkey(id: "key", challenge: team.now, counter: 0))
+        for refusal in [nil, TeamRefusal.wrongProof] {
+            try team.run(.own(id, .add(.passkey(key), session: "first")))
+            #expect(team.refusal(of: answer) == refusal)
+        }
+        try team.run(.own(id, .removePasskey(id: "key")))
+        #expect(team.refusal(of: .own(id, .removePasskey(id: "key"))) == .noSuchPasskey)
+    }
+
+    @Test("two owners who remove each other leave one")
+    mutating func owners() throws {
+        let (first, second) = (try team.add(.owner), try team.add(.owner))
+        try team.run(.remove(second, by: first))
+        #expect(team.refusal(of: .remove(first, by: second)) == .notAllowed)
+        try team.run(.invite(email: "late@shop", .owner, digest: "link", by: first))
+        #expect(team.refusal(of: .remove(first, by: first)) == .lastOwner)
+        #expect(team.refusal(of: .setRole(first, .admin, by: first)) == .lastOwner)
+        #expect(team.refusal(of: .remove(first, by: nil)) == nil)
+    }
+}
