@@ -23,7 +23,16 @@ struct MerchantTeamCommand: ParsableCommand {
         ])
 }
 
-extension TeamRole: ExpressibleByArgument {}
+struct RoleArgument: ExpressibleByArgument {
+    static let allValueStrings = TeamRole.allCases.map(\.rawValue)
+
+    let name: String
+
+    init?(argument: String) {
+        guard Self.allValueStrings.contains(argument) else { return nil }
+        name = argument
+    }
+}
 
 /// A member of a merchant's team.
 struct TeamMemberArguments: ParsableArguments {
@@ -73,7 +82,7 @@ struct TeamInviteCommand: ParsableCommand {
     @OptionGroup var member: TeamMemberArguments
 
     @Option(help: "What the person may do.")
-    var role: TeamRole
+    var role: RoleArgument
 
     @Option(help: "Where browsers reach the gateway. [default: the asked node's url]")
     var url: String?
@@ -88,7 +97,7 @@ struct TeamInviteCommand: ParsableCommand {
         guard let merchant = MerchantID(member.merchant) else { return }
         let token = InvitationToken(of: merchant, random: SystemRandom())
         let invited = try member.change(
-            "invite", [("role", role.rawValue), ("digest", token.digest)])
+            "invite", [("role", role.name), ("digest", token.digest)])
         let link = token.url(at: origin)
         member.output.tell(
             Report(member: invited, invitationUrl: link),
@@ -151,10 +160,10 @@ struct TeamUpdateCommand: ParsableCommand {
     @OptionGroup var member: TeamMemberArguments
 
     @Option(help: "What the person may do.")
-    var role: TeamRole
+    var role: RoleArgument
 
     func run() throws {
-        let changed = try member.change("update", [("role", role.rawValue)])
+        let changed = try member.change("update", [("role", role.name)])
         member.output.tell(changed, "\(changed.email) is \(changed.role) now")
     }
 }

@@ -2,7 +2,7 @@ import Gateway
 import Payments
 import Primitives
 
-/// The secret of a session: the 17 characters of its merchant and of its member, and 32 random ones.
+/// The secret of a session: the 17 characters of its merchant and of its member, and 32 more.
 struct SessionCookie: Sendable {
     let merchant: MerchantID
     let member: TeamMemberID
