@@ -56,7 +56,7 @@ package enum ClusterChange {
         }
     }
 
-    private static func answer(
+    static func answer(
         _ reply: TopologyReply, to command: TopologyCommand
     ) -> (status: Int, text: String) {
         switch reply {
@@ -75,7 +75,7 @@ package enum ClusterChange {
         }
     }
 
-    private static func answer(
+    static func answer(
         _ outcome: TransferOutcome, shard: Int, name: String
     ) -> (status: Int, text: String) {
         switch outcome {

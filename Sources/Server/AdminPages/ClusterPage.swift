@@ -70,6 +70,8 @@ package struct ClusterPage: Codable, Sendable {
         /// How many entries of its log the other nodes' disks do not have, by name; left out where
         /// this node does not lead.
         package let lags: [String: UInt64]?
+        /// The region where its leader should be; left out where there is none.
+        package let home: String?
     }
 
     /// The group that owns a region's links to acquirers.
@@ -174,7 +176,8 @@ package struct ClusterPage: Codable, Sendable {
                 isServing: shard.isServing, holdsLease: shard.holdsLease,
                 recoversThrough: shard.recoversThrough,
                 blockedBy: shard.blockers.map { known[$0]?.name ?? "\($0)" },
-                isBehind: shard.isBehind, lags: Self.lags(of: shard, known))
+                isBehind: shard.isBehind, lags: Self.lags(of: shard, known),
+                home: topology.rule(of: shard.group)?.home)
         }
         linkShards = status.linkShards.map { Self.linkShard($0.region, $0.status, topology) }
         flags = ClusterFlag.allCases.map { flag in

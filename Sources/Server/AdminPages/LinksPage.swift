@@ -60,9 +60,9 @@ extension LinksPage.Link {
 
 /// The request of a POST below `/admin/links`.
 package struct LinkRequest {
-    private let command: LinkCommand
+    let command: LinkCommand
     /// Nil for every region.
-    private let region: String?
+    let region: String?
 
     package init?(_ name: String, _ parameters: [String: String]) {
         guard let link = parameters["link"] else { return nil }

@@ -26,7 +26,7 @@ package enum TopologyText {
     }
 
     /// Such as `shards 0, 2 and the links of eu`.
-    private static func list(_ groups: [GroupID], _ topology: Topology) -> String {
+    static func list(_ groups: [GroupID], _ topology: Topology) -> String {
         let shards = groups.compactMap { topology.shardNumber($0) }.map(String.init)
         let regions = groups.compactMap { topology.linkShard($0)?.region }
         var parts: [String] = []

@@ -114,6 +114,7 @@ extension NodeService {
                                 request.parameters, request.body, on: process.node)
                         }
                     }),
+                "plan": .init(page: { JSON.line(await PlanPage(process.node, $0)) }),
                 "peer": .init(page: {
                     await process.node.pages.page($0["page"] ?? "", of: $0["node"] ?? "")
                 }),
