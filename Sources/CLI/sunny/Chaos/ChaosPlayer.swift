@@ -16,6 +16,8 @@ struct ChaosPlayer: Sendable {
     var isTraced = false
     var oldRelease: String?
     var metricsFile: String?
+    /// Also where no person waits.
+    var showsProgress = false
 
     private typealias Progress = @Sendable (Duration, String) -> Void
 
@@ -34,9 +36,11 @@ struct ChaosPlayer: Sendable {
         try scenarios.forEach(check)
         if backend != .simulated { try prepareProcess() }
         if let foreign { output.tellProgress(foreign.legend) }
-        let isLive = scenarios.count == 1 && output.format == .text
+        let isLive =
+            scenarios.count == 1
+            && (showsProgress || output.format == .text && Console.isInteractive)
         let progress: Progress = { time, line in
-            if isLive { Console.progress("\(ChaosText.time(time))  \(line)") }
+            if isLive { Console.complain("\(ChaosText.time(time))  \(line)") }
         }
         let jobs = jobs ?? (backend == .simulated ? 2 : 1)
         let verdicts = try scenarios.mapSideBySide(jobs: jobs) { scenario -> ChaosVerdict? in

@@ -11,6 +11,11 @@ struct ChaosReportOption: ParsableArguments {
     @Option(help: "Write JUnit's XML to this file.", completion: .file(extensions: ["xml"]))
     var junit: String?
 
+    @Option(
+        help: "Write the verdicts as JSON to this file, for replay and for sunny console.",
+        completion: .file(extensions: ["json"]))
+    var json: String?
+
     @OptionGroup var output: OutputOption
 
     func report(_ verdicts: [ChaosVerdict]) throws {
@@ -21,6 +26,7 @@ struct ChaosReportOption: ParsableArguments {
             }
         }
         if let junit { try Files.write(ChaosVerdict.junit(verdicts), to: junit) }
+        if let json { try Files.write(JSON.text(verdicts) + "\n", to: json) }
         if output.format == .json { Console.print(JSON.text(verdicts)) }
         if verdicts.contains(where: { !$0.isPassed }) {
             throw ExitCode(ExitStatus.failed.rawValue)
@@ -73,6 +79,8 @@ struct ChaosRunCommand: ParsableCommand {
 
     @Flag(help: "Print every step of the simulated world. With one scenario only.")
     var trace = false
+    @Flag(help: "Print a line for each second also without a terminal. With one scenario only.")
+    var progress = false
     @Option(
         help: "Another sunny, which nodes 1, 3, 5 and 7 run. Real processes only.",
         completion: .file())
@@ -116,7 +124,7 @@ struct ChaosRunCommand: ParsableCommand {
         let player = ChaosPlayer(
             output: reports.output, backend: backend ?? (foreign == nil ? .simulated : .proxy),
             options: scenarios.arguments, foreign: foreign, isTraced: trace, oldRelease: oldRelease,
-            metricsFile: metrics)
+            metricsFile: metrics, showsProgress: progress)
         try reports.report(try player.play(all ? player.possible(of: wanted) : wanted, jobs: jobs))
     }
 }
