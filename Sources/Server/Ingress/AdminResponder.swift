@@ -150,7 +150,7 @@ struct AdminResponder: HTTPResponder {
         return .text(HTTPResponse.Status(code: status), text)
     }
 
-    private static func parameters(of request: Request) -> [String: String] {
+    static func parameters(of request: Request) -> [String: String] {
         var parameters: [String: String] = [:]
         for (name, value) in request.uri.queryParameters {
             parameters[String(name)] = String(value)

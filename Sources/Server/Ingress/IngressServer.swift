@@ -15,6 +15,8 @@ public enum IngressRole: Sendable {
     case administration(AdminEndpoint)
     /// Their health and metrics alone, for the bearer of a token where there is one.
     case monitoring(AdminEndpoint, token: [UInt8]?)
+    /// The operators' console.
+    case site(LocalSite)
 }
 
 /// One listener over Hummingbird: HTTP/1.1, and HTTP/2 where there is TLS. A graceful shutdown
@@ -73,6 +75,8 @@ public struct IngressServer: Service {
             try await run(
                 MonitoringResponder(admin: AdminResponder(endpoint: endpoint), token: token),
                 plainConfiguration)
+        case .site(let site):
+            try await run(LocalSiteResponder(site: site), plainConfiguration)
         }
     }
 

@@ -5,13 +5,13 @@ import Glibc
 enum ChildProcess {
     /// Its exit code, as a shell has it, and standard output; nil when it cannot be started. It is
     /// started by the calling thread, and so in that thread's network namespace.
-    static func run(_ program: String, _ arguments: [String], showsErrors: Bool = false) -> (
+    static func run(_ program: String, _ arguments: [String]) -> (
         code: Int32, output: String
     )? {
         var ends: [Int32] = [0, 0]
         guard sunny_open_pipe(&ends) == 0 else { return nil }
         defer { close(ends[0]) }
-        let pid = start(program, arguments, output: ends[1], showsErrors: showsErrors)
+        let pid = start(program, arguments, output: ends[1], showsErrors: false)
         close(ends[1])
         guard let pid else { return nil }
         var output: [UInt8] = []

@@ -13,24 +13,63 @@ struct OperatorFolder {
 
     let path: String
 
+    /// The folder that was named, in the command or by the environment, or that the demo made.
+    static func find(named: String?, demo: String?) -> OperatorFolder? {
+        if let named { return OperatorFolder(path: named) }
+        if let path = getenv("SUNNY_OPERATOR") {
+            return OperatorFolder(path: String(cString: path))
+        }
+        guard let demo else { return nil }
+        let folder = OperatorFolder(path: DemoFolder(path: demo).operatorFolder)
+        return Files.exists(folder.files.key) ? folder : nil
+    }
+
     var files: CredentialFiles {
         CredentialFiles(
             certificate: path + "/operator.crt", key: path + "/operator.key",
             authorities: path + "/authority.crt")
     }
+
+    /// The name in the certificate.
+    func name() throws(CommandFailure) -> String {
+        guard
+            let name = try use({ credentials throws(CredentialError) in
+                OperatorSignature.name(in: credentials.certificate)
+            })
+        else {
+            throw CommandFailure(
+                .badConfiguration, "the certificate is not that of an operator", at: path,
+                remedy: Self.remedy)
+        }
+        return name
+    }
+
+    /// The headers that say whose a request to the node of this page is.
+    func signature(
+        of target: String, for page: ClusterPage
+    ) throws(CommandFailure) -> [(name: String, value: String)] {
+        try use { credentials throws(CredentialError) in
+            try OperatorProof.headers(
+                for: target, cluster: page.cluster, node: page.node, credentials: credentials,
+                now: CivilClock.now, random: SystemRandom())
+        }
+    }
+
+    /// The key is in memory only meanwhile.
+    private func use<Value>(
+        _ body: (NodeCredentials) throws(CredentialError) -> Value
+    ) throws(CommandFailure) -> Value {
+        do throws(CredentialError) {
+            return try body(NodeCredentials(files))
+        } catch {
+            let (what, remedy) = NodeCertificate.explain(error, files)
+            throw CommandFailure(.badConfiguration, what, at: path, remedy: remedy)
+        }
+    }
 }
 
 extension AdminOption {
-    /// The folder that was named, in the command or by the environment, or that the demo made.
-    private var credentials: OperatorFolder? {
-        if let operatorFolder { return OperatorFolder(path: operatorFolder) }
-        if let path = getenv("SUNNY_OPERATOR") {
-            return OperatorFolder(path: String(cString: path))
-        }
-        guard let dir else { return nil }
-        let folder = OperatorFolder(path: DemoFolder(path: dir).operatorFolder)
-        return Files.exists(folder.files.key) ? folder : nil
-    }
+    private var credentials: OperatorFolder? { .find(named: operatorFolder, demo: dir) }
 
     var operatorFolderPath: String? { credentials?.path }
 
@@ -42,15 +81,6 @@ extension AdminOption {
         of target: String
     ) throws(CommandFailure) -> [(name: String, value: String)] {
         guard let folder = credentials else { return [] }
-        let page = try page()
-        do throws(CredentialError) {
-            return try OperatorProof.headers(
-                for: target, cluster: page.cluster, node: page.node,
-                credentials: NodeCredentials(folder.files), now: CivilClock.now,
-                random: SystemRandom())
-        } catch {
-            let (what, remedy) = NodeCertificate.explain(error, folder.files)
-            throw CommandFailure(.badConfiguration, what, at: folder.path, remedy: remedy)
-        }
+        return try folder.signature(of: target, for: page())
     }
 }

@@ -15,42 +15,6 @@ struct TopCommand: ParsableCommand {
     @OptionGroup var output: OutputOption
     @OptionGroup var watching: WatchOption
 
-    private struct Load: Encodable {
-        let isReady: Bool
-        let shardsLed: Int
-        let requestsPerSecond: Int
-        let errorsPerSecond: Int
-        let p99Milliseconds: Double
-        let inFlight: Int
-        let cpuPercent: Int
-        let memoryBytes: Int
-        let diskFreeBytes: Int
-
-        init(_ now: Vitals, since before: Vitals, seconds: Double) {
-            let growth = now.since(before)
-            func rate(_ count: Double) -> Int { Int((count / seconds).rounded(.up)) }
-            isReady = now.sum("sunny_ready") > 0
-            shardsLed = Int(now.sum("sunny_shards_led"))
-            requestsPerSecond = rate(Double(growth.requestCount))
-            errorsPerSecond = rate(Double(growth.errorCount))
-            p99Milliseconds = growth.p99Milliseconds
-            inFlight = Int(now.sum("sunny_api_requests_in_flight"))
-            cpuPercent = rate(100 * growth.sum("process_cpu_seconds_total"))
-            memoryBytes = Int(now.sum("process_resident_memory_bytes"))
-            diskFreeBytes = Int(now.sum("sunny_disk_free_bytes"))
-        }
-
-        var cells: [String] {
-            [
-                isReady ? "yes" : "no", "\(shardsLed)", "\(requestsPerSecond)",
-                "\(errorsPerSecond)",
-                p99Milliseconds == 0 ? "-" : "<\(Int(p99Milliseconds.rounded(.up))) ms",
-                "\(inFlight)", "\(cpuPercent) %", ByteProgress.text(memoryBytes),
-                ByteProgress.text(diskFreeBytes),
-            ]
-        }
-    }
-
     func run() throws {
         var cluster = try node.page()
         var (before, begun) = (node.vitals(of: cluster), ContinuousClock.now)
@@ -60,13 +24,13 @@ struct TopCommand: ParsableCommand {
             let (now, seconds) = (
                 node.vitals(of: cluster), (ContinuousClock.now - begun) / .seconds(1)
             )
-            var loads: [String: Load] = [:]
+            var loads: [String: NodeLoad] = [:]
             var table = TextTable(
                 "NODE", "READY", "LEADS", "REQ/S", "5XX/S", "P99", "IN FLIGHT", "CPU", "MEMORY",
                 "DISK FREE")
             for name in cluster.members.map(\.name) {
                 loads[name] = now[name].map {
-                    Load($0, since: before[name] ?? $0, seconds: seconds)
+                    NodeLoad($0, since: before[name] ?? $0, seconds: seconds)
                 }
                 table.add(
                     row: [name]
@@ -76,5 +40,17 @@ struct TopCommand: ParsableCommand {
             output.tell(loads, table.text)
             (before, begun) = (now, .now)
         } while watching.watch
+    }
+}
+
+extension NodeLoad {
+    fileprivate var cells: [String] {
+        [
+            isReady ? "yes" : "no", "\(shardsLed)", "\(requestsPerSecond)",
+            "\(errorsPerSecond)",
+            p99Milliseconds == 0 ? "-" : "<\(Int(p99Milliseconds.rounded(.up))) ms",
+            "\(inFlight)", "\(cpuPercent) %", ByteProgress.text(memoryBytes),
+            ByteProgress.text(diskFreeBytes),
+        ]
     }
 }

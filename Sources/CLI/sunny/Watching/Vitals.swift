@@ -7,21 +7,32 @@ struct Vitals {
 
     init() {}
 
-    init(_ exposition: [UInt8]) {
-        for line in String(decoding: exposition, as: UTF8.self).split(separator: "\n")
-        where line.first != "#" {
-            guard let space = line.lastIndex(of: " ") else { continue }
-            values[String(line[..<space])] = Double(line[space...].dropFirst()).flatMap {
+    /// - Parameter names: the beginnings of the names to keep.
+    init(_ exposition: [UInt8], only names: [String] = [""]) {
+        let prefixes = names.map { Array($0.utf8) }
+        for line in exposition.split(separator: UInt8(ascii: "\n"))
+        where line.first != UInt8(ascii: "#") && prefixes.contains(where: { line.starts(with: $0) })
+        {
+            guard let space = line.lastIndex(of: UInt8(ascii: " ")) else { continue }
+            let value = Double(String(decoding: line[space...].dropFirst(), as: UTF8.self))
+            values[String(decoding: line[..<space], as: UTF8.self)] = value.flatMap {
                 $0.magnitude < 1e18 ? $0 : nil
             }
         }
     }
 
+    /// The value of a label of a metric with one series.
+    func label(_ label: String, of name: String) -> String? {
+        let parts = values.keys.first { $0.hasPrefix(name + "{") }?
+            .split(separator: "\"", omittingEmptySubsequences: false)
+        return parts?.drop { !$0.hasSuffix(label + "=") }.dropFirst().first.map(String.init)
+    }
+
     /// The sum of a metric's series that have a label.
     func sum(_ name: String, _ label: String = "") -> Double {
         values.reduce(0) {
-            $1.key.prefix { $0 != "{" } == name && (label.isEmpty || $1.key.contains(label))
-                ? $0 + $1.value : $0
+            $1.key.utf8.prefix { $0 != UInt8(ascii: "{") }.elementsEqual(name.utf8)
+                && (label.isEmpty || $1.key.contains(label)) ? $0 + $1.value : $0
         }
     }
 
@@ -61,7 +72,7 @@ extension AdminOption {
                 member.link == .own
                 ? try? LocalHTTP.get("/metrics", from: address()).body
                 : page("metrics", of: member.name)
-            found[member.name] = text.map(Vitals.init)
+            found[member.name] = text.map { Vitals($0) }
         }
     }
 }

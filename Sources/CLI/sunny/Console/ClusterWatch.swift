@@ -1,0 +1,225 @@
+import AdminPages
+import Environment
+import Foundation
+import Primitives
+import Settings
+import Synchronization
+
+// Reads the admin pages of all nodes while a viewer asks, and nothing otherwise. A node is read at
+// its own admin port if that was named and answers, or else by way of a node that reaches it. So
+// the map lasts while any named node does, and shows both sides of a partition.
+
+/// The cluster, as the console last read it.
+final class ClusterWatch: Sendable {
+    /// A node's page, and the admin port that gave it.
+    struct Source: Sendable {
+        let address: SocketAddress
+        let page: ClusterPage
+        let isDirect: Bool
+        let byteCount: Int
+    }
+
+    /// The answer to a viewer.
+    struct View: Encodable {
+        /// The last one that any node gave.
+        let map: ClusterMap?
+        let ageMilliseconds: Int64
+        /// Whether a named node answered the last time.
+        let isReached: Bool
+        let addresses: [String]
+        let links: [LinksPage.Region]?
+        let vitals: [NodeVitals]
+        /// When to ask again.
+        let pauseMilliseconds: Int64
+    }
+
+    struct NodeVitals: Encodable, Sendable {
+        let node: String
+        /// Nil until the second reading.
+        let load: NodeLoad?
+        let release: String?
+        let commit: String?
+    }
+
+    private struct State {
+        /// Of the first node that answered: a port may be another cluster's later.
+        var identity: String?
+        var map: (value: ClusterMap, at: ContinuousClock.Instant)?
+        var metrics: [String: (value: Vitals, at: ContinuousClock.Instant)] = [:]
+        var changedAt: ContinuousClock.Instant?
+    }
+
+    private let addresses: [SocketAddress]
+    private let state = Mutex(State())
+    private let sources = SharedReading<[Source]>()
+    private let links = SharedReading<LinksPage?>()
+    private let vitals = SharedReading<[NodeVitals]>()
+
+    /// Between two readings, at least.
+    private static let pauseMin = Duration.seconds(2)
+    /// The cost of a reading grows with its bytes, and so does the pause, up to a limit: a view of
+    /// a larger cluster is slower, and costs no more.
+    private static let bytesPerSecond = 8000
+    private static let pauseMax = Duration.seconds(20)
+    /// After a change an operator waits for its effect, which takes two rounds of balancing.
+    private static let hurry = (pause: Duration.milliseconds(500), time: Duration.seconds(12))
+    /// Metrics cost more than the other pages together, and change slowly.
+    private static let metricsPauseFactor = 5
+    /// A node that takes longer counts as silent. It may itself wait a second for a leader.
+    private static let timeoutSeconds = 3
+
+    init(_ addresses: [SocketAddress]) { self.addresses = addresses }
+
+    // MARK: Viewers
+
+    func view() -> View {
+        let usual = usualPause
+        let isHurried = state.withLock { $0.changedAt.map { .now - $0 < Self.hurry.time } ?? false }
+        let pause = isHurried ? usual / (Self.pauseMin / Self.hurry.pause) : usual
+        // A slow node delays no view: its answer is in the next one.
+        let isCold = sources.last.map { $0.age > usual * 3 } ?? true
+        let deadline = DispatchTime.now() + (isCold ? .seconds(5) : .milliseconds(400))
+        sources.refresh(olderThan: pause * 0.8) { self.readSources() }
+        sources.wait(until: deadline)
+        let found = sources.last?.value ?? []
+        links.refresh(olderThan: pause * 0.8) { self.readLinks(found) }
+        // Rates need two readings, and the second need not wait long.
+        let lacksRates = vitals.last?.value.contains { $0.load == nil } ?? true
+        let metricsPause = lacksRates ? usual : usual * Self.metricsPauseFactor
+        vitals.refresh(olderThan: metricsPause * 0.9) { self.readVitals(found) }
+        let soon = DispatchTime.now() + .milliseconds(200)
+        links.wait(until: soon)
+        vitals.wait(until: soon)
+        let (map, answering) = (state.withLock { $0.map }, found.map(\.page.node))
+        // The page of links is late when a region has lost its owner, as the node waits for one.
+        let regions = links.last?.value?.regions.filter { region in
+            map?.value.linkShards.contains { $0.region == region.region && $0.leader != nil }
+                == true
+        }
+        return View(
+            map: map?.value, ageMilliseconds: map.map { (.now - $0.at).wholeMilliseconds } ?? 0,
+            isReached: !found.isEmpty, addresses: addresses.map { "\($0)" },
+            links: regions,
+            vitals: (vitals.last?.value ?? []).filter { answering.contains($0.node) },
+            pauseMilliseconds: pause.wholeMilliseconds)
+    }
+
+    func noteChange() { state.withLock { $0.changedAt = .now } }
+
+    private var usualPause: Duration {
+        let byteCount = sources.last?.value.reduce(0) { $0 + $1.byteCount } ?? 0
+        return min(Self.pauseMax, max(Self.pauseMin, .seconds(byteCount) / Self.bytesPerSecond))
+    }
+
+    // MARK: Nodes
+
+    /// A named node that answers now.
+    func node() throws(CommandFailure) -> Source {
+        guard let source = Self.best(of: readNamed()) else {
+            throw CommandFailure(
+                .unavailable, "no node answers",
+                at: addresses.map { "\($0)" }.joined(separator: ", "),
+                remedy: "is a node running, and is this its admin port?")
+        }
+        return source
+    }
+
+    /// One on the side of a majority, if there is one.
+    private static func best(of sources: [Source]) -> Source? {
+        func reach(_ source: Source) -> (Int, Int) {
+            (
+                source.page.topologyLeader == nil ? 0 : 1,
+                source.page.members.count { $0.link != .down }
+            )
+        }
+        return sources.filter(\.isDirect).max { reach($0) < reach($1) }
+    }
+
+    private func readNamed() -> [Source] {
+        let found = Self.each(addresses) { Self.source("/admin/cluster", at: $0, isDirect: true) }
+        var names: Set<String> = []
+        return state.withLock { state in
+            found.filter { source in
+                let identity = source.page.id ?? source.page.cluster
+                state.identity = state.identity ?? identity
+                return identity == state.identity && names.insert(source.page.node).inserted
+            }
+        }
+    }
+
+    private func readSources() -> [Source] {
+        let named = readNamed()
+        var ways: [String: SocketAddress] = [:]
+        for source in named {
+            for member in source.page.members where member.link == .up {
+                ways[member.name] = source.address
+            }
+        }
+        for source in named { ways[source.page.node] = nil }
+        let found =
+            named
+            + Self.each(Array(ways)) { name, address in
+                Self.source(Self.peerPath("cluster", of: name), at: address, isDirect: false)
+            }
+        if let map = ClusterMap(found.map(\.page)) { state.withLock { $0.map = (map, .now) } }
+        return found
+    }
+
+    private func readLinks(_ sources: [Source]) -> LinksPage? {
+        // A node waits three seconds for the links' owners.
+        Self.best(of: sources).flatMap { Self.get("/admin/links", at: $0.address, seconds: 5) }
+            .flatMap { JSON.decode(LinksPage.self, $0) }
+    }
+
+    private func readVitals(_ sources: [Source]) -> [NodeVitals] {
+        let found = Self.each(sources) { source -> (String, Vitals, ContinuousClock.Instant)? in
+            let name = source.page.node
+            let path = source.isDirect ? "/metrics" : Self.peerPath("metrics", of: name)
+            return Self.get(path, at: source.address).map {
+                (name, Vitals($0, only: NodeLoad.metrics + ["sunny_build_info"]), .now)
+            }
+        }
+        let earlier = state.withLock { state in
+            defer { state.metrics = found.reduce(into: [:]) { $0[$1.0] = ($1.1, $1.2) } }
+            return state.metrics
+        }
+        return found.map { name, now, at in
+            // A rate over the time in which no viewer asked would not be of the present.
+            let before = earlier[name].flatMap {
+                at - $0.at < usualPause * Self.metricsPauseFactor * 3 ? $0 : nil
+            }
+            return NodeVitals(
+                node: name,
+                load: before.map {
+                    NodeLoad(now, since: $0.value, seconds: max(0.001, (at - $0.at) / .seconds(1)))
+                }, release: now.label("version", of: "sunny_build_info"),
+                commit: now.label("commit", of: "sunny_build_info"))
+        }
+    }
+
+    private static func source(
+        _ path: String, at address: SocketAddress, isDirect: Bool
+    ) -> Source? {
+        guard let bytes = get(path, at: address), let page = JSON.decode(ClusterPage.self, bytes)
+        else { return nil }
+        return Source(address: address, page: page, isDirect: isDirect, byteCount: bytes.count)
+    }
+
+    private static func get(
+        _ path: String, at address: SocketAddress, seconds: Int = timeoutSeconds
+    ) -> [UInt8]? {
+        let answer = try? LocalHTTP.get(path, from: address, seconds: seconds)
+        return answer?.status == 200 ? answer?.body : nil
+    }
+
+    private static func peerPath(_ page: String, of node: String) -> String {
+        "/admin/peer?" + PercentCoding.query([("node", node), ("page", page)])
+    }
+
+    /// All at once, so that silent nodes cost one timeout together.
+    private static func each<Input: Sendable, Output: Sendable>(
+        _ inputs: [Input], _ read: @escaping @Sendable (Input) -> Output?
+    ) -> [Output] {
+        ((try? inputs.mapSideBySide(jobs: inputs.count, read)) ?? []).compactMap { $0 }
+    }
+}

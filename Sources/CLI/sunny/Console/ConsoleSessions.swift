@@ -1,0 +1,102 @@
+import Environment
+import Ingress
+import Primitives
+import Synchronization
+import Transport
+import Vault
+
+// Who may use the console.
+//
+//   printed code ── used once, within ten minutes ──▶ session ── signed out, or 12 hours ──▶ ended
+//
+// A session is two secrets, and a request needs both. The cookie is hidden from scripts, but
+// browsers send it to every port of the loopback, also to other users' servers. The proof is in
+// the page's storage, which no other port can read, and goes in a header, which no other site can
+// make a browser send.
+
+/// The codes and sessions of one console. They end with its process.
+final class ConsoleSessions: Sendable {
+    /// The digest of a session's secrets.
+    typealias ID = [UInt8]
+
+    private struct State {
+        var address: SocketAddress?
+        /// By their digests, so that the time of a search tells nothing; with their ends.
+        var codes: [[UInt8]: ContinuousClock.Instant] = [:]
+        var sessions: [ID: ContinuousClock.Instant] = [:]
+    }
+
+    private let state = Mutex(State())
+
+    static let proofHeader = "Sunny-Console-Proof"
+    private static let codeLife = Duration.seconds(600)
+    /// A shift.
+    private static let sessionLife = Duration.seconds(12 * 3600)
+    /// Of codes, and of sessions: more browsers than a person has. The oldest one ends first.
+    private static let countMax = 32
+
+    /// 190 bits.
+    static func secret() -> String { Base62.random(32, from: SystemRandom()) }
+
+    func listen(at address: SocketAddress) { state.withLock { $0.address = address } }
+
+    /// An address that signs one browser in; nil before the console listens. The code is in the
+    /// fragment, which programs that fetch links for a preview do not send.
+    func invite() -> String? {
+        let code = Self.secret()
+        return state.withLock { state in
+            Self.add(Self.digest(code), for: Self.codeLife, to: &state.codes)
+            return state.address.map { "http://\($0)/#code=\(code)" }
+        }
+    }
+
+    /// The value of `Set-Cookie` and the proof; nil for a code that is unknown, used or old.
+    func signIn(code: String) -> (cookie: String, proof: String)? {
+        let (cookie, proof) = (Self.secret(), Self.secret())
+        let isAdmitted = state.withLock { state in
+            guard let end = state.codes.removeValue(forKey: Self.digest(code)), .now < end else {
+                return false
+            }
+            Self.add(Self.digest("\(cookie) \(proof)"), for: Self.sessionLife, to: &state.sessions)
+            return true
+        }
+        return isAdmitted ? (setCookie(cookie, life: Self.sessionLife), proof) : nil
+    }
+
+    func session(of request: LocalSite.Request) -> ID? {
+        guard let proof = request.header(Self.proofHeader) else { return nil }
+        let prefix = cookieName + "="
+        // Another port's server may have set a second cookie of the name.
+        let ids = (request.header("Cookie") ?? "").split { $0 == ";" || $0 == " " }
+            .filter { $0.hasPrefix(prefix) }
+            .map { Self.digest("\($0.dropFirst(prefix.count)) \(proof)") }
+        return state.withLock { state in
+            ids.first { id in state.sessions[id].map { .now < $0 } ?? false }
+        }
+    }
+
+    /// Returns the value of `Set-Cookie`.
+    func signOut(_ id: ID) -> String {
+        state.withLock { $0.sessions[id] = nil }
+        return setCookie("", life: .zero)
+    }
+
+    /// With the port, so that the consoles of two clusters do not sign each other out.
+    private var cookieName: String { "sunny_console_\(state.withLock { $0.address?.port ?? 0 })" }
+
+    private func setCookie(_ value: String, life: Duration) -> String {
+        "\(cookieName)=\(value); Path=/api; Max-Age=\(life.components.seconds); HttpOnly; "
+            + "SameSite=Strict"
+    }
+
+    private static func digest(_ text: String) -> [UInt8] { sha256Digest(of: Array(text.utf8)) }
+
+    private static func add(
+        _ key: [UInt8], for life: Duration, to table: inout [[UInt8]: ContinuousClock.Instant]
+    ) {
+        if table.count >= countMax, let oldest = table.min(by: { $0.value < $1.value }) {
+            table[oldest.key] = nil
+        }
+        table[key] = .now + life
+    }
+}

@@ -1,0 +1,123 @@
+import { useMemo, useState } from "react";
+import {
+  Card, Empty, formatDuration, Link, Loaded, NavigationGroup, Notice, Page, Polled, Shell, usePath,
+} from "../design";
+import { signOut } from "./api";
+import { ChangeDialog } from "./ChangeDialog";
+import { LinksPage } from "./LinksPage";
+import { LogPage } from "./LogPage";
+import { MapPage } from "./MapPage";
+import { NodePage, NodesPage } from "./NodesPage";
+import { ConsoleContext } from "./parts";
+import { ReportPage, ReportsPage } from "./ReportsPage";
+import { ScenarioPage, ScenariosPage } from "./ScenariosPage";
+import { ShardsPage } from "./ShardsPage";
+import { Change, Cluster, Identity, View } from "./types";
+import { History, useCluster } from "./useCluster";
+
+const NAVIGATION: NavigationGroup[] = [
+  {
+    items: [
+      { to: "/", label: "Map", key: "m" },
+      { to: "/nodes", label: "Nodes", key: "n" },
+      { to: "/shards", label: "Shards", key: "s" },
+      { to: "/links", label: "Acquirer links", key: "a" },
+      { to: "/log", label: "Operators’ log", key: "l" },
+    ],
+  },
+  {
+    title: "Chaos",
+    items: [
+      { to: "/scenarios", label: "Scenarios", key: "c" },
+      { to: "/reports", label: "Reports", key: "r" },
+    ],
+  },
+];
+
+type LivePage = (props: { cluster: Cluster; history: History }) => JSX.Element;
+
+const LIVE_PAGES: Record<string, LivePage> = {
+  "/": MapPage,
+  "/nodes": NodesPage,
+  "/nodes/one": NodePage,
+  "/shards": ShardsPage,
+  "/links": LinksPage,
+};
+
+const OTHER_PAGES: Record<string, () => JSX.Element> = {
+  "/log": LogPage,
+  "/scenarios": ScenariosPage,
+  "/scenarios/one": ScenarioPage,
+  "/reports": ReportsPage,
+  "/reports/one": ReportPage,
+};
+
+function NoPage(): JSX.Element {
+  return (
+    <Page title="No such page">
+      <Card><Empty title="Nothing is here" action={<Link to="/">Go to the map</Link>} /></Card>
+    </Page>
+  );
+}
+
+const age = (view: View): string => formatDuration(Math.ceil(view.age_milliseconds / 1000) * 1000);
+
+/** Keeps the last map in sight when no node answers, and says that it is old. */
+function Live(props: { page: LivePage; view: Polled<View>; history: History }): JSX.Element {
+  const show = (view: View): JSX.Element => (
+    <>
+      {!view.is_reached && (
+        <Notice tone="bad">
+          <strong>No node answers</strong> at {view.addresses.join(", ")}.{" "}
+          {view.map && `This is how it was ${age(view)} ago. `}
+          Start one of them, or name more nodes: <code>sunny console --admin …</code>
+        </Notice>
+      )}
+      {view.map && (
+        <div className={view.is_reached && !props.view.error ? undefined : "outdated"}>
+          <props.page cluster={{ ...view, map: view.map }} history={props.history} />
+        </div>
+      )}
+    </>
+  );
+  return <div className="stack"><Loaded from={props.view}>{show}</Loaded></div>;
+}
+
+function Foot({ identity }: { identity: Identity }): JSX.Element {
+  return (
+    <>
+      {identity.operator && <p>Signing as <strong>{identity.operator}</strong></p>}
+      {identity.is_read_only && <p>Read only</p>}
+      {!identity.operator && !identity.is_read_only && (
+        <p>To make changes, start the console with <code>--operator</code>.</p>
+      )}
+      <button type="button" className="side-action" onClick={() => signOut().catch(() => 0)}>
+        Sign out
+      </button>
+    </>
+  );
+}
+
+export function App({ identity }: { identity: Identity }): JSX.Element {
+  const path = usePath();
+  const { view, history } = useCluster();
+  const [change, propose] = useState<Change>();
+  const context = useMemo(() => ({ identity, propose }), [identity]);
+  const live = LIVE_PAGES[path];
+  const Other = OTHER_PAGES[path] ?? NoPage;
+  return (
+    <ConsoleContext.Provider value={context}>
+      <Shell name={identity.cluster} navigation={NAVIGATION} foot={<Foot identity={identity} />}>
+        {live ? <Live page={live} view={view} history={history} /> : <Other />}
+        {change && (
+          <ChangeDialog
+            change={change}
+            map={view.data?.map}
+            onSent={view.reload}
+            onClose={() => propose(undefined)}
+          />
+        )}
+      </Shell>
+    </ConsoleContext.Provider>
+  );
+}

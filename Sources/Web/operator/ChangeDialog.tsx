@@ -1,0 +1,137 @@
+// A change in two steps: its plan, and then its outcome.
+import { useContext, useState } from "react";
+import {
+  asError, Button, Dialog, DialogActions, Failure, Loaded, Notice, Select, usePolling,
+} from "../design";
+import { post } from "./api";
+import { ConsoleContext } from "./parts";
+import { PlanView } from "./PlanView";
+import { Change, ClusterMap, Offer, Outcome } from "./types";
+import { sentence } from "./words";
+
+function describe(change: Change): { title: string; verb: string; lead: string; done: string } {
+  switch (change.kind) {
+    case "drain":
+      return {
+        title: `Drain ${change.node}`,
+        verb: "Drain",
+        lead: "It hands over what it leads, keeps its replicas, and still takes requests.",
+        done: `${change.node} is drained. Its leaders move within seconds.`,
+      };
+    case "undrain":
+      return {
+        title: `Undrain ${change.node}`,
+        verb: "Undrain",
+        lead: "It may lead again.",
+        done: `${change.node} may lead again.`,
+      };
+    case "transfer":
+      return {
+        title: `Transfer shard ${change.shard}`,
+        verb: "Transfer",
+        lead: "Requests in flight wait for the new leader. Nothing is lost.",
+        done: `${change.node} leads shard ${change.shard}.`,
+      };
+    case "drain_link":
+      return {
+        title: `Drain ${change.link} in ${change.region}`,
+        verb: "Drain",
+        lead: "It takes no new payments. Captures, refunds and reversals still go there.",
+        done: `${change.link} takes no new payments in ${change.region}.`,
+      };
+    case "undrain_link":
+      return {
+        title: `Undrain ${change.link} in ${change.region}`,
+        verb: "Undrain",
+        lead: "It may take new payments again.",
+        done: `${change.link} may take payments again in ${change.region}.`,
+      };
+  }
+}
+
+function Result({ outcome, done }: { outcome: Outcome; done: string }): JSX.Element {
+  const text = sentence(outcome.text);
+  switch (outcome.state) {
+    case "done":
+      return (
+        <>
+          <Notice tone="good">{done}</Notice>
+          {outcome.warning && <Notice tone="warn">{sentence(outcome.warning)}</Notice>}
+        </>
+      );
+    case "refused":
+      return <Notice tone="bad"><strong>Refused.</strong> {text}</Notice>;
+    case "unknown":
+      return (
+        <Notice tone="warn">
+          <strong>The outcome is not known.</strong> {text} Look at the map before you try again.
+        </Notice>
+      );
+    case "outdated":
+      return <Notice tone="warn">{text} Nothing was done. This is the plan now.</Notice>;
+  }
+}
+
+interface Props {
+  change: Change;
+  map: ClusterMap | undefined;
+  onSent: () => void;
+  onClose: () => void;
+}
+
+export function ChangeDialog({ change: first, map, onSent, onClose }: Props): JSX.Element {
+  const { operator } = useContext(ConsoleContext).identity;
+  const [change, setChange] = useState(first);
+  const [outcome, setOutcome] = useState<Outcome>();
+  const [error, setError] = useState<Error>();
+  const [isSending, setSending] = useState(false);
+  const planned = usePolling(JSON.stringify(change), () => post<Offer>("plan", change));
+  const { title, verb, lead, done } = describe(change);
+  const offer = outcome?.offer ?? planned.data;
+  const isOver = outcome !== undefined && outcome.state !== "outdated";
+
+  // After a failure the same ticket is sent again, which cannot make a second change.
+  const confirm = async (): Promise<void> => {
+    setSending(true);
+    setError(undefined);
+    await post<Outcome>("change", { ticket: offer?.ticket })
+      .then(setOutcome, (thrown) => setError(asError(thrown)));
+    setSending(false);
+    onSent();
+  };
+
+  const targets = change.kind === "transfer" && map?.shards[change.shard]?.replicas
+    .filter(({ node, state }) => state !== "leader" || node === change.node);
+  return (
+    <Dialog title={title} onClose={onClose}>
+      {!isOver && <p className="soft">{lead}</p>}
+      {!isOver && targets && change.kind === "transfer" && (
+        <Select
+          label="New leader"
+          options={targets.map(({ node }) => [node, node])}
+          value={change.node}
+          disabled={isSending}
+          onChange={({ target }) => {
+            setOutcome(undefined);
+            setChange({ ...change, node: target.value });
+          }}
+        />
+      )}
+      {outcome && <Result outcome={outcome} done={done} />}
+      {!isOver && <Loaded from={{ ...planned, data: offer }}>{PlanView}</Loaded>}
+      {error && <Failure error={error} />}
+      <DialogActions>
+        <p className="signer">{isOver ? "Signed" : "Will be signed and logged"} as {operator}</p>
+        {!isOver && <Button onClick={onClose}>Cancel</Button>}
+        <Button
+          kind="primary"
+          busy={!isOver && (isSending || !offer?.ticket)}
+          // The second click of a double one must not close the outcome unread.
+          onClick={isOver ? ({ detail }) => detail < 2 && onClose() : confirm}
+        >
+          {isOver ? "Close" : verb}
+        </Button>
+      </DialogActions>
+    </Dialog>
+  );
+}

@@ -1,0 +1,61 @@
+import { Card, Column, Empty, Notice, Page, Table } from "../design";
+import { allLinks, PlacedLink } from "./health";
+import { ChangeButton, NodeLink, StateBadge } from "./parts";
+import { Cluster } from "./types";
+import { breakerState, capital, linkState } from "./words";
+
+function Drain({ link: { name, region, standing } }: { link: PlacedLink }): JSX.Element {
+  const isOpen = standing === "open";
+  return (
+    <ChangeButton
+      change={{ kind: isOpen ? "drain_link" : "undrain_link", link: name, region }}
+      verb={isOpen ? "Drain" : "Undrain"}
+      object={`${name} in ${region}`}
+    />
+  );
+}
+
+const COLUMNS: Column<PlacedLink>[] = [
+  { title: "Link", cell: ({ name }) => <strong>{name}</strong> },
+  { title: "Region", cell: ({ region }) => region },
+  { title: "State", cell: (link) => <StateBadge state={linkState(link)} /> },
+  { title: "Mode", from: "tablet", cell: ({ mode }) => capital(mode) },
+  { title: "Owner", from: "tablet", cell: ({ owner }) => <NodeLink name={owner} /> },
+  { title: "Session", from: "tablet", cell: ({ session }) => capital(session) },
+  { title: "Breaker", from: "tablet", cell: ({ breaker }) => breakerState(breaker)[1] },
+  { title: "In flight", from: "tablet", end: true, cell: ({ in_flight }) => in_flight },
+  { title: "Change", untitled: true, end: true, cell: (link) => <Drain link={link} /> },
+];
+
+export function LinksPage({ cluster }: { cluster: Cluster }): JSX.Element {
+  const links = allLinks(cluster);
+  const unknown = cluster.map.link_shards.map(({ region }) => region)
+    .filter((name) => !links.some(({ region }) => region === name));
+  return (
+    <Page
+      title="Acquirer links"
+      lead={"A new payment takes the first link of its region and mode that is up. "
+        + "An open breaker keeps payments from a link that fails."}
+    >
+      {unknown.length > 0 && (
+        <Notice tone="warn">
+          The links of {unknown.join(", ")} are not known: an owner does not answer. Links get an
+          owner when a majority of their nodes runs.
+        </Notice>
+      )}
+      <Card>
+        <Table
+          label="Acquirer links"
+          columns={COLUMNS}
+          rows={links}
+          rowKey={({ region, name }) => `${region} ${name}`}
+          empty={
+            <Empty title="No links are known">
+              They are in the nodes’ files, and show here once their owner answers.
+            </Empty>
+          }
+        />
+      </Card>
+    </Page>
+  );
+}

@@ -1,0 +1,50 @@
+// Requests to `sunny console`. A session is a cookie and a proof: ConsoleSessions.swift says why.
+import { sentence } from "./words";
+
+const PROOF = "sunny.operator-proof";
+
+/** Sent to the window when the console knows the session no more. */
+export const SIGNED_OUT = "sunny-signed-out";
+
+export class Refusal extends Error {
+  constructor(readonly status: number, message: string) {
+    super(message);
+  }
+}
+
+async function call<T>(path: string, request: RequestInit): Promise<T> {
+  const headers = { "Sunny-Console-Proof": localStorage.getItem(PROOF) ?? "" };
+  const response = await fetch(`/api/${path}`, { ...request, headers }).catch(() => {
+    throw new Error("The console does not answer. Is sunny console still running?");
+  });
+  if (response.ok) return response.json();
+  const { error } = await response.json().catch(() => ({}));
+  if (response.status === 401 && path !== "sign-in") dispatchEvent(new Event(SIGNED_OUT));
+  const message = error ? `${sentence(error.what)} ${sentence(error.remedy)}` : response.statusText;
+  throw new Refusal(response.status, message);
+}
+
+export function get<T>(path: string, signal?: AbortSignal): Promise<T> {
+  return call(path, { signal });
+}
+
+export function post<T>(path: string, body: object = {}): Promise<T> {
+  return call(path, { method: "POST", body: JSON.stringify(body) });
+}
+
+export function named(path: string, name: string): string {
+  return `${path}?name=${encodeURIComponent(name)}`;
+}
+
+export async function signIn(code: string): Promise<void> {
+  localStorage.setItem(PROOF, (await post<{ proof: string }>("sign-in", { code })).proof);
+}
+
+export async function signOut(): Promise<void> {
+  try {
+    await post("sign-out");
+  } finally {
+    localStorage.removeItem(PROOF);
+    dispatchEvent(new Event(SIGNED_OUT));
+  }
+}

@@ -1,0 +1,62 @@
+import { useEffect, useState } from "react";
+import { createRoot } from "react-dom/client";
+import { asError, Failure, Logo, Notice, useTitle } from "../design";
+import { get, Refusal, SIGNED_OUT, signIn } from "./api";
+import { App } from "./App";
+import { Identity } from "./types";
+
+type Entry =
+  | { state: "loading" }
+  | { state: "in"; identity: Identity }
+  | { state: "out"; error?: Error };
+
+/** Signs in with the code in the address, or else goes on with the session of this browser. */
+async function enter(): Promise<Entry> {
+  const code = /^#code=(.*)$/.exec(location.hash)?.[1];
+  let error: Error | undefined;
+  if (code !== undefined) {
+    history.replaceState(null, "", location.pathname);
+    await signIn(code).catch((thrown) => (error = asError(thrown)));
+  }
+  try {
+    return { state: "in", identity: await get<Identity>("session") };
+  } catch (thrown) {
+    return { state: "out", error: thrown instanceof Refusal ? error : asError(thrown) };
+  }
+}
+
+function SignIn({ error }: { error?: Error }): JSX.Element {
+  useTitle("Sign in");
+  const isUsed = error instanceof Refusal;
+  return (
+    <main className="door card stack">
+      <Logo />
+      <h1>Sign in from your terminal</h1>
+      {isUsed && <Notice tone="warn">This address was used before, or has expired.</Notice>}
+      {error && !isUsed && <Failure error={error} retry={() => location.reload()} />}
+      <p>
+        Press <kbd>Enter</kbd> where <code>sunny console</code> runs, and open the address that it
+        prints. Each address signs in one browser, for twelve hours.
+      </p>
+      <p className="soft">Your operator’s key stays with that command. No browser gets it.</p>
+    </main>
+  );
+}
+
+function Root(): JSX.Element | null {
+  const [entry, setEntry] = useState<Entry>({ state: "loading" });
+  useEffect(() => {
+    const begin = (): void => void enter().then(setEntry);
+    begin();
+    // An address with a new code does not load an open page again.
+    addEventListener("hashchange", begin);
+    addEventListener(SIGNED_OUT, () => {
+      setEntry((old) => (old.state === "in" ? { state: "out" } : old));
+    });
+  }, []);
+  if (entry.state === "loading") return null;
+  return entry.state === "in" ? <App identity={entry.identity} /> : <SignIn error={entry.error} />;
+}
+
+const root = document.getElementById("root");
+if (root) createRoot(root).render(<Root />);

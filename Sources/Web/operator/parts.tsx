@@ -1,0 +1,85 @@
+// Small parts of several pages.
+import { Component, createContext, ReactNode, useContext } from "react";
+import { Badge, Button, formatCount, Link, Notice } from "../design";
+import { named } from "./api";
+import { Change, ClusterNode, Identity, Replica } from "./types";
+import { REPLICA_STATES, State } from "./words";
+
+export interface Console {
+  identity: Identity;
+  /** Opens the dialog of a change. */
+  propose: (change: Change) => void;
+}
+
+export const ConsoleContext = createContext<Console>({
+  identity: { cluster: "", is_read_only: true },
+  propose: () => undefined,
+});
+
+export const nodePath = (name: string): string => named("/nodes/one", name);
+
+export function StateBadge({ state: [tone, word] }: { state: State }): JSX.Element {
+  return <Badge tone={tone}>{word}</Badge>;
+}
+
+export function NodeLink({ name }: { name: string | undefined }): JSX.Element {
+  if (!name) return <Badge tone="bad">None</Badge>;
+  return <Link className="node-link" to={nodePath(name)}>{name}</Link>;
+}
+
+export function ReplicaBadge({ replica }: { replica: Replica }): JSX.Element {
+  const [tone, word] = REPLICA_STATES[replica.state];
+  const lag = replica.lag ? `, ${formatCount(replica.lag)} behind` : "";
+  return <Badge tone={tone}>{replica.node} {word}{lag}</Badge>;
+}
+
+interface ChangeButtonProps {
+  change: Change;
+  verb: string;
+  /** Completes the verb for screen readers. */
+  object: string;
+  isMain?: boolean;
+}
+
+/** Nothing where the console cannot sign. */
+export function ChangeButton(props: ChangeButtonProps): JSX.Element | null {
+  const { identity, propose } = useContext(ConsoleContext);
+  if (!identity.operator) return null;
+  return (
+    <Button
+      small={!props.isMain}
+      aria-label={`${props.verb} ${props.object}`}
+      onClick={() => propose(props.change)}
+    >
+      {props.verb}…
+    </Button>
+  );
+}
+
+export function DrainButton(props: { node: ClusterNode; isMain?: boolean }): JSX.Element | null {
+  const { name, standing } = props.node;
+  if (standing === "leaving") return null;
+  const isDrained = standing === "draining";
+  return (
+    <ChangeButton
+      change={{ kind: isDrained ? "undrain" : "drain", node: name }}
+      verb={isDrained ? "Undrain" : "Drain"}
+      object={name}
+      isMain={props.isMain}
+    />
+  );
+}
+
+/** Shows `message` in place of children that cannot be drawn, as from a damaged file. */
+export class Guard extends Component<{ message: string; children: ReactNode }> {
+  state = { hasFailed: false };
+
+  static getDerivedStateFromError(): { hasFailed: boolean } {
+    return { hasFailed: true };
+  }
+
+  render(): ReactNode {
+    const { message, children } = this.props;
+    return this.state.hasFailed ? <Notice tone="bad">{message}</Notice> : children;
+  }
+}

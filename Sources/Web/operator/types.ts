@@ -1,0 +1,221 @@
+// The answers of `sunny console`, as Sources/CLI/sunny/Console writes them.
+
+export interface Identity {
+  cluster: string;
+  operator?: string;
+  is_read_only: boolean;
+}
+
+export interface ClusterNode {
+  name: string;
+  region: string;
+  zone: string;
+  jurisdiction: string;
+  address: string;
+  url: string;
+  standing: "active" | "draining" | "leaving";
+  state: "ready" | "unready" | "silent" | "down";
+  reasons: string[];
+  unfit?: string;
+  clock?: string;
+  versions?: string;
+  certificate_end?: string;
+  cut_off_from: string[];
+  differences: string[];
+}
+
+export interface Replica {
+  node: string;
+  state: "leader" | "follower" | "behind" | "arriving" | "leaving" | "damaged" | "down";
+  lag?: number;
+}
+
+export interface Shard {
+  number: number;
+  home?: string;
+  leader?: string;
+  term: number;
+  commit_index: number;
+  is_settled: boolean;
+  replicas: Replica[];
+}
+
+export interface LinkShard {
+  region: string;
+  leader?: string;
+  replicas: string[];
+  is_settled: boolean;
+}
+
+export interface ClusterMap {
+  version?: number;
+  held_back_by?: string;
+  is_upgrading: boolean;
+  topology_epoch: number;
+  topology_leader?: string;
+  flags: { name: string; is_on: boolean; is_set: boolean; help: string }[];
+  nodes: ClusterNode[];
+  shards: Shard[];
+  link_shards: LinkShard[];
+}
+
+export interface AcquirerLink {
+  name: string;
+  mode: string;
+  session: "up" | "down" | "opening";
+  in_flight: number;
+  breaker: string;
+  standing: "open" | "draining" | "drained";
+}
+
+export interface RegionLinks {
+  region: string;
+  owner?: string;
+  links?: AcquirerLink[];
+}
+
+export interface Load {
+  requests_per_second: number;
+  errors_per_second: number;
+  p99_milliseconds: number;
+  in_flight: number;
+  cpu_percent: number;
+  memory_bytes: number;
+  disk_free_bytes: number;
+}
+
+export interface Vitals {
+  node: string;
+  load?: Load;
+  release?: string;
+  commit?: string;
+}
+
+export interface View {
+  map?: ClusterMap;
+  age_milliseconds: number;
+  is_reached: boolean;
+  addresses: string[];
+  links?: RegionLinks[];
+  vitals: Vitals[];
+  pause_milliseconds: number;
+}
+
+/** A view with a map. */
+export type Cluster = View & { map: ClusterMap };
+
+export type Change =
+  | { kind: "drain" | "undrain"; node: string }
+  | { kind: "transfer"; shard: number; node: string }
+  | { kind: "drain_link" | "undrain_link"; link: string; region: string };
+
+export interface Move {
+  group: string;
+  from: string;
+  to: string;
+  reason: "transfer" | "hand_over" | "home" | "load";
+}
+
+export interface Plan {
+  refusal?: string;
+  warnings: string[];
+  moves: Move[];
+  loads: { node: string; before: number; after: number }[];
+  routes: { region: string; mode: string; before?: string; after?: string }[];
+}
+
+export interface Offer {
+  plan: Plan;
+  ticket?: string;
+}
+
+export interface Outcome {
+  state: "done" | "refused" | "unknown" | "outdated";
+  text: string;
+  warning?: string;
+  offer?: Offer;
+}
+
+export interface LogEntry {
+  number: number;
+  at: string;
+  operator: string;
+  request: string;
+  is_done?: boolean;
+  result?: string;
+}
+
+export interface Log {
+  entries: LogEntry[];
+  has_more: boolean;
+  line_count: number;
+  is_checked: boolean;
+  fault?: string;
+}
+
+export interface Scenario {
+  name: string;
+  about: string;
+  backends: string[];
+  faults: string[];
+  node_count: number;
+  seconds: number;
+  seed: string;
+  explanation?: string;
+}
+
+export interface Run {
+  scenario: string;
+  backend: string;
+  seconds: number;
+  state: "running" | "stopping" | "ended";
+  lines: string[];
+  report?: string;
+}
+
+export interface Summary {
+  scenario: string;
+  backend: string;
+  is_passed: boolean;
+  availability?: number;
+  p99_milliseconds?: number;
+  payments: number;
+}
+
+export interface Reports {
+  folder: string;
+  files: { name: string; written_milliseconds: number; verdicts: Summary[] }[];
+  skipped_count: number;
+}
+
+export interface Step {
+  name: string;
+  fault: string;
+  words: string;
+  subject?: string;
+  begin_milliseconds?: number;
+  end_milliseconds?: number;
+  evidence?: string;
+  recovery_milliseconds?: number;
+}
+
+export interface Second {
+  requests: number;
+  served: number;
+  errors: number;
+  median_milliseconds?: number;
+  p99_milliseconds?: number;
+}
+
+export interface Verdict extends Summary {
+  about: string;
+  expect: string;
+  abort_reason?: string;
+  requests: number;
+  promises: { promise: string; is_kept: boolean; details: string[] }[];
+  figures: { what: string; value?: string; is_kept: boolean }[];
+  steps: Step[];
+  leaders: { node: string; since_milliseconds: number }[];
+  seconds: Second[];
+  replay: string;
+}
