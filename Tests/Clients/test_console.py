@@ -98,7 +98,7 @@ def test_a_password_needs_its_code_and_a_code_works_once(cluster, shop):
     assert Visitor(cluster).must("POST", "/sign_in", form)["member"]["recovery_codes_left"] == 9
     assert Visitor(cluster, 1).post("/sign_in", form).status == 401
     outcomes = [one["outcome"] for one in changes(ada) if one["action"] == "session.sign_in"]
-    assert outcomes == ["done", "done", "failed"]
+    assert outcomes == ["failed", "done", "done", "failed"]
 
 
 def test_guesses_of_codes_are_counted_over_all_nodes(cluster, shop):
@@ -310,7 +310,7 @@ def test_a_log_that_was_cut_or_written_anew_is_found(site, tmp_path):
     original.kill("eu-1")
 
     # An earlier state has a whole chain, without its end.
-    copy = original.restore("--backup", backup)
+    copy = SiteCluster(site, like=original).restore("--backup", backup)
 
     def fault() -> str:
         done = run("audit", "--verify", "--head", head, *copy.asked, "--output", "json")

@@ -9,14 +9,12 @@ struct Caller: Sendable {
     let jurisdiction: String
     /// The merchant's name on statements; empty where none is configured.
     let name: String
-    /// SHA-256 of its key.
-    let keyDigest: [UInt8]
+    /// SHA-256 of its key; nil for a team member in the console.
+    let keyDigest: [UInt8]?
     let access: KeyAccess
     /// The key as it may be shown.
     let shownKey: String
     let limits: TrafficLimits
-    /// True for a team member in the console, whose `keyDigest` is known to no account.
-    var isMember = false
 }
 
 /// The key of a request.

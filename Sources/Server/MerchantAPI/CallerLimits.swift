@@ -29,10 +29,12 @@ struct CallerLimits: Sendable {
 
     /// Counts a request with a valid key.
     mutating func take(_ caller: Caller, at now: MonotonicInstant) throws(APIError) {
-        guard requests.count(of: caller.keyDigest, at: now) < caller.limits.keyRequestMax else {
+        // A merchant's whole team counts as one key.
+        let key = caller.keyDigest ?? Array(caller.merchant.description.utf8)
+        guard requests.count(of: key, at: now) < caller.limits.keyRequestMax else {
             throw .tooManyRequests(caller.limits.keyRequestMax)
         }
-        requests.add(caller.keyDigest, at: now)
+        requests.add(key, at: now)
     }
 
     /// The limit of an address with too many declines, from which no more cards are tried.

@@ -20,7 +20,7 @@ struct KnownKeys: Sendable {
         if callers.count >= Self.countMax { callers = callers.filter { now < $0.value.ends } }
         // More than there are merchants at one node: the others ask each time.
         guard callers.count < Self.countMax else { return }
-        callers[caller.keyDigest] = (caller, now + Self.lifetime)
+        if let digest = caller.keyDigest { callers[digest] = (caller, now + Self.lifetime) }
     }
 
     mutating func forget(_ digest: [UInt8]) { callers[digest] = nil }

@@ -69,7 +69,7 @@ extension MerchantService {
     /// The error for a failure that the shard has reported.
     func error(_ failure: GatewayFailure, of caller: Caller, key: String?) -> APIError {
         guard failure == .keyEnded else { return APIError(failure, key: key) }
-        knownKeys.forget(caller.keyDigest)
+        if let digest = caller.keyDigest { knownKeys.forget(digest) }
         return .endedKey(caller.shownKey)
     }
 }
@@ -78,7 +78,6 @@ extension Caller {
     /// The digest of the key for the account's shard, which older clusters do not ask for.
     func asker(in version: ClusterVersion) -> MerchantAsker {
         MerchantAsker(
-            merchant: merchant, isLive: isLive,
-            keyDigest: version >= .third && !isMember ? keyDigest : nil)
+            merchant: merchant, isLive: isLive, keyDigest: version >= .third ? keyDigest : nil)
     }
 }

@@ -63,7 +63,8 @@ actor SearchKeeper: LoopActor {
                     noteChange(of: key)
                 }
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
-                .delivered, .cardsResealed, .testClock, .stored, .balanceTold, .backup, .jumped:
+                .delivered, .cardsResealed, .testClock, .stored, .balanceTold, .backup, .jumped,
+                .totalsKept, .auditPlaced:
                 continue
             }
         }

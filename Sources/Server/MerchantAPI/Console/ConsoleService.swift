@@ -167,9 +167,8 @@ package actor ConsoleService {
         request.member = Caller(
             merchant: user.merchant, isLive: call.isLive,
             jurisdiction: api.guide?.jurisdiction(of: user.merchant) ?? "",
-            name: account.settings.name, keyDigest: Array(user.member.id.description.utf8),
-            access: .all, shownKey: user.member.email, limits: account.settings.limits,
-            isMember: true)
+            name: account.settings.name, keyDigest: nil,
+            access: .all, shownKey: user.member.email, limits: account.settings.limits)
         return request
     }
 

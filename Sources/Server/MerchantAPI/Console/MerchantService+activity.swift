@@ -6,7 +6,8 @@ import Primitives
 extension MerchantService {
     /// Adds a request to its merchant's log. The console's own reading would drown the shop's.
     func log(_ exchange: Exchange, _ answer: Answer) {
-        guard let caller = exchange.caller, !caller.isMember || exchange.request.method != "GET"
+        guard let caller = exchange.caller,
+            caller.keyDigest != nil || exchange.request.method != "GET"
         else { return }
         let request = LoggedRequest(
             id: exchange.id, at: loop.wallTime,

@@ -58,7 +58,7 @@ extension MerchantService {
         let request = MerchantRequest(
             merchant: caller.merchant, isLive: caller.isLive, requestID: exchange.id,
             claim: .minted(from: random), command: .object(.money(command)),
-            deadline: exchange.deadline, keyDigest: caller.asker(in: .fifth).keyDigest)
+            deadline: exchange.deadline, keyDigest: caller.keyDigest)
         switch await gateway.perform(request) {
         case .outcome(.record(.money(.file(let file))), _): return file
         case .outcome(.refused(let refusal, _), _):
