@@ -18,7 +18,7 @@ struct VaultEraseCommand: ParsableCommand {
             at the timeout. It may be repeated.
             """)
 
-    @Argument(help: "A customer, cus_…, or a payment method without one, pm_….")
+    @Argument(help: "A customer, cus_…, or a payment method or checkout session without one.")
     var id: String
 
     @Option(help: "How long to wait for open payments, in seconds.")
@@ -32,7 +32,8 @@ struct VaultEraseCommand: ParsableCommand {
 
     func validate() throws {
         guard ErasureSubject(id) != nil else {
-            throw ValidationError("name a customer, cus_…, or a payment method, pm_…")
+            throw ValidationError(
+                "name a customer, cus_…, a payment method, pm_…, or a checkout session, cs_…")
         }
     }
 

@@ -190,6 +190,7 @@ extension ShardEvent {
             .recordChanged(.money(.plan), _), .recordChanged(.teamMember, _):
             true
         case .recordChanged(.method(let method), _): method.owner == .detached
+        case .recordChanged(.checkout(let record), _): record.endsPayments
         case .recordChanged(let record, _): record.isDeleted
         default: false
         }
