@@ -85,7 +85,7 @@ const inAnyYear = timeFormat({ ...DAY, ...CLOCK, year: "numeric" });
 /** Day and time, with the year only if it is another one. */
 export function formatTime(seconds: number): string {
   const isThisYear = new Date(seconds * 1000).getFullYear() === new Date().getFullYear();
-  return (isThisYear ? inThisYear : inAnyYear)(seconds);
+  return (isThisYear ? inThisYear : inAnyYear)(seconds).replace(/ ([AP]M)$/, "\u00a0$1");
 }
 
 /** "5 min ago" or "in 2 h". */

@@ -1,5 +1,4 @@
-import { Badge, Card, Column, Empty, Page, Table, Time } from "../../design";
-import { byId } from "../api/objects";
+import { Badge, Card, Empty, Page, Time } from "../../design";
 import { Paged, usePaged } from "../parts/Paged";
 import { Reference, Status } from "../parts/values";
 
@@ -16,48 +15,38 @@ interface Line {
   detail: string | null;
 }
 
-function Change({ line }: { line: Line }): JSX.Element {
-  const { action, object, livemode, detail } = line;
+function Entry({ line }: { line: Line }): JSX.Element {
+  const { action, object, livemode, detail, outcome } = line;
+  const actor = line.actor_kind === "operator" ? `Operator ${line.actor}` : line.actor;
   return (
-    <div className="wrapped">
-      <strong>{action}</strong>{" "}
-      {object && <Reference id={object} mode={livemode ? "live" : "test"} />}{" "}
-      {livemode === false && <Badge>Test</Badge>}
-      {detail && detail !== "done" && <div className="soft">{detail}</div>}
-    </div>
-  );
-}
-
-function Actor({ line }: { line: Line }): JSX.Element {
-  return (
-    <>
-      <span className="cut" title={line.actor}>{line.actor}</span>
-      <div className="aside">
-        <Time at={line.at} />{line.actor_kind === "operator" && " · operator"}
+    <li className="audit-entry">
+      <div>
+        <p className="row">
+          <strong>{action}</strong>
+          {object && <Reference id={object} mode={livemode ? "live" : "test"} />}
+          {livemode === false && <Badge>Test</Badge>}
+          {outcome !== "done" && <Status of={outcome} />}
+        </p>
+        {detail !== "done" && <p className="soft">{detail}</p>}
       </div>
-    </>
+      <div>
+        <p>{actor}</p>
+        <p className="aside"><Time at={line.at} />{line.address && ` · ${line.address}`}</p>
+      </div>
+    </li>
   );
 }
 
-const COLUMNS: Column<Line>[] = [
-  { title: "Who", cell: (line) => <Actor line={line} /> },
-  { title: "Action", fill: true, cell: (line) => <Change line={line} /> },
-  { title: "From", from: "desk", cell: ({ address }) => <span className="soft">{address}</span> },
-  { title: "Outcome", end: true, cell: ({ outcome }) => <Status of={outcome} /> },
-];
+function Entries({ lines }: { lines: Line[] }): JSX.Element {
+  if (lines.length === 0) return <Empty title="Nothing yet">Changes appear here.</Empty>;
+  return <ol className="items">{lines.map((line) => <Entry key={line.id} line={line} />)}</ol>;
+}
 
 export function AuditLog(): JSX.Element {
   const list = usePaged<Line>("/audit");
-  const empty = <Empty title="Nothing yet">Sign-ins and changes appear here.</Empty>;
   return (
-    <Page title="Audit log" lead="What members and operators did in this account, in both modes.">
-      <Card>
-        <Paged from={list}>
-          {(rows) => (
-            <Table label="Audit log" columns={COLUMNS} rows={rows} rowKey={byId} empty={empty} />
-          )}
-        </Paged>
-      </Card>
+    <Page title="Audit log" lead="What your team and Sunny's operators did, in both modes.">
+      <Card><Paged from={list}>{(lines) => <Entries lines={lines} />}</Paged></Card>
     </Page>
   );
 }

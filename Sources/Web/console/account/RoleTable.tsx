@@ -20,7 +20,7 @@ const MEANINGS: Record<Permission, string> = {
 
 export function RoleTable({ roles }: { roles: Role[] }): JSX.Element {
   const columns: Column<Permission>[] = [
-    { title: "Permission", cell: (permission) => MEANINGS[permission] },
+    { title: "Permission", cell: (name) => <span className="wrapped">{MEANINGS[name]}</span> },
     ...roles.map(({ id, permissions }) => ({
       title: formatName(id),
       cell: (permission: Permission) => permissions.includes(permission)

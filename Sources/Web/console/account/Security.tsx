@@ -27,30 +27,29 @@ function Passkeys(): JSX.Element {
       <Field label="Name" name="name" hint="Says which device has it." maxLength={100} required />
     </Action>
   );
+  const items = passkeys.map(({ id, name, created }) => (
+    <li key={id}>
+      <div><strong>{name}</strong><p className="soft">Added {formatDate(created)}</p></div>
+      {(has_password || passkeys.length > 1) && (
+        <Action
+          label="Remove"
+          title={`Remove ${name}`}
+          kind="danger"
+          small
+          onDone={session.reload}
+          run={() => remove(`/me/passkeys/${id}`).then(() => "The passkey is removed.")}
+        >
+          <p>It can no longer sign you in.</p>
+        </Action>
+      )}
+    </li>
+  ));
   const lead = domain === null
     ? "Passkeys do not work at this address. Ask Sunny's operator for the console's domain."
     : "Sign in with your fingerprint, face or device PIN.";
   return (
     <Card title="Passkeys" lead={lead} actions={add}>
-      <ul className="items">
-        {passkeys.map(({ id, name, created }) => (
-          <li key={id}>
-            <div><strong>{name}</strong><p className="soft">Added {formatDate(created)}</p></div>
-            {(has_password || passkeys.length > 1) && (
-              <Action
-                label="Remove"
-                title={`Remove ${name}`}
-                kind="danger"
-                small
-                onDone={session.reload}
-                run={() => remove(`/me/passkeys/${id}`).then(() => "The passkey is removed.")}
-              >
-                <p>It can no longer sign you in.</p>
-              </Action>
-            )}
-          </li>
-        ))}
-      </ul>
+      {items.length > 0 && <ul className="items">{items}</ul>}
     </Card>
   );
 }

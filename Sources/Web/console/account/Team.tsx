@@ -81,13 +81,15 @@ export function Team(): JSX.Element {
   const roles = table.data?.data ?? [];
   const columns: Column<Member>[] = [
     {
-      title: "Member",
+      title: "Team member",
       fill: true,
-      cell: ({ name, email }) => (
-        <><strong>{name || email}</strong>{name && <div className="aside">{email}</div>}</>
+      cell: ({ name, email, role }) => (
+        <>
+          <strong>{name || "Invited"}</strong> <span className="soft">{formatName(role)}</span>
+          <div className="aside">{email}</div>
+        </>
       ),
     },
-    { title: "Role", cell: ({ role }) => formatName(role) },
     { title: "Status", from: "tablet", cell: ({ status }) => <Status of={status} /> },
     { title: "Last seen", from: "desk", cell: ({ last_seen: at }) => at ? <Time at={at} /> : null },
     {
@@ -106,13 +108,13 @@ export function Team(): JSX.Element {
   return (
     <Page
       title="Team"
-      lead={<>Members sign in with the account ID <code className="whole">{account.id}</code>.</>}
+      lead={<>Your team signs in with the account ID <code className="whole">{account.id}</code>.</>}
       actions={actions}
     >
       <Card>
         <Loaded from={members}>
           {({ data }) => (
-            <Table label="Members" columns={columns} rows={data} rowKey={byId} />
+            <Table label="Team" columns={columns} rows={data} rowKey={byId} />
           )}
         </Loaded>
       </Card>

@@ -1,4 +1,4 @@
-import { Check, Empty, Field, Select, navigate } from "../../design";
+import { Check, Empty, Field, Link, Select, navigate } from "../../design";
 import { useCan } from "../access/session";
 import { at, currentMode } from "../addresses";
 import { APIError, post } from "../api/client";
@@ -80,9 +80,11 @@ export function TestPayment({ fault }: { fault?: Fault }): JSX.Element | null {
 }
 
 export function NoPayments({ offersOne }: { offersOne?: boolean }): JSX.Element {
+  const canDevelop = useCan("develop");
   return (
     <Empty title={`No ${currentMode()} payments yet`} action={offersOne && <TestPayment />}>
       Payments appear here as soon as your shop takes them.
+      {canDevelop && <> It needs an <Link to={at("keys")}>API key</Link> and any Stripe SDK.</>}
     </Empty>
   );
 }

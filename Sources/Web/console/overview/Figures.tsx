@@ -38,7 +38,8 @@ function sum<T>(rows: T[], value: (row: T) => number): number {
 function currenciesOf(buckets: Bucket[]): string[] {
   const all = buckets.flatMap(({ volume }) => Object.keys(volume));
   const count = (code: string): number => all.filter((one) => one === code).length;
-  return [...new Set(all)].sort((one, other) => count(other) - count(one));
+  const inOrderOfTies = [...new Set(["usd", "eur", "gbp", ...all])].filter(count);
+  return inOrderOfTies.sort((one, other) => count(other) - count(one));
 }
 
 function Headline({ report, currency }: { report: Report; currency: string }): JSX.Element {

@@ -23,22 +23,15 @@ function OpenDisputes(): JSX.Element | null {
   );
 }
 
-function LatestPayments(): JSX.Element {
-  const values = { limit: 5, ...WITH_CHARGES };
-  const list = useGet<List<PaymentRow>>("/v1/payment_intents", values, LIVE_MS);
-  return (
-    <Card title="Latest payments" actions={<Link to={at("payments")}>All payments</Link>}>
-      <Loaded from={list}>
-        {({ data }) => <PaymentTable rows={data} empty={<NoPayments offersOne />} />}
-      </Loaded>
-    </Card>
-  );
-}
-
 export function Overview(): JSX.Element {
   const [chosen, choose] = useParameter("period");
   const [period] = PERIODS.find(([name]) => name === chosen) ?? PERIODS[0];
   const report = useGet<Report>("/overview", { period }, LIVE_MS);
+  const values = { limit: 5, ...WITH_CHARGES };
+  const latest = useGet<List<PaymentRow>>("/v1/payment_intents", values, LIVE_MS);
+  const hasRequests = report.data?.traffic.buckets.some(({ requests }) => requests > 0);
+  const isUnused = latest.data?.data.length === 0 && hasRequests === false;
+  if (isUnused) return <Page title="Overview"><Card><NoPayments offersOne /></Card></Page>;
   return (
     <Page
       title="Overview"
@@ -46,7 +39,11 @@ export function Overview(): JSX.Element {
     >
       <OpenDisputes />
       <Loaded from={report}>{(found) => <Figures report={found} />}</Loaded>
-      <LatestPayments />
+      <Card title="Latest payments" actions={<Link to={at("payments")}>All payments</Link>}>
+        <Loaded from={latest}>
+          {({ data }) => <PaymentTable rows={data} empty={<NoPayments offersOne />} />}
+        </Loaded>
+      </Card>
     </Page>
   );
 }

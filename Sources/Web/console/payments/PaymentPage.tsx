@@ -80,7 +80,7 @@ function Story({ life }: { life: Life }): JSX.Element {
   return (
     <div className="split">
       <div className="stack">
-        <Card title="Timeline"><Timeline moments={momentsOf(life, events.data ?? [])} /></Card>
+        <Card title="Timeline"><Timeline moments={momentsOf(life, events.data?.events ?? [])} /></Card>
         {disputes.length > 0 && (
           <Card title="Disputes"><DisputeTable rows={disputes} brief /></Card>
         )}
@@ -90,9 +90,9 @@ function Story({ life }: { life: Life }): JSX.Element {
             <Table label="Charges" columns={CHARGE_COLUMNS} rows={charges} rowKey={byId} />
           </Card>
         )}
-        <Card title="Events">
+        <Card title="Events" lead={events.data?.isComplete === false && "Some may be missing."}>
           <Loaded from={events}>
-            {(rows) => <EventTable rows={rows} empty={noEvents} brief />}
+            {(found) => <EventTable rows={found.events} empty={noEvents} brief />}
           </Loaded>
         </Card>
       </div>

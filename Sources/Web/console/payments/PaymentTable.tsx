@@ -17,7 +17,9 @@ const paymentOf = (row: PaymentRow): string => isCharge(row) ? row.payment_inten
 
 function payer(row: PaymentRow): ReactNode {
   const billing = chargeOf(row)?.billing_details;
-  return <span className="cut">{row.receipt_email ?? billing?.email ?? billing?.name}</span>;
+  const known = row.receipt_email ?? billing?.email ?? billing?.name;
+  if (known) return <span className="cut">{known}</span>;
+  return <code className="soft">{row.customer}</code>;
 }
 
 function card(row: PaymentRow): ReactNode {
