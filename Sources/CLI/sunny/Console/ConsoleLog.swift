@@ -58,6 +58,6 @@ struct ConsoleLog: Sendable {
                     result: results[line.number]?.result)
             }, hasMore: requests.count > Self.entryCountMax, lineCount: log.lines.count,
             isChecked: trusted != nil,
-            fault: trusted.flatMap { AuditCheck.fault(in: log, authorities: $0) })
+            fault: trusted.flatMap { AuditCheck.fault(in: log, authorities: $0, since: nil) })
     }
 }
