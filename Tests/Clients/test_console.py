@@ -300,6 +300,16 @@ def test_a_refund_that_is_sent_twice_is_made_once_and_logged(cluster, shop, owne
     assert log["is_verified"] and log["lines"][made["id"] - 1]["member"] == support.email
 
 
+def test_one_team_cannot_crowd_the_others_out_of_the_log(cluster, owner):
+    other = Person(cluster, invite(cluster, Merchant(cluster).id), Authenticator())
+    with ThreadPoolExecutor(40) as threads:
+        flood = threads.map(lambda _: owner.post("/v1/customers").status, range(80))
+        other.must("POST", "/v1/customers")
+        found = list(flood)
+    assert set(found) == {200, 429}
+    assert len(owner.must("GET", "/v1/customers?limit=100")["data"]) == found.count(200)
+
+
 def test_a_log_that_was_cut_or_written_anew_is_found(site, tmp_path):
     original, head = SiteCluster(site).start(), tmp_path / "head.json"
     must("merchants", "create", "--name", "First", *original.asked)

@@ -5,6 +5,34 @@ import Primitives
 
 // A change is logged before it is made, and its result afterwards, as an operator's is.
 
+/// Bounds each merchant's share of the audit log at this node: all merchants have one chain.
+struct AuditShares: Sendable {
+    private var recent = PeriodCounter<MerchantID>(period: .seconds(60))
+    private var waiting: [MerchantID: Int] = [:]
+
+    /// Far more than a team clicks; an export of 600,000 rows.
+    private static let countMax = 600
+    /// Others wait behind these.
+    private static let waitingCountMax = 8
+
+    mutating func enter(_ merchant: MerchantID, at now: MonotonicInstant) throws(APIError) {
+        guard recent.count(of: merchant, at: now) < Self.countMax,
+            waiting[merchant, default: 0] < Self.waitingCountMax
+        else {
+            throw APIError(
+                status: 429, kind: .invalidRequest, code: "rate_limit",
+                message: "Your team makes too many changes at once. Nothing was done: try again "
+                    + "in a minute. Programs use a key and the API.")
+        }
+        recent.add(merchant, at: now)
+        waiting[merchant, default: 0] += 1
+    }
+
+    mutating func leave(_ merchant: MerchantID) {
+        waiting[merchant] = waiting[merchant].flatMap { $0 > 1 ? $0 - 1 : nil }
+    }
+}
+
 extension ConsoleService {
     /// A result is logged although the request's own deadline has passed.
     private static let resultPatience = Duration.seconds(5)
@@ -38,6 +66,8 @@ extension ConsoleService {
     func logRequest(
         _ member: TeamMember, _ name: String, _ object: String?, isLive: Bool?, _ call: ConsoleCall
     ) async throws(APIError) -> UInt64 {
+        try auditShares.enter(member.merchant, at: loop.now)
+        defer { auditShares.leave(member.merchant) }
         let action = TeamAction(
             by: member, from: call.address, name, object: object, isLive: isLive)
         guard

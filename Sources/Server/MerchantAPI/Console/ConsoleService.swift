@@ -29,6 +29,7 @@ package actor ConsoleService {
     /// Nil where passkeys are off.
     let passkeyDomain: String?
     var signInLimits = SignInLimits()
+    var auditShares = AuditShares()
     private var requestsInFlight = 0
 
     private static let root = "/console"
