@@ -321,9 +321,12 @@ def test_a_log_that_was_cut_or_written_anew_is_found(site, tmp_path):
 
     # An earlier state has a whole chain, without its end.
     copy = SiteCluster(site, like=original).restore("--backup", backup)
+    both = tmp_path / "authorities.crt"
+    both.write_text("".join((it.operator / "authority.crt").read_text() for it in (original, copy)))
 
     def fault() -> str:
-        done = run("audit", "--verify", "--head", head, *copy.asked, "--output", "json")
+        options = ["--head", head, "--authority", both, "--output", "json"]
+        done = run("audit", "--verify", *options, *copy.asked)
         assert done.returncode == 1, done.stderr
         return json.loads(done.stdout)["fault"]
 
