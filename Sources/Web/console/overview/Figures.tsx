@@ -67,7 +67,9 @@ function Headline({ report, currency }: { report: Report; currency: string }): J
       <Stat
         label="Median latency"
         value={duration(latest?.p50_ms)}
-        note={latest ? `${formatPercent(0.99)} within ${duration(latest.p99_ms)}` : "no requests this hour"}
+        note={latest
+          ? `${formatPercent(0.99)} within ${duration(latest.p99_ms)}`
+          : "no requests this hour"}
       />
       <Stat
         label="Server errors"

@@ -76,11 +76,12 @@ const CHARGE_COLUMNS: Column<Charge>[] = [
 function Story({ life }: { life: Life }): JSX.Element {
   const { payment, charges, refunds, disputes } = life;
   const events = useEventsOf(life);
+  const moments = momentsOf(life, events.data?.events ?? []);
   const noEvents = <p className="soft">Events are kept for 30 days.</p>;
   return (
     <div className="split">
       <div className="stack">
-        <Card title="Timeline"><Timeline moments={momentsOf(life, events.data?.events ?? [])} /></Card>
+        <Card title="Timeline"><Timeline moments={moments} /></Card>
         {disputes.length > 0 && (
           <Card title="Disputes"><DisputeTable rows={disputes} brief /></Card>
         )}
