@@ -310,6 +310,17 @@ def test_other_merchants_and_modes_find_nothing(shop, other):
     assert fresh(shop, session).payment_intent is None
 
 
+def test_live_mode_has_its_own_sessions_and_takes_no_test_card(shop):
+    key = operate(shop.demo, "keys", "create", shop.id, "--live")["secret_key"]
+    live = stripe.StripeClient(key, base_addresses={"api": shop.demo.base}).v1
+    session = new_session(live, 500)
+    assert session.livemode and session.id.startswith("cs_live_")
+    assert b"Test mode" not in fetch(session.url).body
+    assert send_form(session.url).endswith("problem=declined")
+    assert fetch(session.url.replace("cs_live_", "cs_test_")).status == 404
+    assert [it.id for it in live.checkout.sessions.list()] == [session.id]
+
+
 def test_a_restricted_key_needs_its_resource(shop):
     key = operate(shop.demo, "keys", "create", shop.id, "--access", "checkout_sessions:read")
     options = {"api_key": key["secret_key"]}

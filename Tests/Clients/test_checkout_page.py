@@ -2,6 +2,7 @@
 
 import html
 import re
+from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import urlsplit
 
 import pytest
@@ -74,10 +75,12 @@ def test_the_form_helps_while_typing(browser, v1):
         page.goto(session.url)
         inspect(page, "checkout-form")
         number, expiry = page.locator("#number"), page.locator("#expiry")
+        expect(number).to_have_attribute("autocomplete", "cc-number")
         for brand, digits in cards.BRANDS.items():
             number.fill(digits)
             assert page.inner_text("#brand").lower().startswith(brand)
             assert page.inner_text("#number-error") == ""
+        expect(number).to_have_attribute("autocomplete", "off")
         number.fill(cards.AMEX)
         expect(number).to_have_value("3782 822463 10005")
         number.fill("")
@@ -216,6 +219,8 @@ def test_every_state_is_accessible_on_a_phone(browser, own_demo, v1, scheme, loc
         assert page.get_attribute("html", "dir") == ("rtl" if locale == "ar" else "ltr")
         send_form(session.url, ASKS_CARDHOLDER)
         look("bank", session.url, ".notice.wait")
+        look("issuer", own_demo.base + page.get_attribute("a.button", "href"), ".bank")
+        page.go_back()
         page.click("button.quiet")
         submit(page)
         expect(page.locator(".notice.done")).to_be_visible()
@@ -223,6 +228,27 @@ def test_every_state_is_accessible_on_a_phone(browser, own_demo, v1, scheme, loc
         look("setup", setup.url, "#card")
         look("ended", ended.url, ".notice.end")
         look("missing", f"{own_demo.base}/pay/nothing", ".notice.end")
+
+
+def test_a_page_that_is_opened_during_the_payment_waits_for_its_end(browser, own_demo, v1):
+    with visitor(browser) as page:
+        session = order(v1)
+        own_demo.control("delay authorization 1500 count 1")
+        with ThreadPoolExecutor(1) as pool:
+            pool.submit(send_form, session.url)
+            eventually(lambda: v1.checkout.sessions.retrieve(session.id).payment_intent)
+            waiting = fetch(session.url)
+        # As it was then: first standing still, and then with its header.
+        headers = {"content-type": waiting.headers["content-type"]}
+        page.route(
+            session.url, lambda route: route.fulfill(body=waiting.body, headers=headers), times=2
+        )
+        page.goto(session.url)
+        expect(page.locator("h1")).to_have_text("One moment…")
+        inspect(page, "checkout-waiting")
+        headers["refresh"] = waiting.headers["refresh"]
+        page.reload()
+        expect(page.locator("h1")).to_have_text("Payment received")
 
 
 def test_amounts_are_written_as_the_browser_writes_them(browser, own_demo, v1):

@@ -2,6 +2,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import WebAssets
 
 // The page of the test issuers, where a cardholder approves or refuses a payment (3-D Secure).
 //
@@ -186,13 +187,12 @@ extension APIResponse {
             <meta charset="utf-8">
             <meta name="viewport" content="width=device-width">
             <title>\(title)</title>
-            <style>
-            body { font: 1rem/1.5 system-ui, sans-serif; max-width: 24rem; margin: 4rem auto; \
-            padding: 0 1rem }
-            button { font: inherit; padding: .5rem 1rem; margin-right: .5rem }
-            </style>
+            <link rel="icon" href="data:,">
+            <link rel="stylesheet" href="\(WebAsset.address(of: "checkout.css"))">
+            <main><section class="panel"><div class="notice bank">
             <h1>\(title)</h1>
             \(content)
+            </div></section></main>
             </html>
 
             """
@@ -202,7 +202,7 @@ extension APIResponse {
                 ("Content-Type", "text/html; charset=utf-8"), ("Cache-Control", "no-store"),
                 (
                     "Content-Security-Policy",
-                    "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'"
+                    "default-src 'none'; style-src 'self'; img-src data:; frame-ancestors 'none'"
                 ),
                 ("Referrer-Policy", "no-referrer"), ("X-Content-Type-Options", "nosniff"),
             ] + more, body: Array(html.text.utf8))
@@ -241,7 +241,7 @@ extension APIResponse {
             <p>This is test mode: no money moves.</p>
             <form method="post">
             <button name="answer" value="approve">Approve</button>
-            <button name="answer" value="refuse">Refuse</button>
+            <button class="quiet" name="answer" value="refuse">Refuse</button>
             </form>
             """)
     }

@@ -35,6 +35,12 @@ function showError(input: HTMLInputElement, message = ""): void {
   input.setAttribute("aria-invalid", `${message !== ""}`);
 }
 
+/** Tells the browser what an empty field of the card is for, and not to keep a filled one. */
+function declarePurpose(input: HTMLInputElement): void {
+  const purpose = input.dataset.purpose;
+  if (purpose) input.setAttribute("autocomplete", input.value ? "off" : purpose);
+}
+
 /** Rewrites a field, and keeps the caret behind the digit that it was behind. */
 function reformat(input: HTMLInputElement, format: (text: string) => string): void {
   const [before, caret] = [input.value, input.selectionStart ?? 0];
@@ -150,7 +156,9 @@ function enhance(form: HTMLFormElement): void {
 
   form.noValidate = true;
   for (const input of inputs) {
+    declarePurpose(input);
     input.addEventListener("input", (event) => {
+      declarePurpose(input);
       if (!(event as InputEvent).isComposing) typed(input);
     });
     input.addEventListener("compositionend", () => typed(input));

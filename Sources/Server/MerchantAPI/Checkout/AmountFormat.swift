@@ -72,7 +72,9 @@ struct AmountFormat: Sendable {
     func text(_ money: Money) -> String {
         let currency = money.currency
         let exponent = min(currency.exponent, currency.apiExponent)
-        let units = String((money.minorUnits / currency.amountStep).magnitude)
+        // The API counts some currencies in hundredths that they do not have.
+        let units = String(
+            String(money.minorUnits.magnitude).dropLast(currency.apiExponent - exponent))
         let padded = String(repeating: "0", count: max(0, exponent + 1 - units.count)) + units
         let fraction = exponent == 0 ? "" : point + digits(padded.suffix(exponent))
         let number = grouped(padded.dropLast(exponent)) + fraction

@@ -159,13 +159,15 @@ struct HostedPage {
             value="\(view.knownEmail ?? payer.email ?? query.email ?? "")"\
             \(view.knownEmail == nil ? "" : " readonly")
             """
-        let digits: HTMLText = #"inputmode="numeric" dir="ltr" spellcheck="false""#
-        let number: HTMLText = #"name="card[number]" autocomplete="cc-number" \#(digits)"#
+        // Chromium keeps fields without `autocomplete="off"` in the tab's history.
+        let digits: HTMLText =
+            #"autocomplete="off" inputmode="numeric" dir="ltr" spellcheck="false""#
+        let number: HTMLText = #"name="card[number]" data-purpose="cc-number" \#(digits)"#
         let expiry: HTMLText = """
-            name="expiry" autocomplete="cc-exp" placeholder="\(texts.expiryHint)" \
+            name="expiry" data-purpose="cc-exp" placeholder="\(texts.expiryHint)" \
             data-past="\(texts.expiredCard)" \(digits)
             """
-        let code: HTMLText = #"name="card[cvc]" autocomplete="cc-csc" maxlength="4" \#(digits)"#
+        let code: HTMLText = #"name="card[cvc]" data-purpose="cc-csc" maxlength="4" \#(digits)"#
         let holder: HTMLText = """
             name="name" autocomplete="cc-name" maxlength="200" spellcheck="false" \
             value="\(payer.name ?? "")"

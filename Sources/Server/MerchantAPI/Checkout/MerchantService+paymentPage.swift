@@ -124,7 +124,7 @@ extension MerchantService {
             } catch { problem = error }
             entry.wipe()
         }
-        // Whatever became of this form, the session may have been paid by it earlier, or by another.
+        // The session may have been paid by this form earlier, or by another.
         switch await self.view(of: session, loop.now + .seconds(3)) {
         case .found(let after): return step(visit, after, problem)
         case .missing:
@@ -160,6 +160,7 @@ extension MerchantService {
         else { throw .tooMany }
         // Counted before the answer, so that forms that arrive together are bounded too.
         var link: PaymentLinkID?
+        if case .session(let session) = view.record { link = session.link }
         if case .link(let id, _) = source {
             guard unpaidSessions.count(of: id, at: loop.now) < Self.unpaidSessionCountMax else {
                 throw .tooMany
