@@ -197,7 +197,7 @@ bench: build setup ## Measure this machine.
 	@"$(BINARY)" bench $(ARGS)
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" bench_iso8583.py
 
-.PHONY: bench-settlement bench-operations bench-search bench-operator-console
+.PHONY: bench-settlement bench-operations bench-search bench-console bench-operator-console
 bench-settlement: build setup ## Measure a settlement file of a million lines, and reconcile.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_settlement.py $(ARGS)
@@ -209,6 +209,10 @@ bench-operations: build setup ## Measure the cost of telemetry and backups, and 
 bench-search: build setup ## Measure lists and searches of a million payments.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_search.py $(ARGS)
+
+bench-console: build setup browser ## Measure the first view and a live view of a merchant.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  bench_console.py $(ARGS)
 
 bench-operator-console: build setup browser ## Measure the cost of a live view of the cluster.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
