@@ -432,11 +432,30 @@ def test_exports_have_every_row_and_no_formula(cluster, shop, owner):
         assert [row["id"] for row in exported(owner, name)] == [one["id"] for one in listed] != []
     assert changes(owner)[0]["action"] == "export.balance_transactions"
 
-    with requests.Session() as session, ThreadPoolExecutor(8) as threads:
-        session.auth = (shop.key, "")
-        made = threads.map(lambda _: session.post(f"{cluster.base}/v1/customers"), range(1050))
-        ids = sorted(answer.json()["id"] for answer in made)
-    assert sorted(row["id"] for row in exported(owner, "customers")) == ids
+
+def test_a_busy_merchant_exports_in_parts_and_finds_the_events_of_a_payment(cluster, shop, owner):
+    def add_customers(count: int) -> list[str]:
+        key = {"Authorization": f"Bearer {shop.key}"}
+        with ThreadPoolExecutor(8) as threads:
+            made = threads.map(
+                lambda _: wire.send(cluster.base, "POST", "/v1/customers", {}, key), range(count)
+            )
+            return [answer.json["id"] for answer in made]
+
+    ids = add_customers(600)
+    payment, _ = pay(shop, 1500), pay(shop, 1501)
+    ids += add_customers(450)
+    assert sorted(row["id"] for row in exported(owner, "customers")) == sorted(ids)
+
+    def types(query: str) -> list[str]:
+        found = owner.must("GET", f"/payment_events/{payment.id}?{query}")
+        assert not found["has_more"]
+        return sorted(event["type"] for event in found["data"])
+
+    own = ["charge.succeeded", "payment_intent.created", "payment_intent.succeeded"]
+    assert types(f"created[gte]={payment.created}") == types("") == own
+    assert types(f"created[lt]={payment.created}") == []
+    assert types(f"created[gt]={payment.created + 60}") == []
 
 
 def test_evidence_is_uploaded_by_those_who_may(cluster, owner):

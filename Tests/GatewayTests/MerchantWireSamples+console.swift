@@ -46,6 +46,7 @@ extension WireSamples {
             .memberWithInvitation(digest: "link"), .totals(fromHour: 499_000),
             .delivery(EndpointID(stem: member.stem)),
             .changes(of: Samples.merchant, before: 7, limit: 10),
+            .events(of: Samples.payment(1), from: 1, through: 2),
         ]
         let team = ObjectPage(
             kind: .teamMembers, limit: 1, cursor: nil, createdFrom: nil, createdThrough: nil)

@@ -29,7 +29,7 @@ public struct OperatorRequest: Hashable, Sendable {
     }
 }
 
-/// One line of the operators' log.
+/// One line of the audit log.
 public struct AuditLine: Hashable, Sendable {
     public enum Entry: Hashable, Sendable {
         case requested(OperatorRequest)
@@ -71,7 +71,7 @@ public struct AuditLine: Hashable, Sendable {
 }
 
 extension MerchantID {
-    /// Owns the operators' log, and is no merchant.
+    /// Owns the audit log, and is no merchant.
     public static let operators = MerchantID(stem: AuditLine.stem(of: 0))
 }
 
@@ -115,7 +115,7 @@ extension AuditLine.Entry: BinaryCodable {
                 request: try reader.readVarint(), isDone: try reader.readBool(),
                 text: try reader.readString())
         case 2: self = .acted(try reader.read())
-        default: throw .invalid(what: "entry of the operators' log", offset: start)
+        default: throw .invalid(what: "entry of the audit log", offset: start)
         }
     }
 }

@@ -87,7 +87,7 @@ package struct OperatorDesk: Sendable {
             if case .tooOld(let name)? = await node.accountObstacle() {
                 return (409, Self.tooOld(name))
             }
-            return (503, "the operators' log cannot be written now, and nothing was done\n")
+            return (503, "the audit log cannot be written now, and nothing was done\n")
         }
         let (status, text, logged) = await perform()
         if let line {

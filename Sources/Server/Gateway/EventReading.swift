@@ -72,7 +72,7 @@ extension Replica where Machine == GatewayMachine {
     }
 
     /// Pages of the feed that one request looks through for rare types: 25,600 events.
-    private static var searchedPageCountMax: Int { 200 }
+    static var searchedPageCountMax: Int { 200 }
 
     /// The numbers of a page's events and one more, newest first, with their lines; nil when so
     /// many events do not match that the search was given up.

@@ -114,6 +114,7 @@ extension MerchantQuery {
             hours.allSatisfy { $0.owner.merchant == owner.merchant }
         case (.report(.delivery(let progress, _, _)), .console(.delivery(let id))):
             progress.endpoint == id
+        case (.events(let events, _), .console(.events)): events.allSatisfy { owner.has($0) }
         case (.report(.changes), .console(.changes)): true
         case (.noSuchObject, .parts):
             true

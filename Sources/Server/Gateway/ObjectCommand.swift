@@ -17,7 +17,7 @@ public enum ObjectCommand: Sendable {
     case deleteEndpoint(EndpointID)
     /// Sends an event once more, whatever became of it.
     case resendEvent(UInt64, to: EndpointID)
-    /// Adds a line to the operators' log, which belongs to `MerchantID.operators`.
+    /// Adds a line to the audit log, which belongs to `MerchantID.operators`.
     case log(AuditLine.Entry)
     case setUp(SetupOrder)
     case money(MoneyCommand)

@@ -13,7 +13,7 @@ extension ShardGateway {
 
     func setupIntent(_ id: SetupIntentID) async -> SetupIntent? { await replica.setupIntent(id) }
 
-    /// The newest line of the operators' log.
+    /// The newest line of the audit log.
     func lastAuditLine() async -> AuditLine? {
         let page = ObjectPage(
             kind: .auditLines, limit: 1, cursor: nil, createdFrom: nil, createdThrough: nil)

@@ -5,7 +5,7 @@ public import Payments
 package import Primitives
 import Topology
 
-// Merchants' accounts and the operators' log, as operators ask for them. Each question goes to the
+// Merchants' accounts and the audit log, as operators ask for them. Each question goes to the
 // leader of its shard, whichever node was asked.
 
 /// What became of a command about an account.
@@ -108,9 +108,9 @@ extension Node {
         return found
     }
 
-    // MARK: The operators' log
+    // MARK: The audit log
 
-    /// Adds a line to the operators' log; nil when that is not certain.
+    /// Adds a line to the audit log; nil when that is not certain.
     ///
     /// - Parameter mayWait: whether there is time for an election.
     public func log(_ entry: AuditLine.Entry, mayWait: Bool) async -> AuditLine? {

@@ -27,7 +27,7 @@ struct VaultEraseCommand: ParsableCommand {
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
 
-    /// Each request searches the shard, and is a line of the operators' log.
+    /// Each request searches the shard, and is a line of the audit log.
     private static let pauseSeconds: UInt32 = 5
 
     func validate() throws {

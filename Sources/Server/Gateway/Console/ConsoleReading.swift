@@ -47,6 +47,8 @@ extension Replica where Machine == GatewayMachine {
         case .changes(let merchant, let before, let limit):
             guard asker.merchant == .operators else { return .object(nil) }
             return .report(await changes(of: merchant, before: before, limit: min(limit, 100)))
+        case .events(let id, let from, let through):
+            return await events(of: id, from: from, through: through, MerchantMode(asker))
         }
     }
 
@@ -65,6 +67,39 @@ extension Replica where Machine == GatewayMachine {
             guard case .record(.teamMember(let member))? = row else { return nil }
             return member.merchant == merchant && member.state != .removed ? member : nil
         }
+    }
+
+    /// The feed is in the order of time, so that a search by halves finds the place of an old
+    /// payment among millions of events.
+    private func events(
+        of payment: PaymentID, from: Int64, through: Int64, _ owner: MerchantMode
+    ) async -> QueryReply {
+        func page(_ index: UInt64) async -> FeedPage? {
+            await self.page(with: index * UInt64(FeedPage.lineCountMax) + 1, of: owner)
+        }
+        var (low, high) = (UInt64(0), FeedPage.index(of: await feed(owner).next))
+        while low < high {
+            let middle = (low + high) / 2
+            // A page that is gone is an old one.
+            let isEarlier = await page(middle).map { $0.lastAt.seconds < from } ?? true
+            if isEarlier { low = middle + 1 } else { high = middle }
+        }
+        var found: [MerchantEvent] = []
+        for index in low..<low + UInt64(Self.searchedPageCountMax) {
+            guard let page = await page(index), let lines = try? page.lines() else {
+                return .events(found.reversed(), hasMore: false)
+            }
+            for (number, line) in zip(page.first..., lines) where line.at.seconds >= from {
+                guard line.at.seconds <= through, found.count < 100 else {
+                    return .events(found.reversed(), hasMore: line.at.seconds <= through)
+                }
+                guard case .payment(payment, _, _) = line.subject,
+                    let event = await event(line, number, of: owner)
+                else { continue }
+                found.append(event)
+            }
+        }
+        return .events(found.reversed(), hasMore: true)
     }
 
     private func changes(of merchant: MerchantID, before: UInt64?, limit: Int) async

@@ -11,6 +11,8 @@ public enum ConsoleQuery: Hashable, Sendable {
     case delivery(EndpointID)
     /// Of `MerchantID.operators`: the changes of a merchant before a line, the newest first.
     case changes(of: MerchantID, before: UInt64?, limit: Int)
+    /// The events of a payment within these seconds since 1970.
+    case events(of: PaymentID, from: Int64, through: Int64)
 }
 
 /// The answer to a `ConsoleQuery` other than one for a member.
@@ -36,6 +38,7 @@ extension ConsoleQuery: BinaryCodable {
         case .totals(let hour): writer.fields(3, hour)
         case .delivery(let id): writer.fields(4, id)
         case .changes(let merchant, let line, let limit): writer.fields(5, merchant, line, limit)
+        case .events(let id, let from, let through): writer.fields(6, id, from, through)
         }
     }
 
@@ -50,6 +53,9 @@ extension ConsoleQuery: BinaryCodable {
         case 5:
             self = .changes(
                 of: try reader.field(), before: try reader.field(), limit: try reader.field())
+        case 6:
+            self = .events(
+                of: try reader.field(), from: try reader.field(), through: try reader.field())
         default: throw .invalid(what: "query of the console", offset: start)
         }
     }

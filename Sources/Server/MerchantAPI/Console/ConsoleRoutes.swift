@@ -39,6 +39,7 @@ struct ConsoleRoute: Sendable {
         sensitive("POST /me/recovery_codes", nil, ConsoleService.renewRecoveryCodes),
 
         member("GET /overview", .read, ConsoleService.overview),
+        member("GET /payment_events/:id", .read, ConsoleService.paymentEvents),
         member("POST /exports/:id", .export, ConsoleService.export),
         member("GET /requests", .develop, ConsoleService.requests),
         member("GET /faults", .develop, ConsoleService.faults),

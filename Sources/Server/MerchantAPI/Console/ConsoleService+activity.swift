@@ -97,6 +97,21 @@ extension ConsoleService {
         }
     }
 
+    /// The events of one payment within a range of `created`, the newest first.
+    static func paymentEvents(
+        _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
+    ) async throws(APIError) -> APIResponse {
+        let (from, through) = try call.parameters.creationRange()
+        try call.parameters.finish()
+        let query = ConsoleQuery.events(
+            of: try PaymentID.named(call.id), from: from ?? 0, through: through ?? .max)
+        guard
+            case .events(let events, let hasMore) = try await service.ask(
+                .console(query), of: user.merchant, isLive: call.isLive, call)
+        else { throw .consoleUnavailable }
+        return .console(list: events, more: { $0.member("has_more", hasMore) }, { $0.event($1) })
+    }
+
     /// The faults that a request of test mode can order.
     static func faults(
         _: isolated ConsoleService, _: SignedIn, _ call: inout ConsoleCall

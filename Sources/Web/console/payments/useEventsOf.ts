@@ -1,5 +1,5 @@
-// The API lists events by time, not by object. So the events of a payment are looked for in the
-// seconds in which it changed.
+// A merchant's events are stored by time, not by object. So those of a payment are looked for in
+// the seconds in which it changed.
 import { useEffect, useRef } from "react";
 import { Polled, usePolling } from "../../design";
 import { get } from "../api/client";
@@ -37,13 +37,11 @@ function spansOf({ payment, charges, refunds, disputes }: Life): [number, number
 async function readEvents(life: Life, signal: AbortSignal): Promise<EventsOfPayment> {
   const spans = spansOf(life);
   const lists = await Promise.all(spans.slice(0, SPANS_MAX).map(([from, through]) => {
-    const values = { "created[gte]": from, "created[lte]": through, limit: 100 };
-    return get<List<MerchantEvent>>("/v1/events", values, signal);
+    const values = { "created[gte]": from, "created[lte]": through };
+    return get<List<MerchantEvent>>(`/payment_events/${life.payment.id}`, values, signal);
   }));
-  const isOwn = ({ data: { object } }: MerchantEvent): boolean =>
-    (object.payment_intent ?? object.id) === life.payment.id;
   return {
-    events: lists.flatMap(({ data }) => data).filter(isOwn),
+    events: lists.flatMap(({ data }) => data),
     isComplete: spans.length <= SPANS_MAX && !lists.some((list) => list.has_more),
   };
 }
