@@ -99,7 +99,7 @@ function Axes({ times, scale, formatTick }: AxesProps): JSX.Element {
       {scale.ticks.map((tick) => (
         <g key={tick} transform={`translate(0 ${scale.y(tick)})`}>
           <line className="chart-grid" x1={scale.left} x2={scale.right} />
-          <text x={scale.left - 8} dy="0.32em" textAnchor="end">{formatTick(tick)}</text>
+          <text x={scale.left} dx="-0.6em" dy="0.32em" textAnchor="end">{formatTick(tick)}</text>
         </g>
       ))}
       {labelled.map(({ text, x }) => (

@@ -29,5 +29,9 @@ export function RoleTable({ roles }: { roles: Role[] }): JSX.Element {
     })),
   ];
   const rows = Object.keys(MEANINGS) as Permission[];
-  return <Table label="Roles" columns={columns} rows={rows} rowKey={(permission) => permission} />;
+  return (
+    <div className="roles">
+      <Table label="Roles" columns={columns} rows={rows} rowKey={(permission) => permission} />
+    </div>
+  );
 }

@@ -108,7 +108,7 @@ export function Team(): JSX.Element {
   return (
     <Page
       title="Team"
-      lead={<>Signs in with the account ID <code className="whole">{account.id}</code>.</>}
+      lead={<>Sign-in asks for the account ID <code className="whole">{account.id}</code>.</>}
       actions={actions}
     >
       <Card>

@@ -10,9 +10,11 @@ import { Figures, Report } from "./Figures";
 const PERIODS = [["day", "24 hours"], ["week", "7 days"], ["month", "30 days"]] as const;
 /** Disputes have deadlines of days. */
 const DISPUTES_MS = 60_000;
+/** Each has some kilobytes, and this is the first view. */
+const DISPUTES_MAX = 10;
 
 function OpenDisputes(): JSX.Element | null {
-  const newest = useGet<List<Dispute>>("/v1/disputes", { limit: 100 }, DISPUTES_MS).data;
+  const newest = useGet<List<Dispute>>("/v1/disputes", { limit: DISPUTES_MAX }, DISPUTES_MS).data;
   const count = newest?.data.filter(needsResponse).length;
   if (!count) return null;
   return (

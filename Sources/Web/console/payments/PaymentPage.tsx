@@ -14,7 +14,7 @@ import { Life, amountRefunded, readLife } from "./life";
 import { momentsOf } from "./moments";
 import { PaymentActions } from "./PaymentActions";
 import { RefundTable } from "./Refunds";
-import { statusOfPayment } from "./status";
+import { statusOfCharge, statusOfPayment } from "./status";
 import { useEventsOf } from "./useEventsOf";
 
 export function PaymentPage({ id }: { id: string }): JSX.Element {
@@ -63,12 +63,12 @@ function NextStep({ payment }: { payment: Payment }): JSX.Element | null {
     return <Notice tone="warn" action={link}>The bank waits for the cardholder.</Notice>;
   }
   const error = payment.last_payment_error;
-  return error && <Notice tone="warn">{error.message}</Notice>;
+  return error && <Notice tone="warn">The last attempt failed: <q>{error.message}</q></Notice>;
 }
 
 const CHARGE_COLUMNS: Column<Charge>[] = [
   { title: "Card", cell: (charge) => cardName(charge.payment_method_details.card) },
-  { title: "Status", cell: (charge) => <Status of={charge.status} /> },
+  { title: "Status", cell: (charge) => <Status of={statusOfCharge(charge)} /> },
   { title: "ID", fill: true, from: "tablet", cell: ({ id }) => <code className="soft">{id}</code> },
   { title: "Created", end: true, from: "tablet", cell: (charge) => <Time at={charge.created} /> },
 ];
