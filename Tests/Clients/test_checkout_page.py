@@ -24,8 +24,11 @@ from support.checkout import (
     submit,
 )
 from support.cluster import Cluster
+from support.console import Person, console_origin
+from support.console_pages import Tab
 from support.demo import address
 from support.money import operate
+from support.site import must
 from support.waiting import eventually
 
 PHONE = {"viewport": {"width": 320, "height": 640}}
@@ -315,6 +318,28 @@ def test_the_page_is_small_and_quick_on_a_slow_line(browser, v1):
     assert sum(it["decodedBodySize"] for it in loads) < 60_000
 
 
+def refund_in_the_console(browser, cluster, dead, v1, payment):
+    """The merchant sees a payment, refunds it and finds both in the audit log, without `dead`."""
+    node = next(place for place, name in enumerate(cluster.names) if name != dead)
+    admin = cluster.nodes[node]["admin"].removeprefix("http://")
+    asked = ["--admin", admin, "--operator", cluster.folder / "operator"]
+    invitation = [v1.accounts.retrieve_current().id, "ada@shop.example", "--role", "owner"]
+    link = must("team", "invite", *invitation, "--url", console_origin(cluster, node), *asked)
+    with visitor(browser, locale="en-US") as page:
+        tab = Tab(page, cluster, node)
+        tab.adopt(Person(cluster, link["invitation_url"], node=node))
+        tab.open("payments")
+        expect(tab.row("Succeeded")).to_have_count(3)
+        tab.open(f"payments/{payment}")
+        tab.act("Refund")
+        [refund] = v1.refunds.list({"payment_intent": payment})
+        tab.open("audit")
+        entry = tab.main.get_by_role("listitem").filter(has_text="refund.create")
+        for part in ("ada@shop.example", payment, refund.id):
+            expect(entry).to_contain_text(part)
+    assert must("audit", "--verify", *asked)["is_verified"]
+
+
 def test_customers_pay_in_three_languages_while_a_node_dies(browser, tmp_path):
     cluster = Cluster(tmp_path / "demo").start()
     balancer = Balancer(address(node["http"]) for node in cluster.nodes)
@@ -348,6 +373,7 @@ def test_customers_pay_in_three_languages_while_a_node_dies(browser, tmp_path):
             paid = v1.checkout.sessions.retrieve(session.id, {"expand": ["payment_intent"]})
             assert paid.payment_intent.amount_received == session.amount_total
         assert len(v1.events.list({"type": "checkout.session.completed"}).data) == 3
+        refund_in_the_console(browser, cluster, leader, v1, paid.payment_intent.id)
         cluster.restart_all(leader)
         cluster.assert_reconciled()
     finally:

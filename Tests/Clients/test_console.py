@@ -337,7 +337,10 @@ def test_a_log_that_was_cut_or_written_anew_is_found(site, tmp_path):
 
 
 def test_a_key_from_the_console_works_until_it_is_revoked(cluster, owner):
-    made = owner.must("POST", "/keys", {"name": "till"})
+    form = ("POST", "/keys", {"name": "till"}, {"Idempotency-Key": "dialog-1"})
+    made = owner.send(*form).json
+    assert owner.send(*form).json == made
+    assert colleague(owner, "developer").send(*form).json["secret"] != made["secret"]
     key = {"Authorization": f"Bearer {made['secret']}"}
     assert wire.send(cluster.base, "GET", "/v1/balance", None, key).status == 200
     owner.mode = "live"

@@ -136,8 +136,8 @@ class Authenticator:
 class Person(Visitor):
     """Has joined by a link, with a passkey or else with a password, and is signed in."""
 
-    def __init__(self, demo: Demo, link: str, passkey: Authenticator | None = None):
-        super().__init__(demo)
+    def __init__(self, demo: Demo, link: str, passkey: Authenticator | None = None, node: int = 0):
+        super().__init__(demo, node)
         token = link.split("#")[1]
         invitation = self.must("POST", "/invitation", {"token": token})
         self.merchant, self.secret = invitation["account"]["id"], invitation["totp_secret"]

@@ -86,8 +86,8 @@ def pages_of(objects: Stock) -> dict[str, str]:
 class Tab:
     """The console in one tab, as a person uses it."""
 
-    def __init__(self, page: Page, demo: Demo):
-        self.page, self.base = page, console_origin(demo)
+    def __init__(self, page: Page, demo: Demo, node: int = 0):
+        self.page, self.base = page, console_origin(demo, node)
         self.main = page.get_by_role("main")
         self.heading = page.get_by_role("heading", level=1)
 

@@ -16,13 +16,22 @@ extension ConsoleService {
         _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
     ) async throws(APIError) -> APIResponse {
         let name = try call.label("name")
-        let secret =
-            "sk_\(call.isLive ? "live" : "test")_\(user.merchant.stem.text)"
-            + Base62.random(24, from: service.random)
+        let prefix = "sk_\(call.isLive ? "live" : "test")_\(user.merchant.stem.text)"
+        // A form that is sent again gets its first key, although that is stored nowhere.
+        let derived = call.request.header("idempotency-key").flatMap {
+            SessionCookie(call)?.secret(for: "\(prefix)\n\($0)\n\(name)")
+        }
+        let secret = prefix + (derived ?? Base62.random(24, from: service.random))
         let draft = APIKeyDraft(
             digest: sha256Digest(of: Array(secret.utf8)), isLive: call.isLive, access: .all,
             name: name, hint: String(secret.suffix(4)))
-        let key = try await service.change(.addKey(draft), draft.digest, "create", user, call)
+        let key =
+            if let known = try await service.account(user.merchant, call).key(digest: draft.digest)
+            {
+                known
+            } else {
+                try await service.change(.addKey(draft), draft.digest, "create", user, call)
+            }
         return .console { writer in
             writer.object("key") { $0.key(key, at: service.now) }
             writer.member("secret", secret)

@@ -1,6 +1,7 @@
 import Gateway
 import Payments
 import Primitives
+import Vault
 
 /// The secret of a session: the 17 characters of its merchant and of its member, and 32 more.
 struct SessionCookie: Sendable {
@@ -30,6 +31,13 @@ struct SessionCookie: Sendable {
     }
 
     var digest: String { Base64URL.digest(of: text) }
+
+    /// 24 characters that only the holder of this cookie can derive from a text.
+    func secret(for purpose: String) -> String {
+        let code = authenticationCode(of: Array(purpose.utf8), key: Array(text.utf8))
+        return String(
+            decoding: code.prefix(24).map { Base62.alphabet[Int($0) % 62] }, as: UTF8.self)
+    }
 
     func session(_ call: ConsoleCall) -> ConsoleSession {
         let agent = (call.request.header("user-agent") ?? "").utf8.prefix(200)
