@@ -7,7 +7,12 @@ import argparse
 import asyncio
 import itertools
 import os
+import random
+import re
+import shutil
+import signal
 import statistics
+import subprocess
 import tempfile
 import time
 from collections.abc import Callable
@@ -22,6 +27,11 @@ from bench_settlement import RATE, load
 from support.collector import Collector
 from support.site import SiteCluster, must, running_site
 
+# The functions that count, log or trace, as Swift mangles their names.
+TELEMETRY = re.compile(
+    r"\$s(9Telemetry|7Logging|6Remote|7Gateway0A7Metrics|11MerchantAPI0A7ServiceC6record)"
+)
+
 
 def keys_of(cluster: SiteCluster) -> list[str]:
     create = ["merchants", "create", "--name", "Shop", "--key-requests", 60_000, *cluster.asked]
@@ -29,18 +39,33 @@ def keys_of(cluster: SiteCluster) -> list[str]:
 
 
 def processor_seconds(cluster: SiteCluster) -> float:
-    fields = Path(f"/proc/{cluster.processes['eu-1'].pid}/stat").read_text().split()
-    return (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")
+    threads = Path(f"/proc/{cluster.processes['eu-1'].pid}/task").glob("*/schedstat")
+    return sum(int(thread.read_text().split()[0]) for thread in threads) / 1e9
+
+
+def profile(cluster: SiteCluster, keys: list[str], folder: Path) -> None:
+    """Metrics and logs have no switch, so their share is that of the samples below them."""
+    data, pid = folder / "perf.data", cluster.processes["eu-1"].pid
+    record = ["perf", "record", "-q", "-g", "-e", "cpu-clock", "-F", "999", "-o", data]
+    with subprocess.Popen([*record, "-p", str(pid)]) as perf:
+        for _ in range(2):
+            asyncio.run(load(cluster, keys, itertools.repeat(0, 10_000)))
+            cluster.read("/metrics")
+        perf.send_signal(signal.SIGINT)
+    script = ["perf", "script", "-F", "ip,sym", "--no-inline", "-i", data]
+    stacks = subprocess.check_output(script, text=True).strip().split("\n\n")
+    count = sum(1 for stack in stacks if TELEMETRY.search(stack))
+    print(f"metrics, logs and traces: {100 * count / len(stacks):.2f} % of {len(stacks)} samples")
 
 
 def telemetry(folder: Path, baseline: str | None) -> None:
-    """Rounds in turn, so that the machine's moods meet all alike."""
-    own, count = os.environ["SUNNY_BIN"], 2000
+    """Counts the node's processor time, in short rounds in turn, which meet the same machine."""
+    own, count = os.environ["SUNNY_BIN"], 500
     kinds = {"traces off": (own, None), "traces on": (own, {"endpoint": Collector().url})}
     with ExitStack() as stack:
         runs = {}
         for name, (program, traces) in (
-            ({"baseline": (baseline, None)} if baseline else {}) | kinds
+            kinds | ({"baseline": (baseline, None)} if baseline else {})
         ).items():
             (folder / name).mkdir()
             site = stack.enter_context(running_site(folder / name))
@@ -49,18 +74,26 @@ def telemetry(folder: Path, baseline: str | None) -> None:
                 cluster.start_node("eu-1")
             cluster.await_all_ready()
             runs[name] = (cluster, keys_of(cluster), [])
-        for _ in range(15):
-            for cluster, keys, rates in runs.values():
-                start = time.monotonic()
-                asyncio.run(load(cluster, keys, itertools.repeat(0, count)))
-                cluster.read("/metrics")
-                rates.append(count / (time.monotonic() - start))
-        for name, (cluster, _, rates) in runs.items():
-            each = processor_seconds(cluster) / count / len(rates) * 1e6
-            low, median, high = statistics.quantiles(rates)
+        chance = random.Random(1)
+        for _ in range(20):
+            # A node writes its state while the others have their turns, so all of that counts.
+            before = {name: processor_seconds(run[0]) for name, run in runs.items()}
+            for _ in range(6):
+                for cluster, keys, _ in chance.sample(list(runs.values()), len(runs)):
+                    asyncio.run(load(cluster, keys, itertools.repeat(0, count)))
+            time.sleep(1.5)
+            for name, (cluster, _, times) in runs.items():
+                times.append((processor_seconds(cluster) - before[name]) / count / 6 * 1e6)
+        for name, (_, _, times) in runs.items():
+            more = [100 * (a / b - 1) for a, b in zip(times, runs["traces off"][2], strict=True)]
+            error = 2 * statistics.stdev(more) / len(more) ** 0.5
             print(
-                f"{name}: {median:.0f}/s ({low:.0f} to {high:.0f}), {each:.0f} µs of the node each"
+                f"{name}: {statistics.mean(times):.0f} µs of the node a payment, "
+                f"{statistics.mean(more):+.1f} % ± {error:.1f}",
+                flush=True,
             )
+        if shutil.which("perf"):
+            profile(*runs["traces on"][:2], folder)
 
 
 def fill(cluster: SiteCluster, keys: list[str], gigabytes: float) -> None:
@@ -68,13 +101,17 @@ def fill(cluster: SiteCluster, keys: list[str], gigabytes: float) -> None:
     content = b"%PDF-1.4\n" + os.urandom(4_000_000)
 
     def upload(number: int) -> None:
-        answer = requests.post(
-            f"{cluster.base}/v1/files",
-            {"purpose": "dispute_evidence"},
-            files={"file": ("a.pdf", content)},
-            auth=(keys[number % len(keys)], ""),
-            timeout=90,
-        )
+        for _ in range(5):
+            answer = requests.post(
+                f"{cluster.base}/v1/files",
+                {"purpose": "dispute_evidence"},
+                files={"file": ("a.pdf", content)},
+                auth=(keys[number % len(keys)], ""),
+                timeout=90,
+            )
+            if answer.status_code != 503:
+                break
+            print(f"upload {number}: 503 after {answer.elapsed.total_seconds():.0f} s", flush=True)
         assert answer.ok, answer.text
 
     with ThreadPoolExecutor(2) as threads:
@@ -131,7 +168,7 @@ def backup(folder: Path, payments: int, gigabytes: float) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("parts", nargs="*", default=["telemetry", "backup"])
-    parser.add_argument("--baseline", help="another sunny, to compare the throughput with")
+    parser.add_argument("--baseline", help="another sunny, to compare the time with")
     parser.add_argument("--payments", type=int, default=60_000)
     parser.add_argument("--gigabytes", type=float, default=0)
     options = parser.parse_args()

@@ -1,4 +1,3 @@
-import FoundationEssentials
 import NIOHTTP1
 package import Telemetry
 import Webhooks
@@ -22,82 +21,103 @@ package struct TraceExporter: Sendable {
     }
 
     package func export(_ traces: [KeptTrace]) throws {
-        var byNode: [String: [WireSpan]] = [:]
+        var byNode: [String: TraceJSON] = [:]
         for trace in traces {
+            let id = trace.context.traceID
             for (place, span) in trace.spans.enumerated() {
-                byNode[span.node.isEmpty ? node : span.node, default: []].append(
-                    WireSpan(place, of: trace))
+                byNode[span.node.isEmpty ? node : span.node, default: TraceJSON()].span(
+                    place, of: trace, id)
             }
         }
-        let resources = byNode.map { name, spans in
-            ResourceSpans(
-                resource: [
-                    "attributes": [
-                        KeyValue("service.name", "sunny"), KeyValue("service.namespace", cluster),
-                        KeyValue("service.instance.id", name),
-                    ]
-                ], scopeSpans: [["spans": spans]])
-        }
+        var body = TraceJSON()
+        body.raw(#"{"resourceSpans":["#)
+        for (name, spans) in byNode { body.resource(cluster: cluster, node: name, spans) }
+        body.raw("]}")
         let target = server.address.target == "/" ? "/v1/traces" : server.address.target
-        let answer = try server.send(
-            .POST, target, headers, Array(JSONEncoder().encode(["resourceSpans": resources])))
+        let answer = try server.send(.POST, target, headers, body.bytes)
         guard (200..<300).contains(answer.status) else {
             throw RemoteError(description: "the collector answers \(answer.status)")
         }
     }
 }
 
-private struct ResourceSpans: Encodable {
-    let resource: [String: [KeyValue]]
-    let scopeSpans: [[String: [WireSpan]]]
-}
+/// Writes the JSON of OTLP. `JSONEncoder` would take a third of all time for telemetry.
+private struct TraceJSON {
+    private enum Kind: Int { case `internal` = 1, server, client }
 
-private struct KeyValue: Encodable {
-    let key: String
-    let value: [String: String]
+    private(set) var bytes: [UInt8] = []
 
-    init(_ key: String, _ text: String) {
-        self.key = key
-        value = [key == "http.response.status_code" ? "intValue" : "stringValue": text]
+    mutating func resource(cluster: String, node: String, _ spans: TraceJSON) {
+        element(#"{"resource":{"attributes":["#)
+        attribute("service.name", "sunny")
+        attribute("service.namespace", cluster)
+        attribute("service.instance.id", node)
+        raw(#"]},"scopeSpans":[{"spans":["#)
+        bytes += spans.bytes
+        raw("]}]}")
     }
-}
 
-private struct WireSpan: Encodable {
-    private enum Kind: Int, Encodable { case `internal` = 1, server, client }
-
-    let traceId: String
-    let spanId: String
-    let parentSpanId: String?
-    let name: String
-    private let kind: Kind
-    let startTimeUnixNano: String
-    let endTimeUnixNano: String
-    var attributes: [KeyValue]
-    let status: [String: Int]?
-    var links: [[String: String]]?
-
-    init(_ place: Int, of trace: KeptTrace) {
+    mutating func span(_ place: Int, of trace: KeptTrace, _ traceID: String) {
         let (span, first) = (trace.spans[place], trace.context.span)
-        traceId = trace.context.traceID
-        spanId = TraceContext.text(first + UInt64(place))
-        parentSpanId = (place == 0 ? trace.parent : first + UInt64(span.parent)).map(
-            TraceContext.text)
-        name = span.name
-        kind =
+        let kind: Kind =
             switch span.name.prefix(while: { $0 != " " }) {
             case "acquirer", "webhook", "forward": .client
             case "serve": .server
             default: place == 0 ? .server : .internal
             }
-        startTimeUnixNano = "\(span.start &+ trace.clockOffset)"
-        endTimeUnixNano = "\(span.end &+ trace.clockOffset)"
-        attributes = span.attributes.filter { !$0.value.isEmpty }.map { KeyValue($0.key, $0.value) }
-        status = span.isError ? ["code": 2] : nil
-        guard place == 0, let payment = trace.payment else { return }
-        attributes.append(KeyValue("sunny.payment", payment))
+        element(#"{"kind":\#(kind.rawValue)"#)
+        member("traceId", traceID)
+        member("spanId", TraceContext.text(first + UInt64(place)))
+        if let parent = place == 0 ? trace.parent : first + UInt64(span.parent) {
+            member("parentSpanId", TraceContext.text(parent))
+        }
+        member("name", span.name)
+        member("startTimeUnixNano", "\(span.start &+ trace.clockOffset)")
+        member("endTimeUnixNano", "\(span.end &+ trace.clockOffset)")
+        if span.isError { raw(#","status":{"code":2}"#) }
+        let payment = place == 0 ? trace.payment : nil
         // The payment's later messages are in its own trace, and not in the caller's.
-        guard trace.parent != nil else { return }
-        let own = TraceContext(of: payment)
-        links = [["traceId": own.traceID, "spanId": TraceContext.text(own.span)]]
+        if let payment, trace.parent != nil { link(to: TraceContext(of: payment)) }
+        raw(#","attributes":["#)
+        for one in span.attributes where !one.value.isEmpty { attribute(one.key, one.value) }
+        if let payment { attribute("sunny.payment", payment) }
+        raw("]}")
     }
+
+    private mutating func link(to other: TraceContext) {
+        raw(#","links":[{"#)
+        member("traceId", other.traceID)
+        member("spanId", TraceContext.text(other.span))
+        raw("}]")
+    }
+
+    private mutating func attribute(_ key: String, _ value: String) {
+        element("{")
+        member("key", key)
+        raw(#","value":{"#)
+        member(key == "http.response.status_code" ? "intValue" : "stringValue", value)
+        raw("}}")
+    }
+
+    private mutating func member(_ name: String, _ text: String) {
+        element("\"")
+        raw(name)
+        raw("\":\"")
+        for byte in text.utf8 {
+            if byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") {
+                raw("\\u" + TraceContext.text(UInt64(byte)).suffix(4))
+            } else {
+                bytes.append(byte)
+            }
+        }
+        raw("\"")
+    }
+
+    /// Begins an element of an array or an object, with a comma unless it is the first.
+    private mutating func element(_ start: String) {
+        if let last = bytes.last, last != UInt8(ascii: "["), last != UInt8(ascii: "{") { raw(",") }
+        raw(start)
+    }
+
+    mutating func raw(_ text: String) { bytes += text.utf8 }
 }

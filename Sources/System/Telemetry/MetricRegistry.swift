@@ -11,50 +11,35 @@ public typealias LabelValues = [String]
 public final class MetricRegistry: Sendable {
     /// A counter: only rises.
     public struct Counter: Sendable {
-        fileprivate let registry: MetricRegistry
-        fileprivate let name: String
+        fileprivate let metric: Metric
 
         public func add(_ amount: Int64 = 1, _ labels: String...) {
-            registry.change(name, labels) { $0 += amount }
+            metric.change(labels) { $0.value += amount }
         }
     }
 
     /// A gauge: is set.
     public struct Gauge: Sendable {
-        fileprivate let registry: MetricRegistry
-        fileprivate let name: String
+        fileprivate let metric: Metric
 
         public func set(_ value: Int64, _ labels: String...) {
-            registry.change(name, labels) { $0 = value }
+            metric.change(labels) { $0.value = value }
         }
     }
 
     /// A histogram of durations with fixed buckets.
     public struct Histogram: Sendable {
-        fileprivate let registry: MetricRegistry
-        fileprivate let name: String
+        fileprivate let metric: Metric
 
         /// Adds one observation, in microseconds.
         public func observe(microseconds: Int64, _ labels: String...) {
-            registry.observe(name, labels, microseconds)
+            let bounds = MetricRegistry.bucketsMicroseconds
+            let bucket = bounds.firstIndex { microseconds <= $0 } ?? bounds.count
+            metric.change(labels) {
+                $0.counts[bucket] += 1
+                $0.value += microseconds
+            }
         }
-    }
-
-    private enum Kind: String {
-        case counter, gauge, histogram
-    }
-
-    private struct Distribution {
-        var counts = [Int64](repeating: 0, count: MetricRegistry.bucketsMicroseconds.count + 1)
-        var sumMicroseconds: Int64 = 0
-    }
-
-    private struct Metric {
-        let help: String
-        let kind: Kind
-        let labels: [String]
-        var values: [LabelValues: Int64] = [:]
-        var distributions: [LabelValues: Distribution] = [:]
     }
 
     /// The upper bounds of a histogram's buckets: 100 µs, where a local answer lies, to the ingress
@@ -73,22 +58,21 @@ public final class MetricRegistry: Sendable {
 
     /// Declares a counter; `name` ends in `_total`.
     public func counter(_ name: String, _ help: String, labels: String...) -> Counter {
-        declare(name, Metric(help: help, kind: .counter, labels: labels))
-        return Counter(registry: self, name: name)
+        Counter(metric: declare(name, Metric(help: help, kind: .counter, labels: labels)))
     }
 
     public func gauge(_ name: String, _ help: String, labels: String...) -> Gauge {
-        declare(name, Metric(help: help, kind: .gauge, labels: labels))
-        return Gauge(registry: self, name: name)
+        Gauge(metric: declare(name, Metric(help: help, kind: .gauge, labels: labels)))
     }
 
     /// Declares a metric with the values of this moment, in a registry that serves one reading.
     public func report(_ name: String, _ help: String, by label: String, _ values: [String: Int]) {
-        var metric = Metric(
+        let metric = Metric(
             help: help, kind: name.hasSuffix("_total") ? .counter : .gauge,
             labels: label.isEmpty ? [] : [label])
-        for (key, value) in values { metric.values[label.isEmpty ? [] : [key]] = Int64(value) }
-        declare(name, metric)
+        declare(name, metric).series.withLock { series in
+            series = values.map { Series(labels: label.isEmpty ? [] : [$0], value: Int64($1)) }
+        }
     }
 
     public func report(_ name: String, _ help: String, _ value: some BinaryInteger) {
@@ -101,35 +85,21 @@ public final class MetricRegistry: Sendable {
 
     /// Declares a histogram; `name` ends in `_seconds`.
     public func histogram(_ name: String, _ help: String, labels: String...) -> Histogram {
-        declare(name, Metric(help: help, kind: .histogram, labels: labels))
-        return Histogram(registry: self, name: name)
+        Histogram(metric: declare(name, Metric(help: help, kind: .histogram, labels: labels)))
     }
 
-    /// The value of one series; zero when it has none.
+    /// The value of one series of a counter or a gauge; zero when it has none.
     public func value(_ name: String, _ labels: String...) -> Int64 {
-        metrics.withLock { $0[name]?.values[labels] ?? 0 }
+        let series = metrics.withLock { $0[name] }?.series.withLock { $0 }
+        return series?.first { $0.labels == labels }?.value ?? 0
     }
 
-    private func declare(_ name: String, _ metric: Metric) {
+    private func declare(_ name: String, _ metric: Metric) -> Metric {
         metrics.withLock { metrics in
             precondition(metrics[name] == nil, "the metric \(name) is declared twice")
             metrics[name] = metric
         }
-    }
-
-    private func change(_ name: String, _ labels: LabelValues, _ body: (inout Int64) -> Void) {
-        metrics.withLock { $0[name]?.values.change(labels, from: 0, body) }
-    }
-
-    private func observe(_ name: String, _ labels: LabelValues, _ microseconds: Int64) {
-        let bounds = Self.bucketsMicroseconds
-        let bucket = bounds.firstIndex { microseconds <= $0 } ?? bounds.count
-        metrics.withLock {
-            $0[name]?.distributions.change(labels, from: Distribution()) {
-                $0.counts[bucket] += 1
-                $0.sumMicroseconds += microseconds
-            }
-        }
+        return metric
     }
 
     // MARK: Exposition
@@ -140,31 +110,29 @@ public final class MetricRegistry: Sendable {
         var text = ""
         for (name, metric) in snapshot.sorted(by: { $0.key < $1.key }) {
             text += "# HELP \(name) \(metric.help)\n# TYPE \(name) \(metric.kind.rawValue)\n"
-            for (values, value) in metric.values.sorted(by: { $0.key.joined() < $1.key.joined() }) {
-                text += "\(name)\(Self.labelText(metric.labels, values)) \(value)\n"
-            }
-            for (values, distribution) in metric.distributions.sorted(by: {
-                $0.key.joined() < $1.key.joined()
-            }) {
-                text += Self.text(name, metric.labels, values, distribution)
+            let all = metric.series.withLock { $0 }
+            for series in all.sorted(by: { $0.labels.joined() < $1.labels.joined() }) {
+                text +=
+                    metric.kind == .histogram
+                    ? Self.text(name, metric.labels, series)
+                    : "\(name)\(Self.labelText(metric.labels, series.labels)) \(series.value)\n"
             }
         }
         return text
     }
 
-    private static func text(
-        _ name: String, _ labels: [String], _ values: LabelValues, _ distribution: Distribution
-    ) -> String {
+    private static func text(_ name: String, _ labels: [String], _ series: Series) -> String {
+        let values = series.labels
         var text = ""
         var cumulative: Int64 = 0
-        for (index, count) in distribution.counts.enumerated() {
+        for (index, count) in series.counts.enumerated() {
             cumulative += count
             let bound =
                 index < bucketsMicroseconds.count ? seconds(bucketsMicroseconds[index]) : "+Inf"
             text +=
                 "\(name)_bucket\(labelText(labels + ["le"], values + [bound])) \(cumulative)\n"
         }
-        text += "\(name)_sum\(labelText(labels, values)) \(seconds(distribution.sumMicroseconds))\n"
+        text += "\(name)_sum\(labelText(labels, values)) \(seconds(series.value))\n"
         text += "\(name)_count\(labelText(labels, values)) \(cumulative)\n"
         return text
     }
@@ -195,12 +163,45 @@ public final class MetricRegistry: Sendable {
     }
 }
 
-extension Dictionary where Key == LabelValues {
-    /// Changes a series; a new one is `other` once the bound is reached.
-    fileprivate mutating func change(
-        _ labels: LabelValues, from first: @autoclosure () -> Value, _ body: (inout Value) -> Void
-    ) {
-        let fits = count < MetricRegistry.seriesCountMax || self[labels] != nil
-        body(&self[fits ? labels : labels.map { _ in "other" }, default: first()])
+private struct Series {
+    let labels: LabelValues
+    /// Of a histogram, the sum in microseconds.
+    var value: Int64 = 0
+    /// By bucket; empty but for a histogram.
+    var counts: [Int64] = []
+}
+
+private final class Metric: Sendable {
+    enum Kind: String {
+        case counter, gauge, histogram
+    }
+
+    let help: String
+    let kind: Kind
+    let labels: [String]
+    /// There are few, and comparing them takes less time than hashing their labels.
+    let series = Mutex<[Series]>([])
+
+    init(help: String, kind: Kind, labels: [String]) {
+        self.help = help
+        self.kind = kind
+        self.labels = labels
+    }
+
+    func change(_ labels: LabelValues, _ body: (inout Series) -> Void) {
+        series.withLock { all in
+            let place = all.firstIndex { $0.labels == labels } ?? add(labels, to: &all)
+            body(&all[place])
+        }
+    }
+
+    /// A new series is `other` once the bound is reached.
+    private func add(_ wanted: LabelValues, to all: inout [Series]) -> Int {
+        let labels =
+            all.count < MetricRegistry.seriesCountMax ? wanted : wanted.map { _ in "other" }
+        if let place = all.firstIndex(where: { $0.labels == labels }) { return place }
+        let bucketCount = kind == .histogram ? MetricRegistry.bucketsMicroseconds.count + 1 : 0
+        all.append(Series(labels: labels, counts: Array(repeating: 0, count: bucketCount)))
+        return all.count - 1
     }
 }

@@ -35,7 +35,10 @@ public final class Timeline: @unchecked Sendable {
     private static let spanCountMax = 64
 
     public init(from start: MonotonicInstant) {
-        spans = [Span(name: "", start: start.nanoseconds, end: start.nanoseconds)]
+        spans = []
+        // Enough for a payment.
+        spans.reserveCapacity(8)
+        spans.append(Span(name: "", start: start.nanoseconds, end: start.nanoseconds))
     }
 
     /// Notes a step. A repeated one extends its span.

@@ -33,15 +33,31 @@ public struct TraceContext: Hashable, Sendable {
 
     public var traceID: String { Self.text(high) + Self.text(low) }
 
-    public var header: String { "00-\(traceID)-\(Self.text(span))-0\(isSampled ? 1 : 0)" }
+    /// Made in one piece, as every answer has one.
+    public var header: String {
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(55)
+        bytes += "00-".utf8
+        Self.append(high, to: &bytes)
+        Self.append(low, to: &bytes)
+        bytes += "-".utf8
+        Self.append(span, to: &bytes)
+        bytes += (isSampled ? "-01" : "-00").utf8
+        return String(decoding: bytes, as: UTF8.self)
+    }
 
     private static let digits = Array("0123456789abcdef".utf8)
 
     /// Sixteen hexadecimal digits.
     public static func text(_ number: UInt64) -> String {
-        String(
-            decoding: (0..<16).map { digits[Int(number >> UInt64(60 - 4 * $0) & 15)] },
-            as: UTF8.self)
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(16)
+        append(number, to: &bytes)
+        return String(decoding: bytes, as: UTF8.self)
+    }
+
+    private static func append(_ number: UInt64, to bytes: inout [UInt8]) {
+        for place in 0..<16 { bytes.append(digits[Int(number >> UInt64(60 - 4 * place) & 15)]) }
     }
 
     private static func number(_ text: some Sequence<UInt8>) -> UInt64? {
