@@ -1,0 +1,26 @@
+import Gateway
+import Primitives
+import Testing
+
+@Suite("The forms of backups")
+struct BackupWireTests {
+    @Test("hold a base copy of many gigabytes", arguments: [1 << 31, 10_000_000_000, 1 << 44])
+    func largeCopies(count: UInt64) throws {
+        // A catalog as released nodes write it: its history, a base copy, and no backups.
+        var writer = ByteWriter()
+        writer.fields("history", true)
+        writer.fields("base", Samples.now, 1, UInt64(7))
+        writer.fields(5000, count, count)
+        writer.fields(0)
+        let catalog = try BackupCatalog(encoded: writer.bytes)
+        #expect(catalog.encoded == writer.bytes)
+        for answer in [BackupAnswer.working(byteCount: count), .done(count: count, conflicts: [])] {
+            #expect(try BackupAnswer(encoded: answer.encoded) == answer)
+        }
+    }
+
+    @Test("count bytes in a varint, as released nodes do")
+    func releasedBytes() {
+        #expect(BackupAnswer.working(byteCount: 300).encoded == [0, 0xAC, 0x02])
+    }
+}
