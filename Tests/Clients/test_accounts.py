@@ -180,6 +180,14 @@ def test_what_cannot_be_is_refused(cluster: Demo, arguments: tuple[object, ...])
     assert done.returncode == 64, (done.stdout, done.stderr)
 
 
+def test_a_key_number_beyond_any_is_refused_at_every_node(cluster: Demo) -> None:
+    merchant = tell(cluster, "merchants", "create", "--name", "Shop")["merchant"]["id"]
+    for node in cluster.nodes:
+        asked = ["--admin", node["admin"], "--operator", cluster.folder / "operator"]
+        done = run("keys", "revoke", merchant, 2**31, *asked)
+        assert done.returncode == 64, (done.stdout, done.stderr)
+
+
 def test_a_card_that_was_declined_too_often_is_not_tried_again(cluster: Demo) -> None:
     made = tell(cluster, "merchants", "create", "--name", "Tried Shop", "--card-declines", "3")
     client = stripe.StripeClient(

@@ -43,8 +43,9 @@ package struct MerchantChange: Sendable {
     /// A year.
     package static let keepSecondsMax: Int64 = 366 * 86_400
 
+    /// Within the bound with which a leader on another node reads it.
     private static func number(_ parameters: [String: String]) -> Int? {
-        parameters["number"].flatMap { Int($0) }.flatMap { $0 > 0 ? $0 : nil }
+        parameters["number"].flatMap { Int32($0) }.flatMap { $0 > 0 ? Int($0) : nil }
     }
 
     private static func draft(_ parameters: [String: String]) -> APIKeyDraft? {
