@@ -113,7 +113,9 @@ package actor LinkDirectory: LoopActor {
         var found: [RegionLinkStatus] = []
         let deadline = loop.now + Self.lookPatience
         for links in regions.sorted(by: { $0.region < $1.region }) {
-            found.append(await links.status(deadline: deadline))
+            // A region without an owner uses up the time: each later one is still asked.
+            let own = max(deadline, loop.now + .milliseconds(500))
+            found.append(await links.status(deadline: own))
         }
         return found
     }
