@@ -9,7 +9,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from playwright.sync_api import Browser
+from playwright.sync_api import Browser, CDPSession
 from support.browser import running_browser, visitor
 from support.demo import Demo
 from support.operator_console import OperatorConsole, first_view, running_console
@@ -18,6 +18,11 @@ from support.operator_console import OperatorConsole, first_view, running_consol
 def processor_seconds(pid: int) -> float:
     """Of all threads, also ended ones: the clock that clock_getcpuclockid(3) names."""
     return time.clock_gettime((~pid << 3) | 2)
+
+
+def tab_seconds(tab: CDPSession) -> float:
+    metrics = tab.send("Performance.getMetrics")["metrics"]
+    return next(metric["value"] for metric in metrics if metric["name"] == "ProcessTime")
 
 
 def shares(groups: list[list[int]], seconds: float) -> list[float]:
@@ -37,7 +42,7 @@ def first_views(browser: Browser, console: OperatorConsole) -> None:
         with visitor(browser) as page:
             views.append(first_view(page, console))
         # The console forgets what it has read.
-        time.sleep(7)
+        time.sleep(10)
     size, seconds = max(view[0] for view in views), [view[1] for view in views]
     print(
         f"first view: {size / 1000:.0f} KB, {statistics.median(seconds):.2f} s in the median, "
@@ -50,13 +55,17 @@ def live_view(
 ) -> None:
     """Rounds in turn, so that the machine's moods meet both alike."""
     groups = [[node["pid"] for node in demo.nodes], [console.pid]]
-    alone, watched = [], []
+    alone, watched, tabs = [], [], []
     for _ in range(rounds):
         alone.append(shares(groups, seconds))
         with visitor(browser) as page:
             first_view(page, console)
-            time.sleep(3)
+            time.sleep(4)
+            tab = page.context.new_cdp_session(page)
+            tab.send("Performance.enable")
+            before = tab_seconds(tab)
             watched.append(shares(groups, seconds))
+            tabs.append(100 * (tab_seconds(tab) - before) / seconds)
     added = 0.0
     for place, name in enumerate(["all nodes", "sunny console"]):
         without, with_viewer = (
@@ -65,6 +74,7 @@ def live_view(
         added += with_viewer - without
         print(f"{name}: {without:.2f} % of a core without a viewer, {with_viewer:.2f} % with one")
     print(f"a live view costs {added:.2f} % of a core")
+    print(f"the browser's process for the tab takes {statistics.median(tabs):.2f} % besides")
 
 
 def main() -> None:

@@ -189,7 +189,7 @@ def test_every_page_shows_the_cluster(browser: Browser, cluster: Cluster, consol
         inspect(page, "operator-map-wall-dark")
         page.set_viewport_size(PHONE)
         inspect(page, "operator-map-phone-dark")
-        for path in ("", "nodes", "shards", "links", "log", "scenarios"):
+        for path in ("", "nodes", "shards", "links", "log", "log/check", "scenarios"):
             page.goto(f"{console.base}/{path}")
             page.locator(".card").first.wait_for()
             assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"], path
@@ -280,15 +280,34 @@ def test_impossible_changes_get_no_ticket(session: Session) -> None:
 
 def test_the_log_shows_names_as_text(page: Page, cluster: Cluster, console) -> None:
     must(cluster, "merchants", "create", "--name", SCRIPT)
-    go(page, "Operators’ log")
+    go(page, "Audit log")
     row = page.get_by_role("row", name="merchants create")
     expect(row).to_contain_text(SCRIPT)
     expect(row.get_by_role("cell", name="demo", exact=True)).to_be_visible()
+    button(page, "Verify").click()
     expect(page.get_by_text("were checked on this machine")).to_be_visible()
     expect(page.locator("main img, main script")).to_have_count(0)
     inspect(page, "operator-log")
     page.goto(f"{console.base}/nodes/one?name={SCRIPT}")
     expect(page.get_by_text(f"no node {SCRIPT}")).to_be_visible()
+
+
+def test_the_log_has_pages_and_a_cut_end_is_found(cluster: Cluster, tmp_path: Path) -> None:
+    for _ in range(110):
+        wire.send(cluster.node["admin"], "POST", "/admin/cluster/resume?node=eu-1", "")
+    lines = must(cluster, "audit")["lines"]
+    folder = shutil.copytree(cluster.folder / "operator", tmp_path / "operator")
+    (folder / "audit-head.json").write_text(json.dumps({"line": len(lines) + 1, "digest": ""}))
+    with running_console("--dir", cluster.folder, "--operator", folder) as console:
+        session = console.sign_in()
+        pages = [session.call("log")]
+        while "older" in pages[-1]:
+            pages.append(session.call(f"log?before={pages[-1]['older']}"))
+        entries = [entry for page in pages for entry in page["entries"]]
+        assert len(pages) > 1 and all("is_done" in entry for entry in entries)
+        numbers = [line["number"] for line in reversed(lines) if "request" in line]
+        assert [entry["number"] for entry in entries] == numbers
+        assert f"ends at line {len(lines)}" in session.call("log/check")["fault"]
 
 
 def test_a_console_without_rights_only_shows(browser: Browser, cluster: Cluster) -> None:
@@ -355,6 +374,11 @@ def test_the_map_outlives_nodes(browser: Browser, five: MadeCluster, tmp_path: P
         # Without a majority the shard cannot finish the move that this begins.
         eventually(lambda: run("cluster", "remove", first, "--no-wait", named[1]).returncode == 0)
         expect(page.locator(".cells .arriving").first).to_be_visible()
+        # A region without an owner does not hide the links of the others.
+        links = json.loads(read_page(f"http://{five.node_called(kept)['admin']}/admin/links")[2])
+        shards = five.page(kept)["link_shards"]
+        whole = {one["region"] for one in shards if one["is_settled"] and "leader" in one}
+        assert whole <= {one["region"] for one in links["regions"] if "links" in one}
         inspect(page, "operator-map-no-majority")
         go(page, "Shards")
         expect(page.get_by_role("row", name="No majority").first).to_contain_text("arrives")
@@ -491,7 +515,17 @@ def test_one_run_at_a_time_of_a_known_scenario(session: Session, scenarios: Path
 
 ROUTES = [
     (path, None)
-    for path in ["session", "cluster", "log", "scenarios", "scenario", "reports", "report", "run"]
+    for path in [
+        "session",
+        "cluster",
+        "log",
+        "log/check",
+        "scenarios",
+        "scenario",
+        "reports",
+        "report",
+        "run",
+    ]
 ]
 ROUTES += [(path, {}) for path in ["plan", "change", "run", "run/stop", "sign-out"]]
 

@@ -22,7 +22,7 @@ const NAVIGATION: NavigationGroup[] = [
       { to: "/nodes", label: "Nodes", key: "n" },
       { to: "/shards", label: "Shards", key: "s" },
       { to: "/links", label: "Acquirer links", key: "a" },
-      { to: "/log", label: "Operators’ log", key: "l" },
+      { to: "/log", label: "Audit log", key: "l" },
     ],
   },
   {

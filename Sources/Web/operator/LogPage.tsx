@@ -1,8 +1,9 @@
+import { useState } from "react";
 import {
   Badge, Button, Card, Column, Empty, Loaded, Notice, Page, Table, Time, useParameter, usePolling,
 } from "../design";
 import { get } from "./api";
-import { Log, LogEntry } from "./types";
+import { Log, LogCheck, LogEntry } from "./types";
 import { count, sentence } from "./words";
 
 /** From "2026-11-28 11:40:38 UTC". */
@@ -21,7 +22,12 @@ const COLUMNS: Column<LogEntry>[] = [
   { title: "When", from: "tablet", cell: ({ at }) => <When text={at} /> },
   {
     title: "Who",
-    cell: ({ operator }) => (operator ? <strong>{operator}</strong> : <Badge>Unsigned</Badge>),
+    cell: ({ who, merchant }) => (
+      <div className="log-who">
+        {who ? <strong>{who}</strong> : <Badge>Unsigned</Badge>}
+        {merchant && <p className="log-result">{merchant}</p>}
+      </div>
+    ),
   },
   {
     title: "What",
@@ -36,60 +42,58 @@ const COLUMNS: Column<LogEntry>[] = [
   { title: "Result", cell: (entry) => <Result entry={entry} /> },
 ];
 
-function Check({ log }: { log: Log }): JSX.Element {
-  if (log.fault) {
-    return (
-      <Notice tone="bad">
-        <strong>The log is not whole.</strong> {sentence(log.fault)} Keep a copy:{" "}
-        <code>sunny audit --verify --output json</code>
-      </Notice>
-    );
-  }
-  return log.is_checked ? (
-    <Notice tone="good">
-      The chain and the signatures of {count(log.line_count, "line")} were checked on this machine.
+/** Reads the whole log, which may take a while. */
+function Check({ round }: { round: number }): JSX.Element {
+  const check = usePolling(`${round}`, (signal) => get<LogCheck>("log/check", signal));
+  const show = ({ fault, line_count }: LogCheck): JSX.Element => (fault ? (
+    <Notice tone="bad">
+      <strong>The log is not whole.</strong> {sentence(fault)} Keep a copy:{" "}
+      <code>sunny audit --verify --output json</code>
     </Notice>
   ) : (
-    <Notice>Not checked: start the console with <code>--operator</code>.</Notice>
-  );
+    <Notice tone="good">
+      The chain of {count(line_count, "line")} and the operators’ signatures were checked on this
+      machine.
+    </Notice>
+  ));
+  return <Loaded from={check}>{show}</Loaded>;
 }
 
 export function LogPage(): JSX.Element {
   const [before, setBefore] = useParameter("before");
+  const [checks, setChecks] = useState(0);
   const path = `log?before=${Number(before) || ""}`;
   const log = usePolling(path, (signal) => get<Log>(path, signal));
-  const show = (log: Log): JSX.Element => (
+  const show = ({ entries, older }: Log): JSX.Element => (
     <>
-      {(log.line_count > 0 || log.fault) && <Check log={log} />}
       <Card>
         <Table
           label="Changes"
           columns={COLUMNS}
-          rows={log.entries}
+          rows={entries}
           rowKey={({ number }) => number}
           empty={
             <Empty title="No changes yet">
-              Each change by an operator shows here, from this console or the command line.
+              Each change by an operator or by a merchant’s team shows here.
             </Empty>
           }
         />
       </Card>
       <div className="row">
         {before && <Button onClick={() => setBefore("")}>Newest</Button>}
-        {log.has_more && (
-          <Button onClick={() => setBefore(`${log.entries[log.entries.length - 1]?.number}`)}>
-            Older
-          </Button>
-        )}
+        {older && <Button onClick={() => setBefore(`${older}`)}>Older</Button>}
       </div>
     </>
   );
+  const actions = (
+    <>
+      <Button onClick={log.reload}>Refresh</Button>
+      <Button onClick={() => setChecks(checks + 1)}>Verify</Button>
+    </>
+  );
   return (
-    <Page
-      title="Operators’ log"
-      lead="Who changed what, the newest first."
-      actions={<Button onClick={log.reload}>Refresh</Button>}
-    >
+    <Page title="Audit log" lead="Who changed what, the newest first." actions={actions}>
+      {checks > 0 && <Check round={checks} />}
       <Loaded from={log}>{show}</Loaded>
     </Page>
   );

@@ -139,7 +139,8 @@ export interface Outcome {
 export interface LogEntry {
   number: number;
   at: string;
-  operator: string;
+  who: string;
+  merchant?: string;
   request: string;
   is_done?: boolean;
   result?: string;
@@ -147,9 +148,11 @@ export interface LogEntry {
 
 export interface Log {
   entries: LogEntry[];
-  has_more: boolean;
+  older?: number;
+}
+
+export interface LogCheck {
   line_count: number;
-  is_checked: boolean;
   fault?: string;
 }
 

@@ -19,7 +19,6 @@ export interface History {
 
 /** A card full. */
 const MOMENTS_MAX = 8;
-/** The console reads metrics this often. */
 export const SAMPLE_SECONDS = 10;
 /** Ten minutes. */
 export const SAMPLES_MAX = 60;
@@ -42,7 +41,7 @@ function extend(history: History, before: Cluster | undefined, now: Cluster): Hi
 
 /** Follows the cluster at the pace that the console names. */
 export function useCluster(): { view: Polled<View>; history: History } {
-  const [pause, setPause] = useState(2000);
+  const [pause, setPause] = useState(3000);
   const [seen, setSeen] = useState<{ last?: Cluster; history: History }>({
     history: { moments: [], samples: [] },
   });
@@ -51,7 +50,7 @@ export function useCluster(): { view: Polled<View>; history: History } {
   useEffect(() => {
     if (!data) return;
     // In steps, as each change of the pace costs a request.
-    setPause(Math.round(data.pause_milliseconds / 500) * 500);
+    setPause(Math.round(data.pause_milliseconds / 250) * 250);
     if (!data.map || !data.is_reached) return;
     const now = { ...data, map: data.map };
     setSeen(({ last, history }) => ({ last: now, history: extend(history, last, now) }));

@@ -75,6 +75,12 @@ struct ClusterMap: Encodable, Sendable {
     let shards: [Shard]
     let linkShards: [LinkShard]
 
+    /// The part that stays the same while nothing happens to the cluster, whatever its load.
+    var outline: [String?] {
+        nodes.map { $0.state.rawValue } + shards.map { $0.leader } + linkShards.map { $0.leader }
+            + ["\(topologyEpoch)"]
+    }
+
     /// Nil without a page.
     init?(_ pages: [ClusterPage]) {
         guard let newest = pages.max(by: { $0.topologyEpoch < $1.topologyEpoch }) else {

@@ -47,45 +47,47 @@ final class ClusterWatch: Sendable {
         var map: (value: ClusterMap, at: ContinuousClock.Instant)?
         var metrics: [String: (value: Vitals, at: ContinuousClock.Instant)] = [:]
         var changedAt: ContinuousClock.Instant?
+        var usualPause = ClusterWatch.pauseMin
+        /// Of the nodes that are read by way of another.
+        var relayed: [String: SharedReading<Source?>] = [:]
     }
 
     private let addresses: [SocketAddress]
     private let state = Mutex(State())
-    private let sources = SharedReading<[Source]>()
+    /// One for each address.
+    private let direct: [SharedReading<Source?>]
     private let links = SharedReading<LinksPage?>()
     private let vitals = SharedReading<[NodeVitals]>()
 
-    /// Between two readings, at least.
-    private static let pauseMin = Duration.seconds(2)
+    /// Between two readings, at least. A page costs a node two milliseconds, so that three nodes
+    /// with their links and metrics take less than half a per cent of a core.
+    private static let pauseMin = Duration.seconds(3)
     /// The cost of a reading grows with its bytes, and so does the pause, up to a limit: a view of
     /// a larger cluster is slower, and costs no more.
-    private static let bytesPerSecond = 8000
+    private static let bytesPerSecond = 5000
     private static let pauseMax = Duration.seconds(20)
-    /// After a change an operator waits for its effect, which takes two rounds of balancing.
-    private static let hurry = (pause: Duration.milliseconds(500), time: Duration.seconds(12))
+    /// After a change, made here or seen, more follow: for two rounds of balancing.
+    private static let hurry = (factor: 4, time: Duration.seconds(12))
     /// Metrics cost more than the other pages together, and change slowly.
-    private static let metricsPauseFactor = 5
+    private static let metricsPauseFactor = 4
     /// A node that takes longer counts as silent. It may itself wait a second for a leader.
     private static let timeoutSeconds = 3
 
-    init(_ addresses: [SocketAddress]) { self.addresses = addresses }
+    init(_ addresses: [SocketAddress]) {
+        self.addresses = addresses
+        direct = addresses.map { _ in SharedReading() }
+    }
 
     // MARK: Viewers
 
     func view() -> View {
-        let usual = usualPause
-        let isHurried = state.withLock { $0.changedAt.map { .now - $0 < Self.hurry.time } ?? false }
-        let pause = isHurried ? usual / (Self.pauseMin / Self.hurry.pause) : usual
-        // A slow node delays no view: its answer is in the next one.
-        let isCold = sources.last.map { $0.age > usual * 3 } ?? true
-        let deadline = DispatchTime.now() + (isCold ? .seconds(5) : .milliseconds(400))
-        sources.refresh(olderThan: pause * 0.8) { self.readSources() }
-        sources.wait(until: deadline)
-        let found = sources.last?.value ?? []
+        let (usual, pause) = (state.withLock { $0.usualPause }, self.pause)
+        let found = readSources(olderThan: pause * 0.8, coldAfter: usual * 3)
+        note(found)
         links.refresh(olderThan: pause * 0.8) { self.readLinks(found) }
         // Rates need two readings, and the second need not wait long.
         let lacksRates = vitals.last?.value.contains { $0.load == nil } ?? true
-        let metricsPause = lacksRates ? usual : usual * Self.metricsPauseFactor
+        let metricsPause = lacksRates ? pause : usual * Self.metricsPauseFactor
         vitals.refresh(olderThan: metricsPause * 0.9) { self.readVitals(found) }
         let soon = DispatchTime.now() + .milliseconds(200)
         links.wait(until: soon)
@@ -101,21 +103,34 @@ final class ClusterWatch: Sendable {
             isReached: !found.isEmpty, addresses: addresses.map { "\($0)" },
             links: regions,
             vitals: (vitals.last?.value ?? []).filter { answering.contains($0.node) },
-            pauseMilliseconds: pause.wholeMilliseconds)
+            pauseMilliseconds: self.pause.wholeMilliseconds)
     }
 
     func noteChange() { state.withLock { $0.changedAt = .now } }
 
-    private var usualPause: Duration {
-        let byteCount = sources.last?.value.reduce(0) { $0 + $1.byteCount } ?? 0
-        return min(Self.pauseMax, max(Self.pauseMin, .seconds(byteCount) / Self.bytesPerSecond))
+    private var pause: Duration {
+        state.withLock { state in
+            let isHurried = state.changedAt.map { .now - $0 < Self.hurry.time } ?? false
+            return state.usualPause / (isHurried ? Self.hurry.factor : 1)
+        }
+    }
+
+    private func note(_ sources: [Source]) {
+        guard let map = ClusterMap(sources.map(\.page)) else { return }
+        let byteCount = sources.reduce(0) { $0 + $1.byteCount }
+        state.withLock { state in
+            if let old = state.map?.value, old.outline != map.outline { state.changedAt = .now }
+            state.map = (map, .now)
+            state.usualPause = min(
+                Self.pauseMax, max(Self.pauseMin, .seconds(byteCount) / Self.bytesPerSecond))
+        }
     }
 
     // MARK: Nodes
 
     /// A named node that answers now.
     func node() throws(CommandFailure) -> Source {
-        guard let source = Self.best(of: readNamed()) else {
+        guard let source = Self.best(of: own(Self.each(addresses, Self.source(at:)))) else {
             throw CommandFailure(
                 .unavailable, "no node answers",
                 at: addresses.map { "\($0)" }.joined(separator: ", "),
@@ -135,8 +150,12 @@ final class ClusterWatch: Sendable {
         return sources.filter(\.isDirect).max { reach($0) < reach($1) }
     }
 
-    private func readNamed() -> [Source] {
-        let found = Self.each(addresses) { Self.source("/admin/cluster", at: $0, isDirect: true) }
+    private static func source(at address: SocketAddress) -> Source? {
+        source("/admin/cluster", at: address, isDirect: true)
+    }
+
+    /// One of each node of this cluster.
+    private func own(_ found: [Source]) -> [Source] {
         var names: Set<String> = []
         return state.withLock { state in
             found.filter { source in
@@ -147,8 +166,23 @@ final class ClusterWatch: Sendable {
         }
     }
 
-    private func readSources() -> [Source] {
-        let named = readNamed()
+    private func readSources(olderThan age: Duration, coldAfter coldAge: Duration) -> [Source] {
+        // Each node has a reading of its own, so that a slow one delays no other: its answer is in
+        // the next view. Only without a recent page is a node worth waiting for.
+        func gather(_ readings: [SharedReading<Source?>]) -> [Source] {
+            let start = DispatchTime.now()
+            return readings.compactMap { reading in
+                let isCold = reading.last.map { $0.age > coldAge } ?? true
+                reading.wait(
+                    until: start + (isCold ? .seconds(Self.timeoutSeconds + 1) : .milliseconds(400))
+                )
+                return reading.last.flatMap { $0.value }
+            }
+        }
+        for (address, reading) in zip(addresses, direct) {
+            reading.refresh(olderThan: age) { Self.source(at: address) }
+        }
+        let named = own(gather(direct))
         var ways: [String: SocketAddress] = [:]
         for source in named {
             for member in source.page.members where member.link == .up {
@@ -156,18 +190,23 @@ final class ClusterWatch: Sendable {
             }
         }
         for source in named { ways[source.page.node] = nil }
-        let found =
-            named
-            + Self.each(Array(ways)) { name, address in
+        let readings = state.withLock { state in
+            state.relayed = ways.keys.reduce(into: [:]) { [old = state.relayed] in
+                $0[$1] = old[$1] ?? SharedReading()
+            }
+            return state.relayed
+        }
+        for (name, address) in ways {
+            readings[name]?.refresh(olderThan: age) {
                 Self.source(Self.peerPath("cluster", of: name), at: address, isDirect: false)
             }
-        if let map = ClusterMap(found.map(\.page)) { state.withLock { $0.map = (map, .now) } }
-        return found
+        }
+        return named + gather(readings.sorted { $0.key < $1.key }.map(\.value))
     }
 
     private func readLinks(_ sources: [Source]) -> LinksPage? {
-        // A node waits three seconds for the links' owners.
-        Self.best(of: sources).flatMap { Self.get("/admin/links", at: $0.address, seconds: 5) }
+        // A node waits three seconds for an owner, and half a second for each further one.
+        Self.best(of: sources).flatMap { Self.get("/admin/links", at: $0.address, seconds: 12) }
             .flatMap { JSON.decode(LinksPage.self, $0) }
     }
 
@@ -183,10 +222,11 @@ final class ClusterWatch: Sendable {
             defer { state.metrics = found.reduce(into: [:]) { $0[$1.0] = ($1.1, $1.2) } }
             return state.metrics
         }
+        let ageMax = state.withLock { $0.usualPause } * Self.metricsPauseFactor * 3
         return found.map { name, now, at in
             // A rate over the time in which no viewer asked would not be of the present.
             let before = earlier[name].flatMap {
-                at - $0.at < usualPause * Self.metricsPauseFactor * 3 ? $0 : nil
+                at - $0.at < ageMax ? $0 : nil
             }
             return NodeVitals(
                 node: name,

@@ -125,6 +125,7 @@ struct ConsoleSite: Sendable {
         case ("POST", "/api/change"): return .json(try signing().perform(body(), for: session))
         case ("GET", "/api/log"):
             return .json(try log.page(before: request.parameters["before"].flatMap { UInt64($0) }))
+        case ("GET", "/api/log/check"): return .json(try log.check())
         case ("GET", "/api/scenarios"): return .json(try runs.scenarios())
         case ("GET", "/api/scenario"): return .json(try runs.scenario(name))
         case ("GET", "/api/reports"): return .json(runs.reports.list())

@@ -4,7 +4,6 @@ import Environment
 import Glibc
 import Ingress
 import Logging
-import NodeTLS
 import Settings
 
 struct OperatorConsoleCommand: ParsableCommand {
@@ -48,7 +47,7 @@ struct OperatorConsoleCommand: ParsableCommand {
         let site = ConsoleSite(
             cluster: page.cluster, operatorName: try signer?.name(), isReadOnly: readOnly,
             watch: watch, changes: signer.map { ConsoleChanges(watch, signer: $0) }, runs: runs,
-            log: ConsoleLog(watch, authority: folder?.files.authorities))
+            log: ConsoleLog(watch, folder: folder))
         let server = try IngressServer(
             options: .forOperators(SocketAddress(host: "127.0.0.1", port: port ?? 0)),
             role: .site(LocalSite { await site.answer($0) }),
