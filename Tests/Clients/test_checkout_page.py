@@ -347,6 +347,13 @@ def test_customers_pay_in_three_languages_while_a_node_dies(browser, tmp_path):
         cluster.await_all_ready()
         v1 = cluster.client_at(balancer.base, retries=3).v1
         eventually(lambda: cluster.get("/v1/payment_links").status == 200)
+        # One session at all nodes at once.
+        shared = new_session(v1, next_amount())
+        forms = [(checkout.new_form(shared.url), base) for base in balancer.nodes * 2]
+        with ThreadPoolExecutor(len(forms)) as pool:
+            list(pool.map(lambda sent: send_form(shared.url, *sent), forms))
+        assert len(cluster.movements(shared.amount_total)) == 1
+
         leader = cluster.leader()
         receipts = {
             "de": "Zahlung erhalten",
@@ -372,7 +379,7 @@ def test_customers_pay_in_three_languages_while_a_node_dies(browser, tmp_path):
         for session in sessions:
             paid = v1.checkout.sessions.retrieve(session.id, {"expand": ["payment_intent"]})
             assert paid.payment_intent.amount_received == session.amount_total
-        assert len(v1.events.list({"type": "checkout.session.completed"}).data) == 3
+        assert len(v1.events.list({"type": "checkout.session.completed"}).data) == 4
         refund_in_the_console(browser, cluster, leader, v1, paid.payment_intent.id)
         cluster.restart_all(leader)
         cluster.assert_reconciled()

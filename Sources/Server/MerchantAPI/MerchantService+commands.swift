@@ -64,6 +64,7 @@ extension MerchantService {
                 showing: record, expansion,
                 Asker(caller: subject.caller, deadline: exchange.deadline))
             answer.replayOf = replayOf
+            answer.outcome = .record(.checkout(record))
             return answer
         case .outcome(let outcome, let replayOf):
             exchange.timeline?.payment = outcome.subject?.description

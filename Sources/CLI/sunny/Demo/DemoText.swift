@@ -50,6 +50,7 @@ enum DemoText {
 
               \(program) team invite \(merchant) you@shop.example --role owner --dir \(folder.path)
               \(program) console --dir \(folder.path)
+              \(program) payment-links create --name Tea --amount 1099 --dir \(folder.path)
 
             Let two days pass: the money is settled, and paid out.
 

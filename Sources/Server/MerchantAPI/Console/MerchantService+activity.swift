@@ -42,6 +42,9 @@ extension Outcome {
         case .record(.setupIntent(let intent)): intent.facts.id.description
         case .record(.money(.payout(let payout))): payout.id.description
         case .record(.money(.file(let file))): file.id.description
+        case .record(.checkout(.session(let session))):
+            session.id.text(isLive: session.owner.isLive)
+        case .record(.checkout(.link(let link))): link.id.description
         case .record, .refused(_, nil): nil
         }
     }
