@@ -329,7 +329,8 @@ def refund_in_the_console(browser, cluster, dead, v1, payment):
         tab = Tab(page, cluster, node)
         tab.adopt(Person(cluster, link["invitation_url"], node=node))
         tab.open("payments")
-        expect(tab.row("Succeeded")).to_have_count(3)
+        # Four sessions, and the payment that found the leader.
+        expect(tab.row("Succeeded")).to_have_count(5)
         tab.open(f"payments/{payment}")
         tab.act("Refund")
         [refund] = v1.refunds.list({"payment_intent": payment})
@@ -354,6 +355,8 @@ def test_customers_pay_in_three_languages_while_a_node_dies(browser, tmp_path):
             list(pool.map(lambda sent: send_form(shared.url, *sent), forms))
         assert len(cluster.movements(shared.amount_total)) == 1
 
+        # The merchant of the nodes' files gets its account only while all nodes are up.
+        eventually(lambda: cluster.get("/v1/account").json.get("created"))
         leader = cluster.leader()
         receipts = {
             "de": "Zahlung erhalten",
