@@ -162,7 +162,7 @@ fuzz: ## Mutate messages, FUZZ times for each handler.
 
 # The first release and the last one, built from this repository's history.
 RELEASE := 65bbff1
-LAST_RELEASE := e20838a5
+LAST_RELEASE := 55a62a6d
 RELEASES := $(abspath $(SUNNY_SCRATCH))/releases
 
 $(RELEASES)/%/sunny:

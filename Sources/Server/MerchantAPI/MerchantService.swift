@@ -148,7 +148,11 @@ public actor MerchantService {
         // Known before the authentication, so that rejections are counted by route too.
         exchange.route = Route(method: request.method, segments: segments)
         let caller = try await caller(of: request, until: exchange.deadline)
-        exchange.caller = caller
+        exchange.merchant = caller.merchant
+        // The console's own reading would drown the shop's requests.
+        if request.member == nil || request.method != "GET" {
+            exchange.logged = (caller.isLive, caller.shownKey)
+        }
         exchange.timeline?.addWait(
             "receive and authenticate", from: request.receivedAt, to: loop.now)
         guard let route = exchange.route else { throw RequestPath.unrecognized(request) }
@@ -193,8 +197,9 @@ struct Exchange: Sendable {
     /// What was ordered to go wrong.
     var fault: OrderedFault?
     /// Nil until the caller is known.
-    var caller: Caller?
-    var merchant: MerchantID? { caller?.merchant }
+    var merchant: MerchantID?
+    /// The mode and the key for the merchant's request log; nil for a request that stays out of it.
+    var logged: (isLive: Bool, key: String)?
     /// Nil while traces are off.
     var timeline: Timeline?
     var trace: TraceContext?

@@ -4,11 +4,9 @@ import Payments
 import Primitives
 
 extension MerchantService {
-    /// Adds a request to its merchant's log. The console's own reading would drown the shop's.
+    /// Adds a request to its merchant's log.
     func log(_ exchange: Exchange, _ answer: Answer) {
-        guard let caller = exchange.caller,
-            caller.keyDigest != nil || exchange.request.method != "GET"
-        else { return }
+        guard let merchant = exchange.merchant, let (isLive, key) = exchange.logged else { return }
         let request = LoggedRequest(
             id: exchange.id, at: loop.wallTime,
             template: exchange.route?.endpoint.template
@@ -16,8 +14,8 @@ extension MerchantService {
             object: answer.outcome?.objectID ?? exchange.route?.objectID, status: answer.status,
             errorCode: answer.errorCode,
             microseconds: (loop.now - exchange.request.receivedAt).wholeNanoseconds / 1000,
-            key: caller.shownKey)
-        activity.add(request, of: MerchantMode(merchant: caller.merchant, isLive: caller.isLive))
+            key: key)
+        activity.add(request, of: MerchantMode(merchant: merchant, isLive: isLive))
     }
 }
 
