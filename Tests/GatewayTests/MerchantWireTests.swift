@@ -110,6 +110,8 @@ import Testing
         case (.transactions(let left, let leftMore), .transactions(let right, let rightMore)):
             left == right && leftMore == rightMore
         case (.contents(let left), .contents(let right)): left == right
+        case (.checkout(let left), .checkout(let right)): left == right
+        case (.report(let left), .report(let right)): left == right
         default:
             false
         }
@@ -120,7 +122,7 @@ import Testing
     private func newMethod(of ask: MerchantAsk) -> NewPaymentMethod? {
         guard case .command(let request) = ask else { return nil }
         switch request.command {
-        case .createPaymentMethod(let new): return new
+        case .createPaymentMethod(let new), .object(.checkout(.pay(_, let new))): return new
         case .createPayment(let payment):
             if case .new(let new)? = payment.method { return new } else { return nil }
         case .confirmPayment(_, .new(let new)?, _), .updatePayment(_, _, .new(let new)?),
