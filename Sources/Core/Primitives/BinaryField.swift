@@ -37,7 +37,7 @@ extension ByteReader {
 }
 
 /// Counts, places and tags: not negative, and small enough to be added and multiplied. A size or
-/// a total that grows with use is an `Int64`.
+/// a total that grows with use has 64 bits.
 extension Int: BinaryField {
     public func encode(to writer: inout ByteWriter) {
         // Once committed, it would end every replica that reads it.

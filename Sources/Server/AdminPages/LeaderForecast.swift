@@ -64,7 +64,7 @@ struct LeaderForecast {
     }
 
     mutating func settle() {
-        // What has to move goes first: it waits for no gossip.
+        // Forced moves go first: it waits for no gossip.
         for node in running where !mayLead(node) { handOver(node) }
         // Each round moves a group home or evens the load, so that far fewer are needed.
         for _ in 0..<Topology.shardCountMax {

@@ -1,4 +1,4 @@
-// What a map means: the findings that an operator should act on, and the changes between two maps.
+// Reads a map: the findings that an operator should act on, and the changes between two maps.
 import { Moment, Tone } from "../design";
 import { AcquirerLink, Cluster, ClusterMap, ClusterNode, Shard } from "./types";
 import { count, linkState, nodeState, sentence, some, State } from "./words";

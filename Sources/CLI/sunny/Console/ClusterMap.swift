@@ -104,7 +104,7 @@ struct ClusterMap: Encodable, Sendable {
     }
 }
 
-/// What the nodes say, each of itself and of the others.
+/// The nodes' reports, each of itself and of the others.
 private struct Views {
     private let pages: [ClusterPage]
     /// Nodes that answer, and those that one of them is connected to.

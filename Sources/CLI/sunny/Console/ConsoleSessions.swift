@@ -5,7 +5,7 @@ import Synchronization
 import Transport
 import Vault
 
-// Who may use the console.
+// Access to the console.
 //
 //   printed code ── used once, within ten minutes ──▶ session ── signed out, or 12 hours ──▶ ended
 //
