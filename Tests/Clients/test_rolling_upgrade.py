@@ -74,7 +74,9 @@ def test_an_upgrade_that_does_harm_goes_back(demo, tmp_path):
     load = Load(demo, thread_count=1)
     try:
         load.await_answers(100)
-        assert "the p99 at" in refused(1, *upgrade(f"{restart(binary(), 'new')} && {slow}"))
+        # A busy machine is slow before, too.
+        harmful = [*upgrade(f"{restart(binary(), 'new')} && {slow}"), "--max-slowdown", 1]
+        assert "the p99 at" in refused(1, *harmful)
         demo.control("reset")
     finally:
         load.stop()

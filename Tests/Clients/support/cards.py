@@ -112,6 +112,8 @@ def written(number: str) -> dict[str, bytes]:
     # 6200000000000005 packed.
     if number.count("0") < 10:
         forms["packed digits"] = bytes.fromhex(padded)
+    # SQLite leaves copies of a page's last cell pointer behind deleted rows, such as 02 04 02 04.
+    if number.count("0") < 10 and number[2:] != number[:-2]:
         forms["digits as values"] = bytes(int(digit) for digit in number)
     return forms
 
