@@ -70,12 +70,13 @@ def test_a_cluster_is_upgraded_under_load_and_held_until_it_is_confirmed(demo, t
 
 def test_an_upgrade_that_does_harm_goes_back(demo, tmp_path):
     first, second, _ = (node["id"] for node in demo.nodes)
-    slow = f"bash -c 'echo delay all 600 >/dev/tcp/{demo.acquirer['control'].replace(':', '/')}'"
+    slow = f"bash -c 'echo delay all 1500 >/dev/tcp/{demo.acquirer['control'].replace(':', '/')}'"
     load = Load(demo, thread_count=1)
     try:
         load.await_answers(100)
-        # A busy machine is slow before, too.
-        harmful = [*upgrade(f"{restart(binary(), 'new')} && {slow}"), "--max-slowdown", 1]
+        # On a busy machine a request may take up to a second before, too.
+        limits = ["--max-slowdown", 1, "--observe", 5]
+        harmful = [*upgrade(f"{restart(binary(), 'new')} && {slow}"), *limits]
         assert "the p99 at" in refused(1, *harmful)
         demo.control("reset")
     finally:
