@@ -1,19 +1,28 @@
 """Data that release 65bbff1 has stored: a demo of one node, and one of three that were killed.
 
 Each archive holds the demo's folder, and in answers.json what its API answered of everything in it.
+Holds and certificates expire, so the demo runs at a time that is counted from the archive's.
 """
 
 import json
 import socket
+import subprocess
+import sys
 import tarfile
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 import pytest
 from support.amounts import next_amount
 from support.demo import Demo, run
+from support.waiting import eventually
 
 ARCHIVES = Path(__file__).parent / "released"
+FAULTS = Path(__file__).parents[2] / "Sources/Simulation/CFaults/library.txt"
+DAY = 86_400
 
 
 def unpack(name: str, folder: Path) -> Path:
@@ -40,24 +49,53 @@ def without_news(now: Any, then: Any) -> Any:
     return now
 
 
-@pytest.mark.parametrize("name", ["one", "three"])
-def test_what_the_first_release_stored_opens_whole_and_goes_on(name: str, tmp_path: Path) -> None:
-    folder = unpack(name, tmp_path)
+@contextmanager
+def opened(name: str, seconds_later: int, place: Path) -> Iterator[tuple[Demo, dict[str, Any]]]:
+    """The archive's demo, some time after its last payment, and the answers of then."""
+    folder = unpack(name, place)
     answers = json.loads((folder / "answers.json").read_text())
     settings = json.loads((folder / "settings.json").read_text())
+    offset = max(one.get("created", 0) for one in answers.values()) + seconds_later - time.time()
+    library, faults = place / "faults.so", place / "faults"
+    subprocess.run(["cc", "-shared", "-fPIC", "-x", "c", "-o", library, FAULTS], check=True)
+    faults.write_bytes(int(offset * 1000).to_bytes(8, sys.byteorder, signed=True) + bytes(4088))
     demo = Demo(folder, len(settings["nodes"]), len(settings["acquirers"]))
-    try:
-        demo.start()
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("LD_PRELOAD", str(library))
+        patch.setenv("SUNNY_FAULTS", str(faults))
+        try:
+            yield demo.start(), answers
+        finally:
+            demo.stop()
+
+
+def hold_of(answers: dict[str, Any]) -> dict[str, Any]:
+    [held] = [one for one in answers.values() if one.get("status") == "requires_capture"]
+    return held
+
+
+@pytest.mark.parametrize("name", ["one", "three"])
+def test_what_the_first_release_stored_opens_whole_and_goes_on(name: str, tmp_path: Path) -> None:
+    with opened(name, 3600, tmp_path) as (demo, answers):
         for path, then in answers.items():
             now = demo.get(f"/v1/{path}").json
             assert without_news(now, then) == then, path
         intents = demo.client.v1.payment_intents
-        [held] = [one for one in answers.values() if one.get("status") == "requires_capture"]
+        held = hold_of(answers)
         assert intents.capture(held["id"]).amount_received == held["amount"]
         sale = {"amount": next_amount(), "currency": "usd", "payment_method": "pm_card_visa"}
         assert intents.create({**sale, "confirm": True}).status == "succeeded"
         demo.assert_reconciled()
         version = run("cluster", "version", "--admin", demo.node["admin"])
         assert "the cluster works in version 7" in version.stdout
-    finally:
-        demo.stop()
+
+
+def test_a_hold_of_the_first_release_expires_after_its_week(tmp_path: Path) -> None:
+    with opened("three", 8 * DAY, tmp_path) as (demo, answers):
+        path = f"/v1/payment_intents/{hold_of(answers)['id']}"
+        eventually(
+            lambda: demo.get(path).json.get("cancellation_reason") == "automatic",
+            within=90,
+            what="the hold has expired",
+        )
+        demo.assert_reconciled()
