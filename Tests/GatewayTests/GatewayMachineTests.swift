@@ -1,3 +1,4 @@
+import CAllocations
 import Cluster
 import Gateway
 import Payments
@@ -20,11 +21,12 @@ import Testing
     ) throws -> ApplyVerdict {
         let payload = ShardEntry(stamp: stamp, events: events).encoded
         // As the shard does: only the rows that the entry names are loaded.
-        let keys = try GatewayMachine.keys(of: payload, in: group)
+        let decoded = try GatewayMachine.entry(of: payload)
+        let keys = GatewayMachine.keys(of: decoded, in: group)
         for key in keys.known + keys.created where !table.knows(key) {
             table.admit(key, nil)
         }
-        return try GatewayMachine.apply(payload, in: group, to: &table)
+        return GatewayMachine.apply(decoded, in: group, to: &table)
     }
 
     private func key(_ id: PaymentID) -> AggregateKey {
@@ -79,6 +81,24 @@ import Testing
         #expect(total == 0)
         // 1000 less 2.9 % and 30: 29 and 30 are the fee.
         #expect(merchantNet == 1000 - 59)
+    }
+
+    @Test("a replica applies a payment with few allocations")
+    mutating func allocations() throws {
+        var counts: [Int] = []
+        for number in 100..<140 {
+            let id = Samples.payment(number)
+            let (after, events) = try paid(id)
+            let facts: [ShardEvent] = [
+                .eventsKept, .testClock(lead: 0), .totalsKept,
+                .payment(
+                    PaymentScope(after), base: 0, events: [.created(Samples.creation(id))] + events),
+            ]
+            let before = CAllocationsOfThread()
+            _ = try apply(facts)
+            counts.append(Int(CAllocationsOfThread() - before))
+        }
+        #expect(counts.sorted()[counts.count / 2] <= 80)
     }
 
     /// The merchant's balance in the books, as a leader looks at it.

@@ -6,9 +6,10 @@ import Testing
 /// The states that a payment has on its common way hold their parts in themselves.
 @Suite("evolve")
 struct EvolveCostTests {
-    @Test("works on a state that is copied in a few cache lines")
+    @Test("works on a state that is passed as a pointer")
     func size() {
-        #expect(MemoryLayout<Payment>.size <= 1024)
+        #expect(MemoryLayout<Payment>.size == 8)
+        #expect(MemoryLayout<PaymentEvent>.size <= 192)
         #expect(MemoryLayout<PaymentStatus>.size <= 16)
         // Entries are copied as they lie, without a look at each.
         #expect(MemoryLayout<LedgerEntry>.size <= 80)
@@ -16,19 +17,33 @@ struct EvolveCostTests {
         #expect(_isPOD(IdentifierStem.self))
     }
 
+    @Test("leaves the copies of a payment as they were")
+    func copies() throws {
+        var walk = Walk(.automatic)
+        let before = walk.payment
+        let bytes = before.encoded
+        let events = try walk.payment.decide(
+            .confirm(method: nil), in: walk.context, traces: &walk.traces
+        ).get()
+        for event in events { walk.payment.mustEvolve(event) }
+        #expect(before.encoded == bytes)
+        #expect(before != walk.payment)
+        #expect(try Payment(encoded: bytes) == before)
+    }
+
     @Test("allocates nothing for the events of a payment that is paid, captured and paid back")
     func allocations() {
-        for start in [Walk(.automatic), Walk(.manual)] {
-            var walk = start
+        for capture in [CaptureMethod.automatic, .manual] {
+            var walk = Walk(capture)
             var commands: [PaymentCommand] = [
                 .confirm(method: nil), .answered(.authorization(attempt: 0), Fixture.approval),
             ]
-            if start.payment.terms.capture == .manual {
+            if capture == .manual {
                 commands += [.capture(amount: 400), .effectAcknowledged(number: 0)]
             }
             commands += [
                 .effectAcknowledged(number: 1), .refund(amount: 300, reason: nil, metadata: []),
-                .effectAcknowledged(number: start.payment.terms.capture == .manual ? 2 : 0),
+                .effectAcknowledged(number: capture == .manual ? 2 : 0),
             ]
             for command in commands {
                 guard

@@ -77,6 +77,29 @@ struct IdentifierTests {
         #expect(values.count == 62)
     }
 
+    @Test("a stem's bytes decode exactly where its text would be read")
+    func decoding() {
+        let stem = IdentifierStem(slot: Slot(77)!, random: SeededSource(seed: 5))
+        #expect(stem.encoded == Array(stem.text.utf8))
+        #expect(stem.text(prefix: "ü_", suffix: ":x") == "ü_\(stem.text):x")
+        for place in 0..<IdentifierStem.characterCount {
+            for byte in UInt8.min...UInt8.max {
+                var bytes = stem.encoded
+                bytes[place] = byte
+                #expect((try? IdentifierStem(encoded: bytes)) == IdentifierStem(utf8: bytes))
+            }
+            #expect((try? IdentifierStem(encoded: Array(stem.encoded.prefix(place)))) == nil)
+        }
+    }
+
+    @Test("the time of a stem replaces four of its random characters")
+    func time() {
+        let time = Timestamp(milliseconds: 4000 * (((1 * 62 + 10) * 62 + 36) * 62 + 61))
+        let plain = IdentifierStem(slot: Slot(77)!, random: SeededSource(seed: 5)).text
+        let timed = IdentifierStem(slot: Slot(77)!, at: time, random: SeededSource(seed: 5)).text
+        #expect(timed == plain.prefix(3) + "1Aaz" + plain.dropFirst(7))
+    }
+
     @Test("base 36 has a fixed width and drops what does not fit")
     func base36() {
         #expect(Base36.text(0, width: 3) == "000")

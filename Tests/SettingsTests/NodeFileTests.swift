@@ -182,6 +182,10 @@ func refusesDoubleAndMissing() {
     "A value of the wrong form is refused and not repeated",
     arguments: [
         ("shards: 2", "shards: 0", "node.shards must be a number from 1 to 1024"),
+        (
+            "shards: 2", "cache_megabytes: 0",
+            "node.cache_megabytes must be a number from 1 to 65536"
+        ),
         ("mode: test", "mode: tset", "links[0].mode must be test or live"),
         ("1500ms", "1500", "links[0].answer_timeout must be a time of 1ms to 60min"),
         ("1500ms", "61min", "links[0].answer_timeout must be a time of 1ms to 60min"),

@@ -24,6 +24,34 @@ struct OwnerSealingTests {
         }
     }
 
+    @Test("codes of a series open in any order, each with its own message, and at one owner")
+    func series() throws {
+        let random = TestRandom(seed: 7)
+        let owner = OwnerSealing(random: random)
+        // More series than the owner remembers.
+        let sealed = try (0..<300).flatMap { _ in
+            let series = try #require(CodeSeries(to: owner.publicKey, random: random))
+            return try ["123", "123", "4321"].map {
+                (text: $0, bytes: try #require(series.seal(Self.code($0), for: Self.context)))
+            }
+        }
+        #expect(Set(sealed.map { $0.bytes.suffix(19) }).count == sealed.count)
+        for (text, bytes) in sealed.reversed() + sealed.suffix(3) {
+            #expect(bytes.count <= OwnerSealing.sealedByteCountMax)
+            #expect(owner.open(bytes, for: Self.context)?.reveal { $0 } == Array(text.utf8))
+        }
+        let last = sealed[sealed.count - 1].bytes
+        #expect(owner.open(last, for: Self.context + [0]) == nil)
+        #expect(OwnerSealing(random: random).open(last, for: Self.context) == nil)
+        for place in last.indices {
+            var bytes = last
+            bytes[place] ^= 1
+            #expect(owner.open(bytes, for: Self.context) == nil, "byte \(place)")
+            #expect(owner.open(Array(last.prefix(place)), for: Self.context) == nil)
+        }
+        #expect(CodeSeries(to: Array(repeating: 0, count: 32), random: random) == nil)
+    }
+
     @Test("no byte of it may be another")
     func changed() throws {
         let random = TestRandom(seed: 2)

@@ -1,5 +1,6 @@
 import AdminPages
 import ArgumentParser
+import CProcess
 import Glibc
 import Settings
 
@@ -45,6 +46,7 @@ struct Sunny: ParsableCommand {
         ])
 
     static func main() {
+        sunny_tune_allocation()
         do {
             var command = try parseAsRoot()
             if var watched = command as? any WatchableCommand, watched.watching.watch {

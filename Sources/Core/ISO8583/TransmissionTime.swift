@@ -41,9 +41,8 @@ public struct TransmissionTime: Hashable, Sendable, CustomStringConvertible {
 
     /// The ten ASCII digits.
     public var digits: [UInt8] {
-        [month, day, hour, minute, second].flatMap { part in
-            [UInt8(ascii: "0") + UInt8(part / 10), UInt8(ascii: "0") + UInt8(part % 10)]
-        }
+        let number = (((month * 100 + day) * 100 + hour) * 100 + minute) * 100 + second
+        return Digits.text(UInt64(number), width: 10)!
     }
 
     /// The ten digits.

@@ -45,10 +45,13 @@ public struct BalanceTransactionID: Hashable, Sendable, CustomStringConvertible 
         guard description == text else { return nil }
     }
 
-    public var description: String {
-        let digits = (place < 62 ? [place] : [place / 62, place]).map { Base62.alphabet[$0 % 62] }
-        return "txn_" + stem.text + String(decoding: digits, as: UTF8.self)
+    /// The place in one or two digits.
+    public var suffix: String {
+        let last = String(Unicode.Scalar(Base62.alphabet[place % 62]))
+        return place < 62 ? last : String(Unicode.Scalar(Base62.alphabet[place / 62 % 62])) + last
     }
+
+    public var description: String { stem.text(prefix: "txn_", suffix: suffix) }
 }
 
 /// A posted ledger entry that changes a merchant's balance. The balance is the sum of these.

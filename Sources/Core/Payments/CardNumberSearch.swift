@@ -20,11 +20,12 @@ extension CardNumber {
     /// True when `text` contains what looks like a card number.
     ///
     /// - Parameter name: the name of the text's field, such as `order_id`.
-    public static func appears(in text: some StringProtocol, named name: String = "") -> Bool {
-        let bytes = Array(text.utf8)
+    @_specialize(where Text == String)
+    public static func appears<Text: StringProtocol>(in text: Text, named name: String = "") -> Bool
+    {
         // Most texts end here.
-        guard bytes.count(where: { isDigit($0) }) >= 12 else { return false }
-        return CardNumberSearch(bytes, named: name).findsNumber()
+        guard text.utf8.count(where: { isDigit($0) }) >= 12 else { return false }
+        return CardNumberSearch(Array(text.utf8), named: name).findsNumber()
     }
 
     /// Whether all digits of this very number follow each other in `text`, whatever stands between

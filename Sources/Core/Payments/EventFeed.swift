@@ -52,7 +52,7 @@ public struct FeedPage: Hashable, Sendable {
     public var isFull: Bool { count == Self.lineCountMax }
 
     public mutating func append(_ line: EventLine) {
-        bytes += line.encoded
+        bytes.append(encoding: line)
         count += 1
         lastAt = max(lastAt, line.at)
     }

@@ -15,7 +15,7 @@ public struct MerchantID: Hashable, Comparable, Sendable, CustomStringConvertibl
     }
 
     public static func < (left: MerchantID, right: MerchantID) -> Bool { left.stem < right.stem }
-    public var description: String { "acct_\(stem.text)" }
+    public var description: String { stem.text(prefix: "acct_") }
 }
 
 /// One payment: `pi_<stem>`.
@@ -33,7 +33,7 @@ public struct PaymentID: Hashable, Comparable, Sendable, CustomStringConvertible
     }
 
     public static func < (left: PaymentID, right: PaymentID) -> Bool { left.stem < right.stem }
-    public var description: String { "pi_\(stem.text)" }
+    public var description: String { stem.text(prefix: "pi_") }
 }
 
 /// A payment method: `pm_<stem>`.
@@ -53,7 +53,7 @@ public struct PaymentMethodID: Hashable, Comparable, Sendable, CustomStringConve
     public static func < (left: PaymentMethodID, right: PaymentMethodID) -> Bool {
         left.stem < right.stem
     }
-    public var description: String { "pm_\(stem.text)" }
+    public var description: String { stem.text(prefix: "pm_") }
 }
 
 /// The number of a charge or refund within its payment, 0 to 61: one base-62 digit of its id.
@@ -85,8 +85,7 @@ public struct PartID: Hashable, Sendable {
 
     /// The id as the API writes it, with the prefix of its kind.
     public func text(prefix: String) -> String {
-        prefix + payment.stem.text
-            + String(decoding: [Base62.alphabet[number]], as: UTF8.self)
+        payment.stem.text(prefix: prefix, suffix: String(Unicode.Scalar(Base62.alphabet[number])))
     }
 }
 

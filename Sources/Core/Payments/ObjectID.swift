@@ -20,7 +20,7 @@ public struct ObjectID<Kind: ObjectKind>: Hashable, Comparable, Sendable, Custom
     }
 
     public static func < (left: Self, right: Self) -> Bool { left.stem < right.stem }
-    public var description: String { Kind.prefix + stem.text }
+    public var description: String { stem.text(prefix: Kind.prefix) }
 }
 
 extension ObjectID: BinaryCodable {

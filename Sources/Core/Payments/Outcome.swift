@@ -9,11 +9,11 @@ public enum Outcome: Hashable, Sendable {
     /// The hold was not incremented; nothing else changed.
     case incrementDeclined(Payment, attempt: Int, number: Int)
     case refund(Payment, number: Int)
-    case paymentMethod(PaymentMethod)
+    indirect case paymentMethod(PaymentMethod)
     /// Another object, as it is now.
     case record(MerchantRecord)
     /// Nothing changed. With the payment, if there is one.
-    case refused(Refusal, Payment?)
+    indirect case refused(Refusal, Payment?)
 }
 
 /// The outcome that a command in flight waits for, so that a new leader can complete its record.

@@ -403,15 +403,13 @@ extension Payment: BinaryCodable {
         guard format == Self.formatVersion || format == Self.warnedVersion else {
             throw .unsupportedVersion(found: UInt64(format), offset: start)
         }
-        facts = try reader.read()
-        version = try reader.readVarint()
-        status = try reader.read()
-        method = try reader.readOptional()
-        attempts = try reader.readList()
-        refunds = try reader.readList()
-        disputes = try reader.readArray()
-        effects = try reader.readList()
-        ledger = try reader.readList()
+        self.init(
+            PaymentParts(
+                facts: try reader.read(), version: try reader.readVarint(),
+                status: try reader.read(), method: try reader.readOptional(),
+                attempts: try reader.readList(), refunds: try reader.readList(),
+                disputes: try reader.readArray(), effects: try reader.readList(),
+                ledger: try reader.readList()))
         if format == Self.warnedVersion { fraudWarning = try reader.read(Timestamp.self) }
         guard isConsistent else { throw .invalid(what: "payment", offset: start) }
     }

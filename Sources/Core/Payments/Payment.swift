@@ -158,20 +158,10 @@ extension PaymentStatus {
 }
 
 /// One payment with its whole history: the aggregate that a shard stores as one row.
+///
+/// Its stored parts are in `PaymentStorage.swift`.
 public struct Payment: Hashable, Sendable {
-    /// The facts of the payment's creation; the merchant may change its terms.
-    public package(set) var facts: PaymentCreated
-    /// The number of events in this state: the base version that a decision names.
-    public package(set) var version: UInt64
-    public package(set) var status: PaymentStatus
-    public package(set) var method: PaymentMethodSnapshot?
-    public package(set) var attempts: HeadList<Attempt>
-    public package(set) var refunds: HeadList<Refund>
-    public package(set) var disputes: [Dispute]
-    public package(set) var effects: ShortList<3, Effect>
-    public package(set) var ledger: ShortList<4, LedgerEntry>
-    /// The time at which the issuer reported the charge as fraud.
-    public package(set) var fraudWarning: Timestamp? = nil
+    var storage: PaymentStorage
 
     public var id: PaymentID { facts.id }
     public var merchant: MerchantID { facts.merchant }
@@ -268,14 +258,13 @@ public struct Payment: Hashable, Sendable {
 }
 
 extension Payment {
-    /// Creates a payment. The memberwise initializer copies no part: setting members one by one
-    /// would copy a value of this size once more.
+    /// Creates a payment.
     public init(_ facts: PaymentCreated) {
         self.init(
-            facts: facts, version: 1,
-            status: facts.method == nil
-                ? .requiresPaymentMethod(lastFailure: nil) : .requiresConfirmation,
-            method: facts.method, attempts: HeadList(), refunds: HeadList(), disputes: [],
-            effects: ShortList(), ledger: ShortList())
+            PaymentParts(
+                facts: facts, version: 1,
+                status: facts.method == nil
+                    ? .requiresPaymentMethod(lastFailure: nil) : .requiresConfirmation,
+                method: facts.method))
     }
 }

@@ -6,7 +6,7 @@ public enum PaymentEvent: Hashable, Sendable {
     /// The payment was confirmed: a message may be sent to the acquirer once this is committed.
     case attemptStarted(AttemptStarted)
     /// The cardholder has to act first.
-    case actionRequired(Challenge)
+    indirect case actionRequired(Challenge)
     case authenticationFailed(at: Timestamp)
     /// An increment of the hold by `amount` has started.
     case incrementStarted(attempt: Int, amount: Int64, trace: AcquirerTrace, at: Timestamp)
@@ -32,17 +32,17 @@ public enum PaymentEvent: Hashable, Sendable {
     /// The acquirer has accepted an effect.
     case effectAcknowledged(number: Int, at: Timestamp, isDeferred: Bool)
     case effectRefused(number: Int, responseCode: String, at: Timestamp)
-    case disputeOpened(Dispute, fee: Int64)
+    indirect case disputeOpened(Dispute, fee: Int64)
     case disputeEscalated(number: Int, covered: Int64, fee: Int64, at: Timestamp)
     case disputeAnswered(number: Int, evidence: Metadata, isSubmitted: Bool)
     case disputeClosed(number: Int, DisputeResolution, at: Timestamp)
     case settled(SettlementItem, at: Timestamp)
     /// The merchant changed the terms, or the card to charge.
-    case updated(PaymentTerms, method: PaymentMethodSnapshot?)
+    indirect case updated(PaymentTerms, method: PaymentMethodSnapshot?)
     case refundUpdated(number: Int, Metadata)
     /// From version 5 of the cluster on, as what follows.
     case disputeUpdated(number: Int, Metadata)
-    case cleared(ClearingEvent)
+    indirect case cleared(ClearingEvent)
 
     /// The traces that the event uses up.
     public func forEachTrace(_ body: (AcquirerTrace) -> Void) {

@@ -2,16 +2,58 @@ public import Primitives
 
 /// A billing address. Every part is the caller's text, or absent.
 public struct BillingDetails: Hashable, Sendable {
-    public var name: String?
-    public var email: String?
-    public var phone: String?
-    public var line1: String?
-    public var line2: String?
-    public var city: String?
-    public var state: String?
-    public var postalCode: String?
+    /// Empty where all are absent, as in most payments.
+    private var parts: [String?] = []
+
+    private static let partCount = 9
+
+    public var name: String? {
+        get { self[place: 0] }
+        set { self[place: 0] = newValue }
+    }
+    public var email: String? {
+        get { self[place: 1] }
+        set { self[place: 1] = newValue }
+    }
+    public var phone: String? {
+        get { self[place: 2] }
+        set { self[place: 2] = newValue }
+    }
+    public var line1: String? {
+        get { self[place: 3] }
+        set { self[place: 3] = newValue }
+    }
+    public var line2: String? {
+        get { self[place: 4] }
+        set { self[place: 4] = newValue }
+    }
+    public var city: String? {
+        get { self[place: 5] }
+        set { self[place: 5] = newValue }
+    }
+    public var state: String? {
+        get { self[place: 6] }
+        set { self[place: 6] = newValue }
+    }
+    public var postalCode: String? {
+        get { self[place: 7] }
+        set { self[place: 7] = newValue }
+    }
     /// Two letters of ISO 3166-1.
-    public var country: String?
+    public var country: String? {
+        get { self[place: 8] }
+        set { self[place: 8] = newValue }
+    }
+
+    private subscript(place place: Int) -> String? {
+        get { parts.isEmpty ? nil : parts[place] }
+        set {
+            guard newValue != nil || !parts.isEmpty else { return }
+            if parts.isEmpty { parts = Array(repeating: nil, count: Self.partCount) }
+            parts[place] = newValue
+            if parts.allSatisfy({ $0 == nil }) { parts = [] }
+        }
+    }
 
     public init() {}
 }
@@ -186,21 +228,11 @@ public final class PaymentMethodSnapshot: Hashable, Sendable {
 
 extension BillingDetails: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        for part in [name, email, phone, line1, line2, city, state, postalCode, country] {
-            writer.writeOptional(part)
-        }
+        for place in 0..<Self.partCount { writer.writeOptional(self[place: place]) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        name = try reader.readOptionalString()
-        email = try reader.readOptionalString()
-        phone = try reader.readOptionalString()
-        line1 = try reader.readOptionalString()
-        line2 = try reader.readOptionalString()
-        city = try reader.readOptionalString()
-        state = try reader.readOptionalString()
-        postalCode = try reader.readOptionalString()
-        country = try reader.readOptionalString()
+        for place in 0..<Self.partCount { self[place: place] = try reader.readOptionalString() }
     }
 }
 

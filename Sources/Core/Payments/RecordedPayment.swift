@@ -51,7 +51,7 @@ public struct RecordedPayment: Hashable, Sendable {
         try payment.evolve(event)
         guard history != nil else { return }
         history!.lastAt = max(history!.lastAt, stamp)
-        history!.events += event.encoded
+        history!.events.append(encoding: event)
     }
 
     /// The stamp of the last event; nil where only the state is known.

@@ -10,7 +10,7 @@ extension BinaryCodable {
     /// The value's binary form on its own.
     @inlinable
     public var encoded: [UInt8] {
-        var writer = ByteWriter()
+        var writer = ByteWriter(capacity: 224)
         encode(to: &writer)
         return writer.bytes
     }
@@ -21,6 +21,17 @@ extension BinaryCodable {
         var reader = ByteReader(bytes)
         try self.init(from: &reader)
         try reader.finish()
+    }
+}
+
+extension [UInt8] {
+    /// Appends a value's binary form in place.
+    @inlinable
+    public mutating func append(encoding value: some BinaryCodable) {
+        var writer = ByteWriter(continuing: self)
+        self = []
+        value.encode(to: &writer)
+        self = writer.takeBytes()
     }
 }
 

@@ -34,6 +34,11 @@ public struct ByteWriter: Sendable {
         storage.reserveCapacity(capacity)
     }
 
+    /// A writer that goes on behind `bytes`.
+    public init(continuing bytes: consuming [UInt8]) {
+        storage = bytes
+    }
+
     /// The number of bytes written so far.
     public var byteCount: Int { storage.count }
 
@@ -57,11 +62,7 @@ public struct ByteWriter: Sendable {
     public mutating func writeFixed<Integer: FixedWidthInteger & UnsignedInteger>(
         _ value: Integer
     ) {
-        var word = value
-        for _ in 0..<(Integer.bitWidth / 8) {
-            storage.append(UInt8(truncatingIfNeeded: word))
-            word >>= 8
-        }
+        withUnsafeBytes(of: value.littleEndian) { storage.append(contentsOf: $0) }
     }
 
     /// An unsigned LEB128 varint, 1 to 10 bytes.
@@ -88,7 +89,8 @@ public struct ByteWriter: Sendable {
     /// Text as UTF-8 with its byte count in front.
     public mutating func write(_ value: String) {
         writeVarint(UInt64(value.utf8.count))
-        storage.append(contentsOf: value.utf8)
+        var value = value
+        value.withUTF8 { storage.append(contentsOf: $0) }
     }
 
     /// Writes the output of `body` with its byte count in front, as a fixed 32-bit integer. The
@@ -230,7 +232,10 @@ public struct ByteReader: Sendable {
         let start = offset
         let slice = try readSlice()
         // Nearly all text is ASCII, which is text whatever it is, and decoded fastest as such.
-        if slice.allSatisfy({ $0 < 0x80 }) { return String(decoding: slice, as: UTF8.self) }
+        let ascii = slice.withUnsafeBufferPointer { bytes in
+            bytes.reduce(0, |) < 0x80 ? String(decoding: bytes, as: UTF8.self) : nil
+        }
+        if let ascii { return ascii }
         guard let text = String(validating: slice, as: UTF8.self) else {
             throw .invalid(what: "UTF-8", offset: start)
         }

@@ -26,9 +26,9 @@ public struct Slot: Hashable, Comparable, Sendable {
 public struct IdentifierStem: Hashable, Comparable, Sendable {
     // The characters as bytes, eight, eight and one, the first in the highest byte: a stem is
     // copied and compared without a look at memory elsewhere, and ordered as its text.
-    private var head: UInt64 = 0
-    private var middle: UInt64 = 0
-    private var last: UInt8 = 0
+    @usableFromInline var head: UInt64 = 0
+    @usableFromInline var middle: UInt64 = 0
+    @usableFromInline var last: UInt8 = 0
 
     /// Characters in a stem.
     public static let characterCount = 17
@@ -36,6 +36,16 @@ public struct IdentifierStem: Hashable, Comparable, Sendable {
 
     /// A new stem in `slot`, with chance from `random`.
     public init(slot: Slot, random: some RandomSource) {
+        self.init(slot: slot, time: nil, random: random)
+    }
+
+    /// A new stem that sorts beside the others of its seconds, so that their rows share pages. Four
+    /// characters are the time, which comes round in 22 months; ten stay random.
+    public init(slot: Slot, at time: Timestamp, random: some RandomSource) {
+        self.init(slot: slot, time: time, random: random)
+    }
+
+    private init(slot: Slot, time: Timestamp?, random: some RandomSource) {
         var count = 0
         for shift in stride(from: 5 * (Self.slotCharacterCount - 1), through: 0, by: -5) {
             set(Self.slotDigit(slot.rawValue >> UInt16(shift) & 31), at: count)
@@ -48,18 +58,13 @@ public struct IdentifierStem: Hashable, Comparable, Sendable {
                 count += 1
             }
         }
-    }
-
-    /// A new stem that sorts beside the others of its seconds, so that their rows share pages. Four
-    /// characters are the time, which comes round in 22 months; ten stay random.
-    public init(slot: Slot, at time: Timestamp, random: some RandomSource) {
-        var bytes = Array(IdentifierStem(slot: slot, random: random).text.utf8)
+        guard let time else { return }
+        head &= ~0xFF_FFFF_FF00
         var rest = time.milliseconds.magnitude / 4000
         for place in (0..<4).reversed() {
-            bytes[Self.slotCharacterCount + place] = Base62.alphabet[Int(rest % 62)]
+            set(Base62.alphabet[Int(rest % 62)], at: Self.slotCharacterCount + place)
             rest /= 62
         }
-        self.init(utf8: bytes)!
     }
 
     /// Reads a stem; nil when it is not one.
@@ -81,8 +86,28 @@ public struct IdentifierStem: Hashable, Comparable, Sendable {
     }
 
     /// Seventeen characters of `[0-9A-Za-z]`.
-    public var text: String {
-        String(decoding: (0..<Self.characterCount).map { byte(at: $0) }, as: UTF8.self)
+    public var text: String { text(prefix: "") }
+
+    /// The characters between two texts, in one allocation.
+    public func text(prefix: String, suffix: String = "") -> String {
+        let count = prefix.utf8.count + Self.characterCount + suffix.utf8.count
+        return String(unsafeUninitializedCapacity: count) { buffer in
+            let start = buffer.initialize(from: prefix.utf8).1
+            withBytes {
+                UnsafeMutableRawBufferPointer(
+                    rebasing: UnsafeMutableRawBufferPointer(buffer)[start...]
+                )
+                .copyMemory(from: $0)
+            }
+            _ = buffer[(start + Self.characterCount)...].initialize(from: suffix.utf8)
+            return count
+        }
+    }
+
+    /// Lends the characters as bytes.
+    @inlinable
+    public func withBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        withUnsafeBytes(of: (head.bigEndian, middle.bigEndian, last), body)
     }
 
     /// The slot that the stem was made in.
@@ -131,15 +156,20 @@ public struct IdentifierStem: Hashable, Comparable, Sendable {
 
 extension IdentifierStem: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        for place in 0..<Self.characterCount { writer.write(byte(at: place)) }
+        withBytes { writer.writeRaw($0) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        guard let stem = IdentifierStem(utf8: try reader.readRaw(Self.characterCount)) else {
-            throw .invalid(what: "id", offset: start)
+        guard reader.remainingCount >= Self.characterCount else { throw .truncated(offset: start) }
+        head = try reader.readFixed(UInt64.self).byteSwapped
+        middle = try reader.readFixed(UInt64.self).byteSwapped
+        last = try reader.readByte()
+        let isStem = withBytes { bytes in
+            bytes.allSatisfy(Base62.isDigit)
+                && bytes[..<Self.slotCharacterCount].allSatisfy { Self.slotValue(of: $0) != nil }
         }
-        self = stem
+        guard isStem else { throw .invalid(what: "id", offset: start) }
     }
 }
 
@@ -158,9 +188,18 @@ public enum Base62 {
         }
     }
 
+    /// Without a branch, which random digits would mislead.
+    static func isDigit(_ byte: UInt8) -> Bool {
+        let letters: UInt64 = 0x07FF_FFFE_07FF_FFFE
+        let digits: UInt64 = 0x03FF_0000_0000_0000
+        let (low, high) = (digits >> byte, letters >> (byte &- 64))
+        return (low | high) & 1 == 1
+    }
+
     /// `count` random digits.
     public static func random(_ count: Int, from source: some RandomSource) -> String {
         var characters: [UInt8] = []
+        characters.reserveCapacity(count)
         while characters.count < count {
             for byte in source.bytes(16) where byte < 248 && characters.count < count {
                 characters.append(alphabet[Int(byte) % 62])
@@ -174,13 +213,14 @@ public enum Base62 {
 public enum Base36 {
     /// `value` in `width` digits; the highest digits are dropped when it does not fit.
     public static func text(_ value: UInt64, width: Int) -> String {
-        var digits: [UInt8] = []
-        var rest = value
-        for _ in 0..<width {
-            digits.append(Base62.alphabet[Int(rest % 36)])
-            rest /= 36
+        String(unsafeUninitializedCapacity: width) { digits in
+            var rest = value
+            for place in (0..<width).reversed() {
+                digits[place] = Base62.alphabet[Int(rest % 36)]
+                rest /= 36
+            }
+            return width
         }
-        return String(decoding: digits.reversed(), as: UTF8.self)
     }
 
     /// The value of digits as `text` writes them; nil for anything else, or more than 64 bits.

@@ -23,12 +23,12 @@ public struct ChangedAggregate<Aggregate: ShardAggregate>: Sendable {
 /// The aggregates in memory, and which of them the store does not have yet. A value without I/O.
 ///
 /// Each key is looked up once, for its place. All state but the aggregates themselves has plain
-/// types: generic ones would be looked up at run time.
+/// types, and what entries call is inlinable: generic types would be looked up at run time.
 public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
-    private var places = PlaceTable()
+    @usableFromInline var places = PlaceTable()
     /// By place; nil for a key without one. A free place keeps its last aggregate until it is
     /// reused: releasing thousands at once would stall the loop.
-    private var aggregates: [Aggregate?] = []
+    @usableFromInline var aggregates: [Aggregate?] = []
 
     /// The clean aggregates that stay in memory, about 4 KiB each. Some more may gather before an
     /// eviction.
@@ -47,11 +47,26 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
     public func knows(_ key: AggregateKey) -> Bool { places[key] != nil }
 
     /// The aggregate of a key that the table knows; nil when there is none.
-    public subscript(key: AggregateKey) -> Aggregate? {
-        guard let place = places[key] else {
-            preconditionFailure("\(key) was read before it was loaded")
-        }
-        return aggregates[place]
+    @inlinable
+    public subscript(key: AggregateKey) -> Aggregate? { aggregates[places.known(key)] }
+
+    /// The same for an aggregate that the caller sets next: it changes without a copy meanwhile.
+    @inlinable
+    public mutating func take(_ key: AggregateKey) -> Aggregate? {
+        aggregates[places.known(key)].take()
+    }
+
+    /// The same as a use, which delays its eviction; nil outside for an unknown key.
+    @inlinable
+    mutating func use(_ key: AggregateKey) -> Aggregate?? {
+        guard let place = places[key] else { return nil }
+        places.noteUse(of: place)
+        return .some(aggregates[place])
+    }
+
+    mutating func findMissing(_ keys: EntryKeys, _ missing: inout [AggregateKey]) {
+        for key in keys.created { admit(key, nil) }
+        for key in keys.known where places[key] == nil { missing.append(key) }
     }
 
     /// Adds the stored aggregate of an unknown key, or that there is none.
@@ -61,6 +76,7 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
     }
 
     /// Changes or creates an aggregate.
+    @inlinable
     public mutating func set(_ key: AggregateKey, _ aggregate: Aggregate) {
         let place = places[key] ?? places.add(key)
         put(aggregate, at: place)
@@ -75,7 +91,8 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
         places.noteChange(at: place, isCompared: false)
     }
 
-    private mutating func put(_ aggregate: Aggregate?, at place: Int) {
+    @inlinable
+    mutating func put(_ aggregate: Aggregate?, at place: Int) {
         if place == aggregates.count {
             aggregates.append(aggregate)
         } else {
@@ -133,11 +150,6 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
             checksums.append(aggregate.row(key: places.key(at: place)).checksum)
         }
         return checksums
-    }
-
-    /// Marks an aggregate as used: the least recently used are evicted first.
-    public mutating func touch(_ key: AggregateKey) {
-        if let place = places[key] { places.noteUse(of: place) }
     }
 
     /// Evicts aggregates where nothing was written for a while.

@@ -60,28 +60,41 @@ package struct ClockComparison: Sendable {
         _ own: Timestamp, at now: MonotonicInstant, memberCount: Int
     ) -> ClockState {
         let majority = memberCount / 2 + 1
-        var ahead: [(milliseconds: Int64, error: Int64)] = [(0, 0)]
-        for reading in readings.values where now - reading.at <= Self.ageMax {
-            let theirs = reading.wallTime.advanced(
-                byMilliseconds: (now - reading.at).wholeMilliseconds)
-            let (difference, isBeyond) = theirs.milliseconds.subtractingReportingOverflow(
-                own.milliseconds)
-            if !isBeyond { ahead.append((difference, reading.errorMilliseconds)) }
+        // Every decision asks: the usual answer allocates nothing.
+        let agreeingCount = readings.values.count { reading in
+            distance(of: reading, from: own, at: now).map { Self.agree((0, 0), $0) } ?? false
         }
+        if agreeingCount + 1 >= majority { return .right }
+        let ahead: [Distance] =
+            [(0, 0)] + readings.values.compactMap { distance(of: $0, from: own, at: now) }
         guard ahead.count >= majority else { return .unheard }
-        func agreeing(with one: (milliseconds: Int64, error: Int64)) -> [Int64] {
-            ahead.filter { other in
-                let bound = Self.toleranceMilliseconds + one.error + other.error
-                let (difference, isBeyond) = one.milliseconds.subtractingReportingOverflow(
-                    other.milliseconds)
-                return !isBeyond && difference.magnitude <= UInt64(bound)
-            }.map(\.milliseconds)
+        func agreeing(with one: Distance) -> [Int64] {
+            ahead.filter { Self.agree(one, $0) }.map(\.milliseconds)
         }
-        if agreeing(with: ahead[0]).count >= majority { return .right }
         let best = ahead.dropFirst().map(agreeing).max { $0.count < $1.count } ?? []
         guard best.count >= majority else { return .disputed }
         // The median, so that no single clock decides.
         return .off(aheadMilliseconds: -best.sorted()[best.count / 2])
+    }
+
+    /// How far a clock is ahead of this node's.
+    private typealias Distance = (milliseconds: Int64, error: Int64)
+
+    private func distance(
+        of reading: Reading, from own: Timestamp, at now: MonotonicInstant
+    ) -> Distance? {
+        let age = now - reading.at
+        guard age <= Self.ageMax else { return nil }
+        let theirs = reading.wallTime.advanced(byMilliseconds: age.wholeMilliseconds)
+        let (ahead, isBeyond) = theirs.milliseconds.subtractingReportingOverflow(own.milliseconds)
+        return isBeyond ? nil : (ahead, reading.errorMilliseconds)
+    }
+
+    private static func agree(_ one: Distance, _ other: Distance) -> Bool {
+        let (difference, isBeyond) = one.milliseconds.subtractingReportingOverflow(
+            other.milliseconds)
+        return !isBeyond
+            && difference.magnitude <= UInt64(toleranceMilliseconds + one.error + other.error)
     }
 }
 

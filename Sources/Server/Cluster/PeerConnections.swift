@@ -219,7 +219,9 @@ public actor PeerConnections: LoopActor {
 
     /// Connected peers, sorted by id.
     package var connected: [MemberID] {
-        members.peers.map(\.id).filter { connection(to: $0) != nil }
+        members.all.compactMap {
+            $0.id != members.own && connection(to: $0.id) != nil ? $0.id : nil
+        }
     }
 
     /// Sends a message; false when the peer is not connected, or too much waits to be written.

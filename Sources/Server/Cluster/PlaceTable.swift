@@ -1,10 +1,11 @@
 import Primitives
-import StateStore
+public import StateStore
 
 /// The places of an aggregate table's keys, and the state of each.
 ///
 /// A place is reused once its key was removed. Keys that are dirty, being written, or changed in
 /// the current window keep theirs.
+@usableFromInline
 struct PlaceTable: Sendable {
     private struct Mark {
         /// Nil at a free place.
@@ -30,7 +31,16 @@ struct PlaceTable: Sendable {
 
     var count: Int { places.count }
 
+    @usableFromInline
     subscript(key: AggregateKey) -> Int? { places[key] }
+
+    @usableFromInline
+    func known(_ key: AggregateKey) -> Int {
+        guard let place = places[key] else {
+            preconditionFailure("\(key) was read before it was loaded")
+        }
+        return place
+    }
 
     func key(at place: Int) -> AggregateKey {
         guard let key = marks[place].key else { preconditionFailure("no key at place \(place)") }
@@ -38,6 +48,7 @@ struct PlaceTable: Sendable {
     }
 
     /// Gives a new key a free place, or the next one.
+    @usableFromInline
     mutating func add(_ key: AggregateKey) -> Int {
         useCount += 1
         let mark = Mark(key: key, usedAt: useCount)
@@ -47,11 +58,13 @@ struct PlaceTable: Sendable {
         return place
     }
 
+    @usableFromInline
     mutating func noteUse(of place: Int) {
         useCount += 1
         marks[place].usedAt = useCount
     }
 
+    @usableFromInline
     mutating func noteChange(at place: Int, isCompared: Bool = true) {
         noteUse(of: place)
         if !marks[place].isDirty {

@@ -34,9 +34,11 @@ package final class Replay<Machine: ShardMachine> {
 
     /// - Parameter payload: in plain text.
     package func apply(_ payload: [UInt8]) throws {
-        let missing = try table.missingKeys(of: payload)
+        let entry = try table.decode(entry: payload)
+        var missing: [AggregateKey] = []
+        table.findMissing(entry.keys, &missing)
         if let damage = table.admit(try store.load(missing), for: missing) { throw damage }
-        _ = try table.apply(payload)
+        _ = try entry.apply()
         if table.dirtyCount >= Self.dirtyCountMax { try flush() }
     }
 

@@ -10,7 +10,7 @@ public import StateStore
 /// One node's copy of a shard: a member of the group, with the aggregates of its machine.
 public struct Replica<Machine: ShardMachine>: Sendable {
     public let host: ShardHost
-    private let table: MachineTable<Machine>
+    @usableFromInline let table: MachineTable<Machine>
 
     /// Restores the shard from disk: the journal's entries, and the rows up to `stored`.
     ///
@@ -42,16 +42,13 @@ public struct Replica<Machine: ShardMachine>: Sendable {
     }
 
     /// Loads one aggregate and returns it. Loop only.
+    @inlinable
     public func fetch(_ key: AggregateKey) async -> Machine.Aggregate? {
         // Between the load and the look it can only be evicted if very many others were loaded.
         while true {
-            let found: Machine.Aggregate?? = host.onLoop { _ in
-                guard table.aggregates.knows(key) else { return nil }
-                table.aggregates.touch(key)
-                return .some(table.aggregates[key])
-            }
-            if let found { return found }
-            await host.load([key])
+            host.loop.checkIsolated()
+            if let found = table.aggregates.use(key) { return found }
+            await prefetch([key])
         }
     }
 
@@ -75,7 +72,7 @@ public struct Replica<Machine: ShardMachine>: Sendable {
             let row = aggregate.row(key: key)
             if row.isOpen { found.append((aggregate, row)) }
         }
-        return (found.sorted { $0.row.key.id < $1.row.key.id }.map { $0.aggregate }, end)
+        return (found.sorted { $0.row.key.name < $1.row.key.name }.map { $0.aggregate }, end)
     }
 
     /// All aggregates of a kind with unfinished work, sorted by id. Loop only.
@@ -223,7 +220,7 @@ public struct Replica<Machine: ShardMachine>: Sendable {
             let row = aggregate.row(key: key)
             if matches(row) { found.append((aggregate, row)) }
         }
-        return (found.sorted { $0.row.key.id < $1.row.key.id }, stored.count)
+        return (found.sorted { $0.row.key.name < $1.row.key.name }, stored.count)
     }
 
     private func storedRows(
@@ -262,7 +259,7 @@ public struct Replica<Machine: ShardMachine>: Sendable {
 
 extension AggregateRow {
     fileprivate func isNewer(than other: AggregateRow) -> Bool {
-        created != other.created ? created > other.created : key.id > other.key.id
+        created != other.created ? created > other.created : key.name > other.key.name
     }
 }
 
@@ -271,10 +268,10 @@ extension AggregateQuery {
     fileprivate func contains(_ row: AggregateRow) -> Bool {
         if let createdFrom, row.created < createdFrom { return false }
         if let createdThrough, row.created > createdThrough { return false }
-        let place = (row.created, row.key.id)
+        let place = (row.created, row.key.name)
         switch cursor {
-        case .after(let position): return place < (position.created, position.id)
-        case .before(let position): return place > (position.created, position.id)
+        case .after(let position): return place < (position.created, AggregateName(position.id))
+        case .before(let position): return place > (position.created, AggregateName(position.id))
         case nil: return true
         }
     }
@@ -310,7 +307,7 @@ public struct AggregatePortions<Machine: ShardMachine, Output: Sendable>: Sendab
         guard let told else {
             let waiting = replica.unwritten(kind)
             self.told = Set(waiting.keys.map(\.id))
-            let sorted = waiting.sorted { $0.key.id < $1.key.id }
+            let sorted = waiting.sorted { $0.key.name < $1.key.name }
             let transform = transform
             return await replica.host.reader.run(on: replica.host.loop) {
                 transform(sorted.map(\.key), sorted.map(\.value))

@@ -224,7 +224,7 @@ extension AggregateRow {
     var columns: [UInt8] {
         var writer = ByteWriter(capacity: 96)
         writer.write(key.kind.rawValue)
-        writer.write(key.id)
+        key.name.encode(to: &writer)
         writer.write(owner)
         writer.writeSigned(created)
         writer.writeVarint(version)

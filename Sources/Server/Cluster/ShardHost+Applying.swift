@@ -5,6 +5,9 @@ import StateStore
 
 // Applies committed entries in order, once the aggregates that they read and write are in memory.
 
+/// Entries in a row; those for the machine are decoded.
+typealias DecodedBatch = [(entry: LogEntry, command: DecodedEntry?)]
+
 extension ShardHost {
     /// The entries that one pass applies before other work may run.
     private static let batchCountMax = 512
@@ -22,12 +25,14 @@ extension ShardHost {
         isApplying = true
         defer { isApplying = false }
         while appliedIndex < committedIndex, mayApply {
-            let last = min(committedIndex, appliedIndex + LogIndex(Self.batchCountMax))
-            let batch = raft.entries(from: appliedIndex + 1, through: last)
-            guard let payloads = opened(batch) else { return }
-            let missing = missingKeys(of: batch, payloads)
-            guard missing.isEmpty else { return fetch(missing) }
-            for (entry, payload) in zip(batch, payloads) { apply(entry, payload) }
+            guard let batch = nextBatch() else { return }
+            var missing: [AggregateKey] = []
+            for case (_, let command?) in batch { table.findMissing(command.keys, &missing) }
+            guard missing.isEmpty else {
+                fetchedBatch = batch
+                return fetch(missing)
+            }
+            for (entry, command) in batch { apply(entry, command) }
             raft.onApplied(through: appliedIndex, node.moment(), &directives)
             finishReads()
             noteChange()
@@ -35,15 +40,23 @@ extension ShardHost {
         }
     }
 
-    private func missingKeys(of batch: [LogEntry], _ payloads: [[UInt8]]) -> [AggregateKey] {
-        var missing: [AggregateKey] = []
-        for (entry, payload) in zip(batch, payloads) where entry.kind == .command {
-            missing += decoded(
-                { () throws(Primitives.DecodingError) in
-                    try table.missingKeys(of: payload)
-                }, of: entry)
+    /// Nil while a key is awaited. Entries that were committed during a fetch wait for the next
+    /// batch: they would need another fetch, and hold up those before them.
+    private func nextBatch() -> DecodedBatch? {
+        // A snapshot or a repair may have moved the index.
+        if let batch = fetchedBatch.take(), batch.first?.entry.index == appliedIndex + 1 {
+            return batch
         }
-        return missing
+        let last = min(committedIndex, appliedIndex + LogIndex(Self.batchCountMax))
+        let entries = raft.entries(from: appliedIndex + 1, through: last)
+        guard let payloads = opened(entries) else { return nil }
+        return zip(entries, payloads).map { entry, payload in
+            guard entry.kind == .command else { return (entry, nil) }
+            let command = decoded(
+                { () throws(Primitives.DecodingError) in try table.decode(entry: payload) },
+                of: entry)
+            return (entry, command)
+        }
     }
 
     private func fetch(_ keys: [AggregateKey]) {
@@ -62,8 +75,7 @@ extension ShardHost {
         }
     }
 
-    /// - Parameter payload: the entry's plain payload.
-    private func apply(_ entry: LogEntry, _ payload: [UInt8]) {
+    private func apply(_ entry: LogEntry, _ command: DecodedEntry?) {
         precondition(
             entry.index == appliedIndex + 1, "\(group) applies \(entry.index) after \(appliedIndex)"
         )
@@ -71,11 +83,8 @@ extension ShardHost {
         appliedTerm = entry.term
         var outcome = ProposalOutcome.applied(entry.index)
         var verdict: ApplyVerdict?
-        if entry.kind == .command {
-            verdict = decoded(
-                { () throws(Primitives.DecodingError) in
-                    try table.apply(payload)
-                }, of: entry)
+        if let command {
+            verdict = decoded(command.apply, of: entry)
             if case .stale(let key) = verdict { outcome = .stale(key) }
         }
         comparison.own.note(entry, verdict)

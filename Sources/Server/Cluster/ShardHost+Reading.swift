@@ -4,10 +4,37 @@ import StateStore
 
 // Loads aggregates from the store (`Replica` reads those in memory).
 
+/// Loads that wait for the end of the read before them, and then share one.
+struct GatheredLoads {
+    var keys: [AggregateKey] = []
+    var waiters: [Resumption<Void>] = []
+    var isRunning = false
+}
+
 extension ShardHost {
     /// Loads aggregates into memory, unless they are there.
     func load(_ keys: [AggregateKey]) async {
         guard keys.contains(where: { !table.knows($0) }) else { return }
+        await loop.suspend { waiter in
+            loads.keys += keys
+            loads.waiters.append(waiter)
+            guard !loads.isRunning else { return }
+            loads.isRunning = true
+            Task { await runLoads() }
+        }
+    }
+
+    private func runLoads() async {
+        while !loads.waiters.isEmpty {
+            let taken = loads
+            loads = GatheredLoads(isRunning: true)
+            await read(taken.keys)
+            for waiter in taken.waiters { waiter.resume() }
+        }
+        loads.isRunning = false
+    }
+
+    private func read(_ keys: [AggregateKey]) async {
         let store = store
         let (rows, missing) = await readStored {
             let missing = keys.filter { !table.knows($0) }

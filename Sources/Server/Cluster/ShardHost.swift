@@ -64,6 +64,9 @@ public actor ShardHost: LoopActor {
     var isApplying = false
     /// Aggregates for the next entries are being read, or their key is awaited.
     var isFetching = false
+    /// The entries whose aggregates are being read.
+    var fetchedBatch: DecodedBatch?
+    var loads = GatheredLoads()
     var keyMissingSince: MonotonicInstant?
     var proposals: [LogIndex: OpenProposal] = [:]
     /// Proposals of this turn, or since the current write began, oldest first.

@@ -11,15 +11,18 @@ public protocol ShardAggregate: Sendable {
 
 /// The meaning of a shard's log: a value that all replicas change alike.
 ///
-/// `apply` is deterministic in the table and the payload. It reads and writes only aggregates that
-/// `keys` names for the payload, so that the shard can load them first.
+/// `apply` is deterministic in the table and the entry. It reads and writes only aggregates that
+/// `keys` names for the entry, so that the shard can load them first.
 public protocol ShardMachine: Sendable {
     associatedtype Aggregate: ShardAggregate
+    associatedtype Entry: Sendable = [UInt8]
+
+    /// Decodes a payload, once for `keys` and `apply`.
+    static func entry(of payload: [UInt8]) throws(Primitives.DecodingError) -> Entry
 
     /// The aggregates that an entry reads or writes.
-    static func keys(
-        of payload: [UInt8], in group: GroupID
-    ) throws(Primitives.DecodingError) -> EntryKeys
+    static func keys(of entry: Entry, in group: GroupID) throws(Primitives.DecodingError)
+        -> EntryKeys
 
     /// The encoding of rows, and the result of entries: a new number for each change that gives
     /// other bytes for the same entries. Only replicas with the same number are compared.
@@ -33,12 +36,16 @@ public protocol ShardMachine: Sendable {
 
     /// Changes the table, or rejects the whole entry because it was decided on an outdated state.
     static func apply(
-        _ payload: [UInt8], in group: GroupID, to table: inout AggregateTable<Aggregate>
+        _ entry: Entry, in group: GroupID, to table: inout AggregateTable<Aggregate>
     ) throws(Primitives.DecodingError) -> ApplyVerdict
 }
 
 extension ShardMachine {
     public static var rowFormat: UInt8 { 1 }
+}
+
+extension ShardMachine where Entry == [UInt8] {
+    public static func entry(of payload: [UInt8]) -> [UInt8] { payload }
 }
 
 /// The aggregates that an entry reads or writes.

@@ -17,10 +17,10 @@ protocol ShardTable: AnyObject, Sendable {
     /// Makes a check whether the machine can read a row, for one thread.
     var soundness: @Sendable () -> (AggregateRow) -> Bool { get }
 
-    /// The aggregates that an entry reads or writes and that are not in memory: they have to be
-    /// admitted before it is applied.
-    func missingKeys(of payload: [UInt8]) throws(Primitives.DecodingError) -> [AggregateKey]
-    func apply(_ payload: [UInt8]) throws(Primitives.DecodingError) -> ApplyVerdict
+    func decode(entry payload: [UInt8]) throws(Primitives.DecodingError) -> DecodedEntry
+    /// Adds an entry's aggregates that are not in memory to `missing`: they have to be admitted
+    /// before it is applied.
+    func findMissing(_ keys: EntryKeys, _ missing: inout [AggregateKey])
 
     func knows(_ key: AggregateKey) -> Bool
     /// Adds stored rows of unknown keys; a key without a row has none. Returns the damage of an
@@ -40,6 +40,12 @@ protocol ShardTable: AnyObject, Sendable {
     func clear()
 }
 
+/// A committed entry that waits to be applied to its table.
+struct DecodedEntry {
+    let keys: EntryKeys
+    let apply: () throws(Primitives.DecodingError) -> ApplyVerdict
+}
+
 /// A stored row that cannot be read: this node did not write it so.
 struct RowDamage: Error, Hashable, Sendable, CustomStringConvertible {
     let key: AggregateKey
@@ -55,9 +61,10 @@ struct RowDamage: Error, Hashable, Sendable, CustomStringConvertible {
 //
 // Proof of `Sendable`: `aggregates` is used on the shard's loop only, by the host, which is an
 // actor of the loop, and by `Replica`, which asks the loop whether it runs on it.
+@usableFromInline
 final class MachineTable<Machine: ShardMachine>: ShardTable, @unchecked Sendable {
     private let group: GroupID
-    var aggregates: AggregateTable<Machine.Aggregate>
+    @usableFromInline var aggregates: AggregateTable<Machine.Aggregate>
     var sealing: RowSealing?
 
     init(_ group: GroupID, cleanCountMax: Int, sealing: RowSealing?) {
@@ -80,14 +87,16 @@ final class MachineTable<Machine: ShardMachine>: ShardTable, @unchecked Sendable
         }
     }
 
-    func missingKeys(of payload: [UInt8]) throws(Primitives.DecodingError) -> [AggregateKey] {
-        let keys = try Machine.keys(of: payload, in: group)
-        for key in keys.created { aggregates.admit(key, nil) }
-        return keys.known.filter { !aggregates.knows($0) }
+    func decode(entry payload: [UInt8]) throws(Primitives.DecodingError) -> DecodedEntry {
+        let entry = try Machine.entry(of: payload)
+        return DecodedEntry(keys: try Machine.keys(of: entry, in: group)) {
+            [self] () throws(Primitives.DecodingError) in
+            try Machine.apply(entry, in: group, to: &aggregates)
+        }
     }
 
-    func apply(_ payload: [UInt8]) throws(Primitives.DecodingError) -> ApplyVerdict {
-        try Machine.apply(payload, in: group, to: &aggregates)
+    func findMissing(_ keys: EntryKeys, _ missing: inout [AggregateKey]) {
+        aggregates.findMissing(keys, &missing)
     }
 
     func knows(_ key: AggregateKey) -> Bool { aggregates.knows(key) }

@@ -19,7 +19,7 @@ struct EntryContext {
     init(_ entry: ShardEntry, _ group: GroupID) {
         self.group = group
         stamp = entry.stamp
-        keepsEvents = entry.events.first == .eventsKept
+        keepsEvents = entry.keepsEvents
         keepsTotals = entry.keepsTotals
         requestID = entry.requestID
         if case .testClock(let lead)? = entry.events.dropFirst().first { testLead = lead }
@@ -38,6 +38,12 @@ struct EntryContext {
 }
 
 extension ShardEntry {
+    var keepsEvents: Bool { if case .eventsKept? = events.first { true } else { false } }
+
+    var isCorrected: Bool {
+        events.contains { if case .clockCorrected = $0 { true } else { false } }
+    }
+
     var keepsTotals: Bool {
         if case .totalsKept? = events.dropFirst(2).first { true } else { false }
     }
@@ -50,7 +56,7 @@ extension GatewayMachine {
     ) {
         guard !lines.isEmpty else { return }
         let key = AggregateKey.feed(owner, in: group)
-        var page = if case .feed(let page) = table[key] { page } else { FeedPage() }
+        var page = if case .feed(let page) = table.take(key) { page } else { FeedPage() }
         let era = shardFacts(group, table).era
         for var line in lines {
             line.era = era
@@ -67,8 +73,8 @@ extension GatewayMachine {
         _ events: [PaymentEvent], of payment: Payment, _ group: GroupID,
         _ table: inout AggregateTable<GatewayAggregate>
     ) {
-        let owner = objectOwner(payment.merchant, isLive: payment.isLive)
         func enter(_ kind: AggregateKind, _ number: Int, at created: Timestamp) {
+            let owner = objectOwner(payment.merchant, isLive: payment.isLive)
             let place = AttemptPlace(
                 payment: payment.id, number: number, created: created, owner: owner)
             table.set(

@@ -7,17 +7,17 @@ public import StateStore
 /// an entry is applied completely or not at all, and alike on every replica.
 public enum GatewayMachine: ShardMachine {
     public typealias Aggregate = GatewayAggregate
+    public typealias Entry = ShardEntry
 
-    public static func keys(
-        of payload: [UInt8], in group: GroupID
-    ) throws(Primitives.DecodingError) -> EntryKeys {
-        keys(of: try ShardEntry(encoded: payload), in: group)
+    public static func entry(of payload: [UInt8]) throws(Primitives.DecodingError) -> ShardEntry {
+        try ShardEntry(encoded: payload)
     }
 
-    static func keys(of entry: ShardEntry, in group: GroupID) -> EntryKeys {
+    public static func keys(of entry: ShardEntry, in group: GroupID) -> EntryKeys {
         var keys = EntryKeys()
+        keys.known.reserveCapacity(10)
         keys.known.append(.shard(group))
-        let keepsEvents = entry.events.first == .eventsKept
+        let keepsEvents = entry.keepsEvents
         for event in entry.events {
             switch event {
             case .payment(let scope, let base, let events):
@@ -75,15 +75,13 @@ public enum GatewayMachine: ShardMachine {
     }
 
     public static func apply(
-        _ payload: [UInt8], in group: GroupID, to table: inout AggregateTable<GatewayAggregate>
-    ) throws(Primitives.DecodingError) -> ApplyVerdict {
-        let entry = try ShardEntry(encoded: payload)
+        _ entry: ShardEntry, in group: GroupID, to table: inout AggregateTable<GatewayAggregate>
+    ) -> ApplyVerdict {
         for event in entry.events {
             if let key = staleKey(of: event, entry.stamp, group, table) { return .stale(key) }
         }
         var facts = shardFacts(group, table)
-        let isCorrected = entry.events.contains(.clockCorrected)
-        facts.stamp = isCorrected ? entry.stamp : max(facts.stamp, entry.stamp)
+        facts.stamp = entry.isCorrected ? entry.stamp : max(facts.stamp, entry.stamp)
         let context = EntryContext(entry, group)
         for event in entry.events { evolve(event, context, &table, &facts) }
         table.set(.shard(group), .shard(facts))
@@ -236,7 +234,7 @@ public enum GatewayMachine: ShardMachine {
         let group = context.group
         let key = AggregateKey.payment(scope.payment, in: group)
         var current: RecordedPayment? =
-            if case .payment(let recorded) = table[key] { recorded } else { nil }
+            if case .payment(let recorded) = table.take(key) { recorded } else { nil }
         let postedCount = current?.payment.ledger.count ?? 0
         let wasDue = current?.payment.expires
         let received = current?.payment.amountReceived ?? 0
@@ -262,7 +260,7 @@ public enum GatewayMachine: ShardMachine {
             guard context.keepsEvents else { continue }
             let next = events.indices.contains(place + 1) ? events[place + 1] : nil
             let told = current!.payment.announcements(of: event, before: before, next: next)
-            lines += told.map { context.line(of: $0, current!.payment) }
+            for one in told { lines.append(context.line(of: one, current!.payment)) }
         }
         guard let payment = current?.payment else { return }
         if payment.ledger.count > postedCount {

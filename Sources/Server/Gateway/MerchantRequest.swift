@@ -75,7 +75,7 @@ public struct IdempotencyClaim: Hashable, Sendable {
 }
 
 /// A merchant's command to a shard.
-public enum MerchantCommand: Sendable {
+public indirect enum MerchantCommand: Sendable {
     case createPaymentMethod(NewPaymentMethod)
     case createPayment(NewPayment)
     /// The presence is from version 3 of the cluster on: without one, an issuer that requires the
@@ -124,7 +124,7 @@ public struct NewPayment: Sendable {
 /// The source of a payment's card.
 public enum MethodSource: Sendable {
     case stored(PaymentMethodID)
-    case new(NewPaymentMethod)
+    indirect case new(NewPaymentMethod)
 
     var storedID: PaymentMethodID? { if case .stored(let id) = self { id } else { nil } }
 }
@@ -211,7 +211,7 @@ public enum CommandReply: Sendable {
 public enum QueryReply: Sendable {
     /// Nil when this merchant, in this mode, has no such payment.
     case payment(Payment?)
-    case paymentMethod(PaymentMethod?)
+    indirect case paymentMethod(PaymentMethod?)
     case payments([Payment], hasMore: Bool)
     /// The cursor names no payment of this merchant.
     case noSuchCursor(PaymentID)

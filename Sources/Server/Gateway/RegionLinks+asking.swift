@@ -16,6 +16,8 @@ extension RegionLinks {
     private static let replySlack = Duration.seconds(2)
     /// The time for the owner's report.
     private static let reportTimeout = Duration.seconds(2)
+    /// The time for which this node could open a code that it has sent.
+    private static let seriesLifetime = Duration.seconds(1)
 
     /// Has the owner write an order's message, once and not after `sendBy`, and waits for the
     /// outcome.
@@ -107,8 +109,7 @@ extension RegionLinks {
         case .request(let request):
             var sealedCode: [UInt8]?
             if let code = request.code {
-                sealedCode = OwnerSealing.seal(
-                    code, to: known.report.publicKey, for: message, random: parts.random)
+                sealedCode = seal(code, to: known.report.publicKey, for: message)
                 guard sealedCode != nil else { return nil }
             }
             kind = .request(
@@ -120,6 +121,20 @@ extension RegionLinks {
         return LinkOrderFrame(
             term: known.report.term, sendBy: onItsClock, fence: order.fence, link: order.link,
             kind: kind, message: message)
+    }
+
+    private func seal(_ code: Secret<[UInt8]>, to owner: [UInt8], for message: [UInt8]) -> [UInt8]?
+    {
+        guard node.version >= .seventh else {
+            return OwnerSealing.seal(code, to: owner, for: message, random: parts.random)
+        }
+        if codes?.receiver != owner {
+            if codes == nil {
+                loop.schedule(after: Self.seriesLifetime) { [self] in onLoop { $0.codes = nil } }
+            }
+            codes = CodeSeries(to: owner, random: parts.random)
+        }
+        return codes?.seal(code, for: message)
     }
 
     /// Requests the owner's report; simultaneous callers share one request.

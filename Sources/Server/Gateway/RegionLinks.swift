@@ -46,6 +46,8 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
     /// A transfer of the leadership is about to start: nothing new is written.
     private(set) var isMoving = false
     var known: Known?
+    /// Seals verification codes to the owner.
+    var codes: CodeSeries?
     /// Operators' decisions, by this node's replica: newer than the owner's last report.
     private var register = LinkRegister()
     var leaderGuess = LeaderGuess()

@@ -130,28 +130,22 @@ extension AggregateKind {
 
 extension AggregateKey {
     static func payment(_ id: PaymentID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .payment, id: id.stem.text)
+        AggregateKey(group: group, kind: .payment, name: AggregateName(id.stem))
     }
 
     static func method(_ id: PaymentMethodID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .method, id: id.stem.text)
+        AggregateKey(group: group, kind: .method, name: AggregateName(id.stem))
     }
 
     static func idempotency(_ claim: IdempotencyClaim, in group: GroupID) -> AggregateKey {
-        let digits = Array("0123456789abcdef".utf8)
-        var text: [UInt8] = []
-        for byte in claim.keyDigest {
-            text.append(digits[Int(byte >> 4)])
-            text.append(digits[Int(byte & 15)])
-        }
-        return AggregateKey(
+        AggregateKey(
             group: group, kind: claim.isMinted ? .mintedIdempotency : .idempotency,
-            id: String(decoding: text, as: UTF8.self))
+            name: AggregateName(hexadecimal: claim.keyDigest))
     }
 
     /// The reference comes first, as it counts up: new lines go to the end of the table.
     static func attempt(link: String, reference: String, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .attempt, id: "\(reference):\(link)")
+        AggregateKey(group: group, kind: .attempt, name: "\(reference):\(link)")
     }
 
     static func attempt(_ trace: AcquirerTrace, in group: GroupID) -> AggregateKey {
@@ -160,11 +154,14 @@ extension AggregateKey {
 
     static func due(_ object: ExpiringObject, in group: GroupID) -> AggregateKey {
         switch object {
-        case .file(let id, _): AggregateKey(group: group, kind: .fileDue, id: id.stem.text)
-        case .session(let id, _): AggregateKey(group: group, kind: .sessionDue, id: id.stem.text)
+        case .file(let id, _):
+            AggregateKey(group: group, kind: .fileDue, name: AggregateName(id.stem))
+        case .session(let id, _):
+            AggregateKey(group: group, kind: .sessionDue, name: AggregateName(id.stem))
         case .payment(let id), .testPayment(let id):
-            AggregateKey(group: group, kind: .due, id: id.stem.text)
-        case .setupIntent(let id): AggregateKey(group: group, kind: .setupDue, id: id.stem.text)
+            AggregateKey(group: group, kind: .due, name: AggregateName(id.stem))
+        case .setupIntent(let id):
+            AggregateKey(group: group, kind: .setupDue, name: AggregateName(id.stem))
         }
     }
 
@@ -177,15 +174,15 @@ extension AggregateKey {
     }
 
     static func account(_ id: MerchantID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .account, id: id.stem.text)
+        AggregateKey(group: group, kind: .account, name: AggregateName(id.stem))
     }
 
     static func customer(_ id: CustomerID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .customer, id: id.stem.text)
+        AggregateKey(group: group, kind: .customer, name: AggregateName(id.stem))
     }
 
     static func endpoint(_ id: EndpointID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .endpoint, id: id.stem.text)
+        AggregateKey(group: group, kind: .endpoint, name: AggregateName(id.stem))
     }
 
     static func record(_ record: MerchantRecord, in group: GroupID) -> AggregateKey {
@@ -203,11 +200,11 @@ extension AggregateKey {
     }
 
     static func setupIntent(_ id: SetupIntentID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .setupIntent, id: id.stem.text)
+        AggregateKey(group: group, kind: .setupIntent, name: AggregateName(id.stem))
     }
 
     static func feed(_ owner: MerchantMode, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .feed, id: owner.text)
+        AggregateKey(group: group, kind: .feed, name: "\(owner)")
     }
 
     static func feedPage(
@@ -227,20 +224,23 @@ extension AggregateKey {
     }
 
     static func customerPayment(_ id: PaymentID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .customerPayment, id: id.stem.text)
+        AggregateKey(group: group, kind: .customerPayment, name: AggregateName(id.stem))
     }
 
     static func delivery(_ id: EndpointID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .delivery, id: id.stem.text)
+        AggregateKey(group: group, kind: .delivery, name: AggregateName(id.stem))
     }
 
     /// A merchant's books, or the shard's with a link or a bank.
     static func books(
         _ owner: MerchantMode, _ currency: Currency, with link: String? = nil, in group: GroupID
     ) -> AggregateKey {
-        let name = link.map { "link:\($0)" } ?? "\(owner.merchant)"
         let mode = owner.isLive ? "live" : "test"
-        return AggregateKey(group: group, kind: .books, id: "\(name):\(currency.code):\(mode)")
+        let name: AggregateName =
+            if let link { "link:\(link):\(currency.code):\(mode)" } else {
+                "acct_\(owner.merchant.stem):\(currency.code):\(mode)"
+            }
+        return AggregateKey(group: group, kind: .books, name: name)
     }
 
     static func shard(_ group: GroupID) -> AggregateKey {
@@ -250,7 +250,7 @@ extension AggregateKey {
 
 extension GatewayAggregate: ShardAggregate {
     public func row(key: AggregateKey) -> AggregateRow {
-        var writer = ByteWriter(capacity: 512)
+        var writer = ByteWriter(capacity: 608)
         let owner: String
         var created: Int64 = 0
         var version: UInt64 = 0
@@ -271,7 +271,7 @@ extension GatewayAggregate: ShardAggregate {
         case .idempotency(let record, let merchant):
             writer.write(merchant)
             writer.write(record)
-            owner = "\(merchant)"
+            owner = merchant.description
             created = record.created.milliseconds
             if case .inFlight = record.state { isOpen = true }
         case .books(let balances, let name):
@@ -413,7 +413,7 @@ extension AttemptPlace {
 func objectOwner(
     _ merchant: MerchantID, isLive: Bool, of customer: CustomerID? = nil
 ) -> String {
-    let owner = "\(merchant):\(isLive ? "live" : "test")"
+    let owner = merchant.stem.text(prefix: "acct_", suffix: isLive ? ":live" : ":test")
     return customer.map { "\(owner):\($0)" } ?? owner
 }
 
@@ -428,6 +428,13 @@ extension MerchantRecord {
 }
 
 extension MerchantMode {
+    var text: String { merchant.stem.text(prefix: "", suffix: isLive ? ":live" : ":test") }
+}
 
-    var text: String { "\(merchant.stem.text):\(isLive ? "live" : "test")" }
+extension AggregateName {
+    /// `MerchantMode.text`.
+    mutating func appendInterpolation(_ owner: MerchantMode) {
+        appendInterpolation(owner.merchant.stem)
+        appendLiteral(owner.isLive ? ":live" : ":test")
+    }
 }

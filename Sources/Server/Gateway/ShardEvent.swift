@@ -28,7 +28,7 @@ public enum OutcomeReference: Hashable, Sendable {
     case incrementDeclined(attempt: Int, number: Int)
     case refund(number: Int)
     case paymentMethod(PaymentMethodID)
-    case refused(Refusal)
+    indirect case refused(Refusal)
     /// Any other object. From version 3 on.
     case record(MerchantRecord)
 }
@@ -37,7 +37,7 @@ public enum OutcomeReference: Hashable, Sendable {
 public enum ShardEvent: Hashable, Sendable {
     /// Events of one payment, decided on its version `base`; 0 for one that does not exist yet.
     case payment(PaymentScope, base: UInt64, events: [PaymentEvent])
-    case methodCreated(PaymentMethod)
+    indirect case methodCreated(PaymentMethod)
     /// A command with a key has started, and has no outcome yet.
     case keyClaimed(KeyFacts, awaited: AwaitedOutcome)
     /// A command with a key is done; its outcome shows `payment`.
@@ -60,9 +60,9 @@ public enum ShardEvent: Hashable, Sendable {
     case testClock(lead: Int64)
     case stored([MoneyRow])
     /// `balance.available`.
-    case balanceTold(Balance)
+    indirect case balanceTold(Balance)
     /// From version 6 on, as what follows.
-    case backup(BackupRow)
+    indirect case backup(BackupRow)
     /// An object as the original had it after the restored moment, unless it is newer here.
     case recordCarried(MerchantRecord)
     /// Ids of events and traces leave out those that the original may have used.
@@ -70,7 +70,7 @@ public enum ShardEvent: Hashable, Sendable {
     /// The entry's payments count in their merchants' totals: third in an entry. From version 7 on,
     /// as what follows.
     case totalsKept
-    case auditPlaced(AuditPlace)
+    indirect case auditPlaced(AuditPlace)
 }
 
 /// A row within its shard.
@@ -149,6 +149,13 @@ public struct ShardEntry: Hashable, Sendable {
 }
 
 extension ShardEntry: BinaryCodable {
+    public var encoded: [UInt8] {
+        // The first entry of a payment has some 700 bytes.
+        var writer = ByteWriter(capacity: 960)
+        encode(to: &writer)
+        return writer.takeBytes()
+    }
+
     public func encode(to writer: inout ByteWriter) {
         writer.write(Self.formatVersion)
         writer.write(stamp)

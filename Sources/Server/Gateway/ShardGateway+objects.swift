@@ -115,7 +115,7 @@ extension Replica where Machine == GatewayMachine {
         var cursor: ListCursor?
         switch page.cursor {
         case .after(let stem), .before(let stem):
-            let key = AggregateKey(group: group, kind: kind, id: stem.text)
+            let key = AggregateKey(group: group, kind: kind, name: AggregateName(stem))
             guard let row = await fetch(key)?.row(key: key), row.owner == owner else { return nil }
             let place = ListPosition(created: row.created, id: stem.text)
             if case .after = page.cursor { cursor = .after(place) } else { cursor = .before(place) }

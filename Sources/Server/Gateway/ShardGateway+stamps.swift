@@ -32,16 +32,19 @@ extension ShardGateway {
     /// An entry with these facts, and with a correction if the stamps were set back.
     func entry(_ events: [ShardEvent]) -> ShardEntry {
         let stamp = nextStamp()
-        var kept: [ShardEvent] = host.clusterVersion >= .third ? [.eventsKept] : []
+        var kept: [ShardEvent] = []
+        kept.reserveCapacity(events.count + 4)
+        if host.clusterVersion >= .third { kept.append(.eventsKept) }
         if host.clusterVersion >= .fifth { kept.append(.testClock(lead: testLead)) }
         if host.clusterVersion >= .seventh, events.contains(where: { $0.isCounted }) {
             kept.append(.totalsKept)
         }
-        let corrections: [ShardEvent] = stamps.isCorrected ? [.clockCorrected] : []
-        return ShardEntry(stamp: stamp, events: kept + events + corrections)
+        kept += events
+        if stamps.isCorrected { kept.append(.clockCorrected) }
+        return ShardEntry(stamp: stamp, events: kept)
     }
 
     func noteApplied(_ entry: ShardEntry) {
-        if entry.events.last == .clockCorrected { stamps.correctionApplied() }
+        if entry.isCorrected { stamps.correctionApplied() }
     }
 }

@@ -182,7 +182,7 @@ actor ShardGateway: LoopActor {
             guard !shard.isOver else { return }
             shard.isOver = true
             shard.verificationCodes = EphemeralCardSecrets(random: shard.random)
-            let active = shard.payments.sorted { $0.key.stem.text < $1.key.stem.text }
+            let active = shard.payments.sorted { $0.key < $1.key }
             shard.payments.removeAll()
             shard.merchants.removeAll()
             shard.deliveries = nil
@@ -447,14 +447,15 @@ actor ShardGateway: LoopActor {
 
     /// Whether a card was declined so often that it is not tried any more.
     func isBlocked(_ card: CardFacts, of merchant: MerchantID, isLive: Bool) async -> Bool {
-        let count = declines.count(of: "\(merchant):\(card.fingerprint)", at: loop.now)
+        let count = declines.count(
+            of: merchant.stem.text(prefix: "", suffix: card.fingerprint), at: loop.now)
         guard count > 0 else { return false }
         let limits = await account(merchant)?.settings.limits ?? TrafficLimits()
         return limits.cardDeclineMax(isLive: isLive).map { count >= $0 } ?? false
     }
 
     func noteDecline(_ card: CardFacts, of merchant: MerchantID) {
-        declines.add("\(merchant):\(card.fingerprint)", at: loop.now)
+        declines.add(merchant.stem.text(prefix: "", suffix: card.fingerprint), at: loop.now)
     }
 
     // MARK: Ordered faults

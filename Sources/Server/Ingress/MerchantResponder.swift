@@ -51,10 +51,12 @@ struct MerchantResponder: HTTPResponder {
     let endpoint: MerchantEndpoint
     let options: IngressOptions
 
+    private static let forwardedScheme = HTTPField.Name("x-forwarded-proto")!
+
     /// Scheme and authority of a request, as a browser would write them: a proxy in front says
     /// whether it speaks TLS.
     private func origin(of request: Request) -> String? {
-        let forwarded = request.headers[HTTPField.Name("x-forwarded-proto")!]?.lowercased()
+        let forwarded = request.headers[Self.forwardedScheme]?.lowercased()
         let isSecure = forwarded.map { $0 == "https" } ?? (options.certificate != nil)
         guard let authority = request.head.authority, (1...255).contains(authority.utf8.count),
             authority.utf8.allSatisfy(\.isOfAuthority)
@@ -142,7 +144,9 @@ struct MerchantResponder: HTTPResponder {
     private func body(
         of request: Request, since start: MonotonicInstant, _ channel: any Channel
     ) async throws -> SensitiveBytes {
-        channel.triggerUserOutboundEvent(BodyWanted(), promise: nil)
+        if request.headers.contains(.expect) {
+            channel.triggerUserOutboundEvent(BodyWanted(), promise: nil)
+        }
         let bytes = SensitiveBytes(capacity: announcedByteCount(request))
         for try await part in request.body {
             defer { part.wipe() }
@@ -258,7 +262,8 @@ extension UInt8 {
 extension HTTPFields {
     /// The members of a field that is a list of tokens, in lower case (RFC 9110, section 5.6.1).
     fileprivate func tokens(of name: HTTPField.Name) -> [String] {
-        (self[name] ?? "").lowercased().split(separator: ",").map { part in
+        guard let value = self[name] else { return [] }
+        return value.lowercased().split(separator: ",").map { part in
             String(part.drop { $0 == " " || $0 == "\t" }.prefix { $0 != " " && $0 != "\t" })
         }
     }
@@ -286,10 +291,10 @@ extension APIRequest {
         channel: any Channel, origin: String? = nil
     ) {
         let target = head.path ?? "/"
-        let path = target.prefix { $0 != "?" }
+        let path = Substring(target.utf8.prefix { $0 != UInt8(ascii: "?") })
         self.init(
             method: head.method.rawValue, path: String(path),
-            query: String(target.dropFirst(path.count + 1)),
+            query: String(Substring(target.utf8.dropFirst(path.utf8.count + 1))),
             headers: head.headerFields.map { ($0.name.canonicalName, $0.value) }, body: body,
             receivedAt: receivedAt, remoteAddress: channel.remoteAddress?.ipAddress,
             origin: origin)
@@ -299,6 +304,7 @@ extension APIRequest {
 extension Response {
     fileprivate init(_ answer: APIResponse, to method: HTTPRequest.Method) {
         var fields = HTTPFields()
+        fields.reserveCapacity(answer.headers.count + 2)
         for (name, value) in answer.headers {
             // Ours are constants and idempotency keys, which the API has checked.
             guard let name = HTTPField.Name(name) else { continue }

@@ -36,6 +36,7 @@ struct CallerKey: Sendable {
 enum Authentication {
     /// The longest key that is looked at; ours have about 50 characters.
     private static let keyByteCountMax = 256
+    private static let prefixes = ["sk_test_", "sk_live_", "rk_test_", "rk_live_"]
 
     static func key(
         authorization: String?, sha256: ([UInt8]) -> [UInt8]
@@ -80,7 +81,6 @@ enum Authentication {
     }
 
     private static func account(in key: [UInt8]) -> MerchantID? {
-        let prefixes = ["sk_test_", "sk_live_", "rk_test_", "rk_live_"]
         guard let prefix = prefixes.first(where: { key.starts(with: $0.utf8) }),
             key.count >= prefix.utf8.count + IdentifierStem.characterCount + 16
         else { return nil }
@@ -91,10 +91,10 @@ enum Authentication {
 
     /// The key of `Bearer <key>` or `Basic <base64 of key:>`.
     private static func credentials(in authorization: String) -> [UInt8]? {
-        let words = authorization.split(separator: " ", maxSplits: 1)
+        let words = authorization.utf8.split(separator: UInt8(ascii: " "), maxSplits: 1)
         guard words.count == 2 else { return nil }
-        let credentials = Array(words[1].utf8).trimmingBlanks
-        switch words[0].lowercased() {
+        let credentials = Array(words[1]).trimmingBlanks
+        switch Substring(words[0]).lowercased() {
         case "bearer":
             return credentials
         case "basic":
@@ -117,12 +117,9 @@ enum Authentication {
         }
         let stars = String(repeating: "*", count: 8)
         guard isPlain else { return stars }
-        let text = String(decoding: key, as: UTF8.self)
-        let prefix = ["sk_test_", "sk_live_", "rk_test_", "rk_live_"].first {
-            text.hasPrefix($0)
-        }
+        let prefix = prefixes.first { key.starts(with: $0.utf8) }
         // Four characters of a short key would be most of it.
-        let tail = key.count >= 20 ? String(text.suffix(4)) : ""
+        let tail = key.count >= 20 ? String(decoding: key.suffix(4), as: UTF8.self) : ""
         return (prefix ?? "") + stars + tail
     }
 }
@@ -147,6 +144,7 @@ extension APIError {
 extension [UInt8] {
     fileprivate var trimmingBlanks: [UInt8] {
         let blank = UInt8(ascii: " ")
+        guard first == blank || last == blank else { return self }
         return Array(drop { $0 == blank }.reversed().drop { $0 == blank }.reversed())
     }
 }

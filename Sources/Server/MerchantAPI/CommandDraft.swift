@@ -3,7 +3,7 @@ import Payments
 import Primitives
 
 /// A command as it was read from a request: checked, and with its card not sealed yet.
-enum CommandDraft: Sendable {
+indirect enum CommandDraft: Sendable {
     case createPaymentMethod(CardDraft)
     /// With a presence if it is confirmed at once, as a confirmation has it.
     case createPayment(PaymentTerms, MethodDraft?, confirm: Bool, Presence?)

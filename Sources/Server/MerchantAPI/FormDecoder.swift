@@ -132,8 +132,10 @@ package enum FormDecoder {
         guard !CardNumber.appears(in: name) else {
             throw .cardNumber(in: "The name of a parameter", param: nil)
         }
-        let malformed = APIError.invalid(
-            "A parameter's name is malformed. Nested parameters are written as `a[b]=value`.")
+        var malformed: APIError {
+            .invalid(
+                "A parameter's name is malformed. Nested parameters are written as `a[b]=value`.")
+        }
         let bytes = name.utf8
         let open = UInt8(ascii: "[")
         let close = UInt8(ascii: "]")

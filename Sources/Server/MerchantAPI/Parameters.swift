@@ -162,14 +162,14 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
     }
 
     private func hasGroup(_ name: String) -> Bool {
-        let prefix = "\(name)[".utf8
-        return entries.contains { $0.name.utf8.starts(with: prefix) }
+        entries.contains { isBelow($0, name) }
     }
 
     private func isBelow(_ entry: Entry, _ name: String) -> Bool {
         // On bytes: text would compare characters that look alike, and a combining mark can change
         // `[`.
-        entry.name.utf8.starts(with: "\(name)[".utf8)
+        entry.path.count > 1 && entry.name.utf8.starts(with: name.utf8)
+            && entry.name.utf8.dropFirst(name.utf8.count).first == UInt8(ascii: "[")
     }
 }
 

@@ -23,13 +23,13 @@ enum RequestFingerprint {
         by tokenizer: any CardTokenizer, deadline: MonotonicInstant
     ) async throws(APIError) -> IdempotencyClaim {
         // The first text keeps digests of one use from being taken for those of another.
-        var keyMessage = ByteWriter()
+        var keyMessage = ByteWriter(capacity: 128)
         keyMessage.write("sunny idempotency key 1")
         keyMessage.write(subject.caller.merchant)
         keyMessage.write(subject.caller.isLive)
         keyMessage.write(key)
 
-        var message = ByteWriter()
+        var message = ByteWriter(capacity: 480)
         message.write("sunny request fingerprint 1")
         message.write(subject.caller.merchant)
         message.write(subject.caller.isLive)

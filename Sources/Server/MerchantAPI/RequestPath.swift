@@ -7,7 +7,7 @@ enum RequestPath {
 
     /// Cut first and decoded then: an encoded slash belongs to an id (RFC 3986, section 2.2).
     static func segments(_ path: String) throws(APIError) -> [String] {
-        let malformed = APIError.invalid("The request's path is malformed.")
+        var malformed: APIError { .invalid("The request's path is malformed.") }
         guard path.utf8.count <= byteCountMax, path.utf8.first == UInt8(ascii: "/") else {
             throw malformed
         }

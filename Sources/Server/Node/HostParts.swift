@@ -13,22 +13,24 @@ struct HostParts {
     let stored: StoredShards
     let snapshots: SnapshotStorage
     let environment: NodeEnvironment
+    let cacheMegabytes: Int
 
     /// The same for the groups of link shards, which come later.
     var ofLinkShards: HostParts {
         HostParts(
             node: node, journal: journal, start: start.ofLinkShards, stored: stored,
-            snapshots: snapshots, environment: environment)
+            snapshots: snapshots, environment: environment, cacheMegabytes: cacheMegabytes)
     }
 
-    /// How many aggregates of all shards a node keeps in memory that its store has: 256 MiB.
-    private static let cleanCountMax = 65_536
+    /// An aggregate takes about a KiB with its key, over the five of a payment.
+    private static let cleanCountOfMegabyte = 1024
     /// A shard with fewer would read rows again that it has just evicted.
     private static let cleanCountMin = 256
 
     /// A node may have a replica of every shard.
     private var cleanCountOfShard: Int {
-        max(Self.cleanCountMin, Self.cleanCountMax / max(1, node.seat.founding.shards.count))
+        let count = cacheMegabytes * Self.cleanCountOfMegabyte
+        return max(Self.cleanCountMin, count / max(1, node.seat.founding.shards.count))
     }
 
     /// - Parameter founders: where the group's log begins, unless the start knows.

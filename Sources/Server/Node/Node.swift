@@ -119,7 +119,7 @@ public actor Node: LoopActor {
         pages = PeerPages(cluster, mark: stored.restoreMark)
         let parts = HostParts(
             node: cluster, journal: journal, start: start, stored: stored, snapshots: snapshots,
-            environment: environment)
+            environment: environment, cacheMegabytes: configuration.cacheMegabytes)
         let meta: Replica<TopologyMachine> = parts.replica(ClusterNode.metaGroup)
         keeper = TopologyKeeper(
             replica: meta, node: cluster, profile: configuration.plan.own.profile,

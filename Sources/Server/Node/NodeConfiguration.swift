@@ -28,6 +28,8 @@ public struct NodeConfiguration: Sendable {
     public var keepsLogFor = ClusterNode.keepsLogForDefault
     /// The journal's segment size in bytes.
     public var segmentByteCount: Int
+    /// The memory for stored aggregates of all shards.
+    public var cacheMegabytes = 64
 
     public init(
         plan: ClusterPlan, dataDirectory: String,

@@ -209,6 +209,7 @@ extension NodeFile {
                 "name": .text(node.name), "region": .text(node.region),
                 "jurisdiction": .text(node.jurisdiction),
                 "data_directory": .text(node.dataDirectory), "shards": .number(node.shardCount),
+                "cache_megabytes": .number(node.cacheMegabytes),
             ],
             "listen": effectiveListeners,
             "insecure_listen": .flag(allowsInsecure),

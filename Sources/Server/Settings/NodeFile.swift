@@ -106,7 +106,8 @@ public struct NodeFile: Sendable {
             ])
         let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
         let node = try root.section(
-            "node", keys: ["name", "region", "jurisdiction", "data_directory", "shards"])
+            "node",
+            keys: ["name", "region", "jurisdiction", "data_directory", "shards", "cache_megabytes"])
         let cluster = try ClusterPart(root, node, folder: folder)
         clusterName = cluster.name
         credentials = cluster.credentials
@@ -146,6 +147,8 @@ public struct NodeFile: Sendable {
             root, node, cluster.plan, merchants.entries, folder)
         configuration.gateway.balanceLimits = merchants.limits
         configuration.keyPolicy = vault.policy
+        configuration.cacheMegabytes = try node.integer(
+            "cache_megabytes", in: 1...65_536, else: configuration.cacheMegabytes)
         backup = try BackupPart(
             root, folder: folder, cluster: cluster.name, backupDays: vault.policy.backupDays)
         configuration.backup = backup?.options ?? BackupOptions()

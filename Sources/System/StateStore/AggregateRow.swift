@@ -18,12 +18,29 @@ public struct AggregateKind: RawRepresentable, Hashable, Comparable, Sendable {
 public struct AggregateKey: Hashable, Sendable {
     public let group: GroupID
     public let kind: AggregateKind
-    public let id: String
+    public let name: AggregateName
 
-    public init(group: GroupID, kind: AggregateKind, id: String) {
+    /// The name as text.
+    public var id: String { name.description }
+
+    public init(group: GroupID, kind: AggregateKind, name: AggregateName) {
         self.group = group
         self.kind = kind
-        self.id = id
+        self.name = name
+    }
+
+    public init(group: GroupID, kind: AggregateKind, id: String) {
+        self.init(group: group, kind: kind, name: AggregateName(id))
+    }
+
+    /// The order of a shard's rows.
+    func precedes(_ other: AggregateKey) -> Bool {
+        kind == other.kind ? name < other.name : kind < other.kind
+    }
+
+    public func hash(into hasher: inout Hasher) {
+        hasher.combine(UInt64(group.rawValue) << 8 | UInt64(kind.rawValue))
+        hasher.combine(name)
     }
 }
 

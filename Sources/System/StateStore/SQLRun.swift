@@ -50,6 +50,15 @@ struct SQLRun: ~Copyable {
         try check(code)
     }
 
+    borrowing func bind(name: AggregateName, at parameter: Int32) throws {
+        let handle = handle
+        try check(
+            name.withBytes {
+                let start = $0.baseAddress?.assumingMemoryBound(to: CChar.self)
+                return sqlite3_bind_text(handle, parameter, start, Int32($0.count), Self.transient)
+            })
+    }
+
     borrowing func bind(_ bytes: [UInt8], at parameter: Int32) throws {
         guard bytes.count <= Self.blobByteCountMax else {
             throw StateStoreError.outOfRange(operation: "bind a payload")

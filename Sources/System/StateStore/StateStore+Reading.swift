@@ -54,7 +54,7 @@ extension StateStore {
             for key in keys {
                 try run.bind(slots[key.group].number, at: 1)
                 try run.bind(Int64(key.kind.rawValue), at: 2)
-                try run.bind(key.id, at: 3)
+                try run.bind(name: key.name, at: 3)
                 try RowReader.append(run, of: key.group, key.kind, to: &rows)
                 run.reset()
             }

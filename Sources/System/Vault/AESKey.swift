@@ -83,11 +83,14 @@ package final class AESKey: SealingKey {
     /// Sets the nonce, 32 zero bits and the number, big-endian, and the additional authenticated
     /// data.
     func begin(_ number: UInt64, beside: [UInt8]) -> Bool {
-        var nonce = [UInt8](repeating: 0, count: 12)
-        for place in 0..<8 {
-            nonce[11 - place] = UInt8(truncatingIfNeeded: number >> UInt64(8 * place))
+        let nonce = (
+            UInt32(0), UInt32(number >> 32).bigEndian, UInt32(number & 0xFFFF_FFFF).bigEndian
+        )
+        let isSet = unsafe withUnsafeBytes(of: nonce) { bytes in
+            let start = unsafe bytes.baseAddress?.assumingMemoryBound(to: UInt8.self)
+            return unsafe EVP_CipherInit_ex(context, nil, nil, nil, start, -1) == 1
         }
-        guard unsafe EVP_CipherInit_ex(context, nil, nil, nil, nonce, -1) == 1 else { return false }
+        guard isSet else { return false }
         return unsafe update(beside[...], into: nil)
     }
 
@@ -113,8 +116,11 @@ package final class AESKey: SealingKey {
     }
 
     func setTag(_ tag: ArraySlice<UInt8>) -> Bool {
-        var tag = Array(tag)
-        return unsafe EVP_CIPHER_CTX_ctrl(
-            context, EVP_CTRL_AEAD_SET_TAG, Int32(Seal.byteCount), &tag) == 1
+        // OpenSSL only reads it.
+        unsafe tag.withUnsafeBytes {
+            unsafe EVP_CIPHER_CTX_ctrl(
+                context, EVP_CTRL_AEAD_SET_TAG, Int32($0.count),
+                UnsafeMutableRawPointer(mutating: $0.baseAddress)) == 1
+        }
     }
 }

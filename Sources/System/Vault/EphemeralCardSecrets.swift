@@ -1,11 +1,10 @@
-import Crypto
 public import Primitives
 
 /// Card verification codes between a payment's beginning and its final outcome: in memory only,
 /// encrypted to a key that ends with this value, for 15 minutes at most.
 ///
 /// There is one owner: the value cannot be copied. A code's ciphertext is wiped when it is taken,
-/// replaced or expired; swift-crypto wipes the key at the end of the value, and without it the
+/// replaced or expired; OpenSSL wipes the key at the end of the value, and without it the
 /// ciphertexts are useless. A crash loses every code, by design: the payment continues without.
 /// `CardKey` lists the limits of wiping.
 public struct EphemeralCardSecrets: ~Copyable {
@@ -25,7 +24,7 @@ public struct EphemeralCardSecrets: ~Copyable {
         let deadline: MonotonicInstant
     }
 
-    private let key: SymmetricKey
+    private let key: AESKey
     private let countLimit: Int
     private var entries: [String: Entry] = [:]
     /// Numbers and ids in the order of putting, which is that of the deadlines. An entry whose
@@ -42,7 +41,7 @@ public struct EphemeralCardSecrets: ~Copyable {
     /// The same with a smaller bound, for tests.
     package init(random: any RandomSource, countLimit: Int) {
         var bytes = random.bytes(32)
-        key = SymmetricKey(data: bytes)
+        key = AESKey(bytes)
         wipe(&bytes)
         self.countLimit = countLimit
     }
@@ -122,32 +121,14 @@ public struct EphemeralCardSecrets: ~Copyable {
     /// The nonce counts up under a key that no other process has, so it never comes twice (NIST SP
     /// 800-38D, section 8.2.1). The id is authenticated.
     private func seal(_ code: [UInt8], _ id: String, _ number: UInt64) -> [UInt8] {
-        do {
-            let box = try AES.GCM.seal(
-                code, using: key, nonce: AES.GCM.Nonce(data: Self.nonce(number)),
-                authenticating: Array(id.utf8))
-            return Array(box.ciphertext) + Array(box.tag)
-        } catch {
-            // Nothing here depends on input: the key has 32 bytes and the nonce 12.
-            preconditionFailure("AES-256-GCM refused to encrypt")
-        }
+        key.seal(code, number: number, beside: Array(id.utf8))
     }
 
     private func open(_ entry: Entry, _ id: String) -> Secret<[UInt8]> {
-        do {
-            let box = try AES.GCM.SealedBox(combined: Self.nonce(entry.number) + entry.sealed)
-            var code = try AES.GCM.open(box, using: key, authenticating: Array(id.utf8))
-            defer { wipe(&code) }
-            return Secret(Array(code))
-        } catch {
+        guard let code = key.open(entry.sealed[...], number: entry.number, beside: Array(id.utf8))
+        else {
             preconditionFailure("a code that this process encrypted does not open: memory is bad")
         }
-    }
-
-    private static func nonce(_ number: UInt64) -> [UInt8] {
-        var writer = ByteWriter(capacity: 12)
-        writer.writeFixed(UInt32(0))
-        writer.writeFixed(number)
-        return writer.bytes
+        return Secret(code)
     }
 }

@@ -15,8 +15,10 @@ extension AggregateKind {
 extension CheckoutSubject {
     func key(in group: GroupID) -> AggregateKey {
         switch self {
-        case .session(let id): AggregateKey(group: group, kind: .session, id: id.stem.text)
-        case .link(let id): AggregateKey(group: group, kind: .paymentLink, id: id.stem.text)
+        case .session(let id):
+            AggregateKey(group: group, kind: .session, name: AggregateName(id.stem))
+        case .link(let id):
+            AggregateKey(group: group, kind: .paymentLink, name: AggregateName(id.stem))
         }
     }
 }

@@ -11,7 +11,7 @@ extension AggregateKind {
 
 extension AggregateKey {
     static func teamMember(_ id: TeamMemberID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .teamMember, id: id.stem.text)
+        AggregateKey(group: group, kind: .teamMember, name: AggregateName(id.stem))
     }
 }
 

@@ -74,7 +74,7 @@ extension GatewayMachine {
 extension AggregateKey {
     static func totals(_ owner: MerchantMode, at time: Timestamp, in group: GroupID) -> Self {
         let place = HourTotals.hour(of: time) % HourTotals.hourCount
-        return AggregateKey(group: group, kind: .totals, id: "\(owner.text):\(place)")
+        return AggregateKey(group: group, kind: .totals, name: "\(owner):\(String(place))")
     }
 }
 

@@ -29,7 +29,8 @@ extension GatewayMachine {
         guard let link else { preconditionFailure("\(owner.merchant) has an entry and no link") }
         let merchantKey = AggregateKey.books(owner, currency, in: context.group)
         let linkKey = AggregateKey.books(owner, currency, with: link, in: context.group)
-        var (merchant, own) = (LedgerBalances(table[merchantKey]), LedgerBalances(table[linkKey]))
+        var merchant = LedgerBalances(table.take(merchantKey))
+        var own = LedgerBalances(table.take(linkKey))
         let totals = (merchant.total + own.total, merchant.pendingTotal + own.pendingTotal)
         for entry in entries {
             merchant.post(entry) { $0.belongsToMerchant }
@@ -38,7 +39,7 @@ extension GatewayMachine {
         precondition(
             totals == (merchant.total + own.total, merchant.pendingTotal + own.pendingTotal),
             "\(context.group): debits and credits in \(currency.code) differ")
-        table.set(merchantKey, .books(merchant, owner: "\(owner.merchant)"))
+        table.set(merchantKey, .books(merchant, owner: owner.merchant.description))
         table.set(linkKey, .books(own, owner: "link:\(link)"))
         guard context.testLead != nil else { return }
         for transaction in source.transactions where transaction.isChanged(by: entries) {

@@ -81,7 +81,7 @@ extension AggregateKey {
     static func purse(_ owner: MerchantMode, _ currency: Currency, in group: GroupID)
         -> AggregateKey
     {
-        AggregateKey(group: group, kind: .purse, id: "\(owner.text):\(currency.code)")
+        AggregateKey(group: group, kind: .purse, name: "\(owner):\(currency.code)")
     }
 
     static func piece(_ number: Int, of file: FileID, in group: GroupID) -> AggregateKey {
@@ -92,9 +92,11 @@ extension AggregateKey {
 extension MoneyRecord {
     func key(in group: GroupID) -> AggregateKey {
         switch self {
-        case .payout(let payout): AggregateKey(group: group, kind: .payout, id: payout.id.stem.text)
+        case .payout(let payout):
+            AggregateKey(group: group, kind: .payout, name: AggregateName(payout.id.stem))
         case .plan(let plan): AggregateKey(group: group, kind: .plan, id: plan.owner.text)
-        case .file(let file): AggregateKey(group: group, kind: .file, id: file.id.stem.text)
+        case .file(let file):
+            AggregateKey(group: group, kind: .file, name: AggregateName(file.id.stem))
         case .balance: preconditionFailure("a balance has no row")
         }
     }
@@ -106,7 +108,9 @@ extension MoneyRow {
             AggregateKey(group: group, kind: kind, id: id)
         }
         return switch self {
-        case .transaction(let line): key(.transaction, line.id.description)
+        case .transaction(let line):
+            AggregateKey(
+                group: group, kind: .transaction, name: "txn_\(line.id.stem)\(line.id.suffix)")
         case .share(let line): key(.share, line.id.description)
         case .purse(let purse): .purse(purse.owner, purse.currency, in: group)
         case .cursor(let cursor): key(.cursor, cursor.source)

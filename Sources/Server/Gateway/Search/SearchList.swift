@@ -14,7 +14,7 @@ struct SearchList: Hashable, Comparable, Sendable {
     }
 
     func key(_ stem: IdentifierStem, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: kind, id: stem.text)
+        AggregateKey(group: group, kind: kind, name: AggregateName(stem))
     }
 
     fileprivate func query(

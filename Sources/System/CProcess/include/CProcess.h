@@ -36,3 +36,6 @@ void sunny_wipe_freed_memory(void);
 // Lets threads spread SQLite's writes evenly over time. Before any database is opened.
 void sunny_allow_paced_writes(void);
 void sunny_pace_writes_of_this_thread(void);
+
+/// Sets how the C library and SQLite allocate. Before any database is opened.
+void sunny_tune_allocation(void);

@@ -1,0 +1,141 @@
+public import Primitives
+
+// A payment has a kilobyte of parts, and passes through some hundred calls between a request and
+// its answer. So it is one pointer, and its parts are copied only when a shared payment changes.
+
+/// The stored parts of a payment.
+struct PaymentParts: Hashable, Sendable {
+    var facts: PaymentCreated
+    var version: UInt64
+    var status: PaymentStatus
+    var method: PaymentMethodSnapshot?
+    var attempts: HeadList<Attempt> = HeadList()
+    var refunds: HeadList<Refund> = HeadList()
+    var disputes: [Dispute] = []
+    var effects: ShortList<3, Effect> = ShortList()
+    var ledger: ShortList<4, LedgerEntry> = ShortList()
+    var fraudWarning: Timestamp?
+}
+
+// Proof of `Sendable`: the parts change only through a payment that holds the one reference, which
+// also makes that access exclusive.
+final class PaymentStorage: Hashable, @unchecked Sendable {
+    @exclusivity(unchecked) fileprivate var parts: PaymentParts
+
+    fileprivate init(_ parts: consuming PaymentParts) {
+        self.parts = parts
+    }
+
+    static func == (left: PaymentStorage, right: PaymentStorage) -> Bool {
+        left === right || left.parts == right.parts
+    }
+
+    func hash(into hasher: inout Hasher) { hasher.combine(parts) }
+}
+
+extension Payment {
+    init(_ parts: consuming PaymentParts) {
+        storage = PaymentStorage(parts)
+    }
+
+    @inline(__always)
+    private mutating func unshare() {
+        if !isKnownUniquelyReferenced(&storage) { copyParts() }
+    }
+
+    @inline(never)
+    private mutating func copyParts() {
+        storage = PaymentStorage(storage.parts)
+    }
+
+    /// The facts of the payment's creation; the merchant may change its terms.
+    public package(set) var facts: PaymentCreated {
+        get { storage.parts.facts }
+        @inline(__always) _modify {
+            unshare()
+            yield &storage.parts.facts
+        }
+    }
+
+    /// The number of events in this state: the base version that a decision names.
+    public package(set) var version: UInt64 {
+        get { storage.parts.version }
+        @inline(__always) _modify {
+            unshare()
+            yield &storage.parts.version
+        }
+    }
+
+    public package(set) var status: PaymentStatus {
+        get { storage.parts.status }
+        @inline(__always) _modify {
+            unshare()
+            yield &storage.parts.status
+        }
+    }
+
+    public package(set) var method: PaymentMethodSnapshot? {
+        get { storage.parts.method }
+        @inline(__always) _modify {
+            unshare()
+            yield &storage.parts.method
+        }
+    }
+
+    public package(set) var attempts: HeadList<Attempt> {
+        get { storage.parts.attempts }
+        @inline(__always) _modify {
+            unshare()
+            yield &storage.parts.attempts
+        }
+    }
+
+    public package(set) var refunds: HeadList<Refund> {
+        get { storage.parts.refunds }
+        @inline(__always) _modify {
+            unshare()
+            yield &storage.parts.refunds
+        }
+    }
+
+    public package(set) var disputes: [Dispute] {
+        get { storage.parts.disputes }
+        @inline(__always) _modify {
+            unshare()
+            yield &storage.parts.disputes
+        }
+    }
+
+    public package(set) var effects: ShortList<3, Effect> {
+        get { storage.parts.effects }
+        @inline(__always) _modify {
+            unshare()
+            yield &storage.parts.effects
+        }
+    }
+
+    public package(set) var ledger: ShortList<4, LedgerEntry> {
+        get { storage.parts.ledger }
+        @inline(__always) _modify {
+            unshare()
+            yield &storage.parts.ledger
+        }
+    }
+
+    /// The time at which the issuer reported the charge as fraud.
+    public package(set) var fraudWarning: Timestamp? {
+        get { storage.parts.fraudWarning }
+        @inline(__always) _modify {
+            unshare()
+            yield &storage.parts.fraudWarning
+        }
+    }
+}
+
+#if !hasFeature(Embedded)
+extension Payment: CustomReflectable {
+    public var customMirror: Mirror {
+        Mirror(self, children: Mirror(reflecting: storage.parts).children, displayStyle: .struct)
+    }
+}
+#endif
