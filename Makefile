@@ -25,9 +25,9 @@ SOURCES := Package.swift Sources Tests
 LIBRARIES := libuv openssl sqlite3
 PACKAGES := pkg-config libuv1-dev libssl-dev openssl libsqlite3-dev python3 python3-venv nodejs \
   spin gcc libc6-dev debootstrap iproute2 nftables libsofthsm2-dev gdb prometheus buildah \
-  esbuild node-typescript node-react node-react-dom node-qrcode-generator
+  esbuild node-typescript node-react node-react-dom node-qrcode-generator libxgboost-dev
 TOOLS := node openssl spin cc strip ip ss nft gcore promtool buildah esbuild tsc
-FILES := /usr/include/softhsm/cryptoki.h \
+FILES := /usr/include/softhsm/cryptoki.h /usr/include/xgboost/c_api.h \
   $(addprefix /usr/share/nodejs/,react-dom qrcode-generator typescript)
 # Only tests need these.
 BROWSER := chromium fonts-noto-core

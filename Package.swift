@@ -101,6 +101,9 @@ let core = layer(
         room("Topology", ["Primitives"]),
         room("Renewal", ["Primitives"]),
         room("Keyring", ["Primitives"]),
+        room("Routing", ["Primitives", "Payments"]),
+        room("Risk", ["Primitives"]),
+        room("Rules", ["Primitives"]),
     ])
 
 let system = layer(
@@ -127,6 +130,8 @@ let system = layer(
         room("HSM", ["CPKCS11", "Primitives", "Vault"], settings: strictMemory),
         room("PostQuantum", ["Primitives", "Environment", "NodeTLS", "Vault", crypto]),
         room("Telemetry", ["Primitives", logging]),
+        .systemLibrary(name: "CXGBoost"),
+        room("Boosting", ["CXGBoost", "Primitives", "Risk"], settings: strictMemory),
         .target(
             name: "CProcess",
             linkerSettings: [
@@ -148,7 +153,7 @@ let server = layer(
             "Gateway",
             [
                 "Primitives", "Environment", "Payments", "Resilience", "ISO8583", "StateStore",
-                "Vault", "Telemetry", "Cluster", "Clearing", "Archive",
+                "Vault", "Telemetry", "Cluster", "Clearing", "Archive", "Routing", "Risk", "Rules",
             ] + collections),
         .target(name: "CDocuments"),
         .target(name: "CWebAssets", sources: ["assets.c"]),
@@ -157,14 +162,14 @@ let server = layer(
             "MerchantAPI",
             [
                 "Primitives", "Environment", "Payments", "Gateway", "Vault", "Telemetry",
-                "CDocuments", "WebAssets",
+                "CDocuments", "WebAssets", "Risk", "Rules",
             ], excluding: ["openapi.yaml"]),
         room(
             "Node",
             [
                 "Primitives", "Environment", "Payments", "Raft", "Topology", "Journal",
                 "StateStore", "Vault", "Telemetry", "Cluster", "Gateway", "MerchantAPI",
-                "Resilience", "Keyring", "Clearing", "Archive",
+                "Resilience", "Keyring", "Clearing", "Archive", "Routing", "Risk", "Rules",
             ]),
         room("Signing", ["Primitives", "Environment", "PeerWire", "Renewal", "NodeTLS"]),
         room(
@@ -181,7 +186,7 @@ let server = layer(
             [
                 "Primitives", "Environment", "Payments", "Vault", "Cluster", "Gateway",
                 "MerchantAPI", "Node", "NodeTLS", "Topology", "Keyring", "Clearing", "Telemetry",
-                "Webhooks", yams,
+                "Webhooks", "Routing", "Risk", "Rules", yams,
             ]),
         room(
             "Remote",
@@ -194,7 +199,7 @@ let server = layer(
             [
                 "Primitives", "Environment", "Payments", "Topology", "Renewal", "Resilience",
                 "NodeTLS", "Vault", "Cluster", "Gateway", "MerchantAPI", "Node", "Settings",
-                "Keyring", "Clearing", "Archive", "Telemetry",
+                "Keyring", "Clearing", "Archive", "Telemetry", "Routing", "Risk", "Rules",
             ]),
     ])
 
@@ -207,6 +212,7 @@ let simulation = layer(
             ["Primitives", "Environment", "ISO8583", "Payments", "Clearing", "BackOffice", grdb]),
         room("Bank", ["Primitives", "Environment", "Clearing", "BackOffice"]),
         room("Chaos", ["Primitives", "Settings"]),
+        room("FraudLab", ["Primitives", "Risk"]),
         room("CoreSimulator", ["Primitives", "Raft", "Liveness", "Linearizability"]),
         .systemLibrary(
             name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
@@ -220,7 +226,8 @@ let simulation = layer(
                 "CSwiftHooks", "Primitives", "Environment", "Payments", "Linearizability",
                 "ISO8583", "Topology", "Journal", "StateStore", "SQLiteDisk", "Vault", "Cluster",
                 "Gateway", "MerchantAPI", "Acquirer", "Node", "Chaos", "Resilience", "Keyring",
-                "Clearing", "BackOffice", "Bank", "Archive", "Telemetry",
+                "Clearing", "BackOffice", "Bank", "Archive", "Telemetry", "Routing", "Risk",
+                "Rules",
             ] + collections),
     ])
 
@@ -239,7 +246,8 @@ let commandLine = layer(
                 "Linearizability", "Ingress", "Settings", "AdminPages", "Reconciliation",
                 "CProcess", "ISO8583", "PeerWire", "NodeTLS", "Renewal", "Signing",
                 "Resilience", "Webhooks", "Chaos", "CFaults", "Keyring", "HSM", "PostQuantum",
-                "Clearing", "BackOffice", "Bank", "Archive", "Remote", "WebAssets",
+                "Clearing", "BackOffice", "Bank", "Archive", "Remote", "WebAssets", "Routing",
+                "Risk", "Rules", "Boosting", "FraudLab",
                 logging, lifecycle, argumentParser,
             ] + collections,
             swiftSettings: strict,
@@ -304,6 +312,9 @@ let package = Package(
         .target(name: "ScriptKit", path: "Tests/ScriptKit", swiftSettings: strict),
         tests(of: "Raft", ["Primitives", "ScriptKit"]),
         tests(of: "Resilience", ["Primitives"]),
+        tests(of: "Routing", ["Primitives", "Payments"]),
+        tests(of: "Risk", ["Primitives", "Boosting", "FraudLab", "CAllocations"]),
+        tests(of: "Rules", ["Primitives"]),
         tests(of: "ISO8583", ["Primitives", "ScriptKit"]),
         .executableTarget(
             name: "CodecPipe", dependencies: ["ISO8583"], path: "Tests/CodecPipe",
@@ -329,7 +340,7 @@ let package = Package(
             of: "Gateway",
             [
                 "Primitives", "Environment", "Payments", "Cluster", "StateStore", "Vault", "Node",
-                "Simulator", "Resilience", "ISO8583",
+                "Simulator", "Resilience", "ISO8583", "Routing", "Risk", "Rules",
             ]),
         tests(of: "MerchantAPI", ["Primitives", "Environment", "Payments", "Gateway"]),
         tests(

@@ -40,7 +40,7 @@ struct Sunny: ParsableCommand {
             VaultCommand.self, BackupCommand.self, LogsCommand.self, TopCommand.self,
             OperatorConsoleCommand.self, MerchantTeamCommand.self,
             ConfigCommand.self, ReconcileCommand.self, JournalCommand.self,
-            SimulateCommand.self,
+            RoutingCommand.self, RulesCommand.self, RiskCommand.self, SimulateCommand.self,
             ChaosCommand.self, BenchCommand.self, VersionCommand.self,
         ])
 

@@ -1,0 +1,5 @@
+import ArgumentParser
+
+struct RiskCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(commandName: "risk")
+}

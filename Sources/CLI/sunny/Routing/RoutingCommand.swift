@@ -1,0 +1,5 @@
+import ArgumentParser
+
+struct RoutingCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(commandName: "routing")
+}
