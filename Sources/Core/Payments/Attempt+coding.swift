@@ -91,23 +91,27 @@ extension Redirect: BinaryCodable {
 
 extension Presence: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        // Bit 1 says that the redirect follows at the end: the first form has none.
-        writer.write(UInt8((isOffSession ? 1 : 0) | (redirect == nil ? 0 : 2)))
+        // Bit 1 says that the redirect follows at the end: the first form has none. Bit 2 says so of
+        // the screening.
+        let more: UInt8 = (redirect == nil ? 0 : 2) | (screening == nil ? 0 : 4)
+        writer.write((isOffSession ? 1 : 0) | more)
         writer.write(declinesOnAction)
         writer.writeOptional(authentication)
         writer.writeOptional(credential)
         if let redirect { writer.write(redirect) }
+        if let screening { writer.write(screening) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         let flags = try reader.readByte()
-        guard flags < 4 else { throw .invalid(what: "presence", offset: start) }
+        guard flags < 8 else { throw .invalid(what: "presence", offset: start) }
         isOffSession = flags & 1 != 0
         declinesOnAction = try reader.readBool()
         authentication = try reader.readOptional()
         credential = try reader.readOptional()
         redirect = flags & 2 != 0 ? try reader.read() : nil
+        screening = flags & 4 != 0 ? try reader.read(Screening.self) : nil
     }
 }
 

@@ -118,12 +118,15 @@ public struct Presence: Hashable, Sendable {
     public let credential: StoredCredential?
     /// From version 3 of the cluster on.
     public let redirect: Redirect?
+    /// From version 7 on.
+    public var screening: Screening?
 
     public init(
         isOffSession: Bool = false, declinesOnAction: Bool = false,
         authentication: CardholderAuthentication? = nil, credential: StoredCredential? = nil,
-        redirect: Redirect? = nil
+        redirect: Redirect? = nil, screening: Screening? = nil
     ) {
+        self.screening = screening
         self.redirect = redirect
         self.isOffSession = isOffSession
         self.declinesOnAction = declinesOnAction
@@ -132,20 +135,22 @@ public struct Presence: Hashable, Sendable {
     }
 
     /// True when the cardholder can still be asked.
-    var canAuthenticate: Bool {
+    package var canAuthenticate: Bool {
         !isOffSession && !declinesOnAction && authentication == nil
     }
 
     func with(_ authentication: CardholderAuthentication) -> Presence {
         Presence(
             isOffSession: isOffSession, declinesOnAction: declinesOnAction,
-            authentication: authentication, credential: credential, redirect: redirect)
+            authentication: authentication, credential: credential, redirect: redirect,
+            screening: screening)
     }
 
     public func with(_ credential: StoredCredential?) -> Presence {
         Presence(
             isOffSession: isOffSession, declinesOnAction: declinesOnAction,
-            authentication: authentication, credential: credential, redirect: redirect)
+            authentication: authentication, credential: credential, redirect: redirect,
+            screening: screening)
     }
 }
 
@@ -412,6 +417,7 @@ public struct Attempt: Hashable, Sendable {
     public var failure: Decline? {
         switch stage {
         case .declined(let decline): decline
+        case .notSent where isBlocked: Decline(reason: .fraudulent)
         case .notSent, .reversed: Decline(reason: .processingError)
         case .pending, .authorized, .captured, .reversing, .voided: nil
         }

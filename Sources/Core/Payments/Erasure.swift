@@ -22,7 +22,8 @@ extension Presence {
         Presence(
             isOffSession: isOffSession, declinesOnAction: declinesOnAction,
             authentication: authentication, credential: credential,
-            redirect: redirect.map { Redirect(origin: $0.origin, returnURL: nil) })
+            redirect: redirect.map { Redirect(origin: $0.origin, returnURL: nil) },
+            screening: screening?.erased)
     }
 }
 

@@ -189,9 +189,15 @@ extension TermsDetails: BinaryCodable {
         static let isForOffSession: UInt8 = 64
         /// The session follows, last.
         static let hasSession: UInt8 = 128
+        /// No flags are these alone: a judgement follows, and then the flags.
+        static let judged = isEnabled
     }
 
     public func encode(to writer: inout ByteWriter) {
+        if judgement != .none {
+            writer.write(Flag.judged)
+            writer.write(judgement)
+        }
         var flags = capturesAsynchronously ? Flag.asynchronous : 0
         if let automaticMethods {
             flags |= Flag.automaticMethods
@@ -216,7 +222,8 @@ extension TermsDetails: BinaryCodable {
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        let flags = try reader.readByte()
+        var (flags, judgement) = (try reader.readByte(), Judgement.none)
+        if flags == Flag.judged { (judgement, flags) = (try reader.read(), try reader.readByte()) }
         let saysOfMethods = flags & (Flag.isEnabled | Flag.allowsRedirects) != 0
         let storesCard = flags & Flag.storesCard != 0
         let isForOffSession = flags & Flag.isForOffSession != 0
@@ -233,6 +240,7 @@ extension TermsDetails: BinaryCodable {
                     allowsRedirects: flags & Flag.allowsRedirects != 0),
             statementText: try reader.readOptionalString(),
             futureUsage: storesCard ? (isForOffSession ? .offSession : .onSession) : nil)
+        self.judgement = judgement
         if flags & Flag.hasMore != 0 {
             customer = try reader.readOptional()
             shipping = try reader.readOptional()

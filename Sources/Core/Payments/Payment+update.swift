@@ -13,6 +13,7 @@ public struct PaymentUpdate: Hashable, Sendable {
     public var customer = FieldUpdate<CustomerID>.keep
     public var shipping = FieldUpdate<BillingDetails>.keep
     public var futureUsage = FieldUpdate<FutureUsage>.keep
+    public var judgement = Judgement.none
 
     public init() {}
 
@@ -21,8 +22,9 @@ public struct PaymentUpdate: Hashable, Sendable {
         amount != nil || capture != nil || customer != .keep || futureUsage != .keep
     }
 
-    fileprivate func applied(to old: PaymentTerms) -> PaymentTerms {
+    fileprivate func applied(to old: PaymentTerms, _ judgement: Judgement) -> PaymentTerms {
         var details = old.details
+        details.judgement = judgement
         details.customer = customer.applied(to: old.details.customer)
         details.shipping = shipping.applied(to: old.details.shipping)
         details.futureUsage = futureUsage.applied(to: old.details.futureUsage)
@@ -46,7 +48,7 @@ extension Payment {
         case .requiresAction, .processing, .requiresCapture, .succeeded, .canceled:
             guard method == nil, !update.isForOpenPayments else { return unexpectedStatus(.update) }
         }
-        let terms = update.applied(to: self.terms)
+        let terms = update.applied(to: self.terms, judgement(after: update.judgement))
         guard terms.metadata.isWithinLimits else { return .failure(.metadataTooLarge) }
         let amount = terms.amount
         if amount != self.terms.amount {
@@ -105,6 +107,8 @@ extension FutureUsage: BinaryCodable {
 
 extension PaymentUpdate: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
+        // The first form begins with 0 or 1.
+        if judgement != .none { writer.fields(2, judgement) }
         writer.writeOptional(amount)
         writer.writeOptionalEnum(capture)
         writer.write(description)
@@ -116,6 +120,11 @@ extension PaymentUpdate: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
+        var ahead = reader
+        if try ahead.readByte() == 2 {
+            judgement = try ahead.read()
+            reader = ahead
+        }
         amount = try reader.readOptional()
         capture = try reader.readOptionalEnum()
         description = try reader.readTextUpdate()

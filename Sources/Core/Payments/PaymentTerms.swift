@@ -90,6 +90,7 @@ public struct TermsDetails: Hashable, Sendable {
     public package(set) var futureUsage: FutureUsage?
     /// The session whose page confirms the payment. From version 7 of the cluster on.
     public package(set) var session: SessionID?
+    public package(set) var judgement = Judgement.none
 
     public init(
         capturesAsynchronously: Bool = false, automaticMethods: AutomaticMethods? = nil,

@@ -9,6 +9,7 @@ extension AwaitedOutcome {
         for event in events {
             switch event {
             case .attemptStarted(let start):
+                if start.isBlocked { return nil }
                 self = .attempt(payment.id, number: start.number)
                 return
             case .incrementStarted(let attempt, _, _, _):
@@ -76,6 +77,12 @@ extension AwaitedOutcome {
 }
 
 extension OutcomeReference {
+    /// The outcome of a confirmation that was blocked; nil for other events.
+    init?(blocked events: [PaymentEvent]) {
+        guard case .attemptStarted(let start)? = events.first, start.isBlocked else { return nil }
+        self = .declined(attempt: start.number)
+    }
+
     /// The outcome of a command that waits for nothing.
     init(atOnce command: PaymentCommand) {
         switch command {

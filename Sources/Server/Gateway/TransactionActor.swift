@@ -172,7 +172,7 @@ actor TransactionActor: LoopActor {
         guard awaited?.request == nil || shard.canOpenCards else {
             return .concluded(.failure(.vaultUnavailable))
         }
-        let reference = OutcomeReference(atOnce: order.command)
+        let reference = OutcomeReference(blocked: events) ?? OutcomeReference(atOnce: order.command)
         var facts = order.facts
         let base = order.creation == nil ? payment.version : 0
         let created = order.creation.map { [PaymentEvent.created($0)] } ?? []

@@ -1,0 +1,136 @@
+public import Primitives
+
+public enum RuleKind: ObjectKind {
+    public static var prefix: String { "rule_" }
+}
+
+public typealias RuleID = ObjectID<RuleKind>
+
+/// A merchant's rule as it is stored: `Rules` reads its predicate.
+public struct StoredRule: Hashable, Sendable {
+    public enum Action: UInt8, Sendable, CaseIterable {
+        case allow = 0
+        case review, block, challenge
+
+        /// The word of the public API.
+        public var name: String {
+            switch self {
+            case .allow: "allow"
+            case .review: "review"
+            case .block: "block"
+            case .challenge: "request_3ds"
+            }
+        }
+    }
+
+    public let id: RuleID
+    public let action: Action
+    public var predicate: String
+
+    public init(id: RuleID, action: Action, predicate: String) {
+        self.id = id
+        self.action = action
+        self.predicate = predicate
+    }
+}
+
+/// A change of a merchant's rules.
+public enum RuleChange: Hashable, Sendable {
+    case add(StoredRule)
+    case remove(RuleID)
+    case replace([StoredRule])
+}
+
+/// Reasons to reject a change of rules.
+public enum RuleRefusal: String, Error, Hashable, Sendable, CaseIterable, BinaryCodable {
+    case noSuchRule, rulesExhausted
+}
+
+/// The rules of a merchant in one mode. From version 7 of the cluster on.
+public struct RuleBook: Hashable, Sendable {
+    public let owner: MerchantMode
+    public let created: Timestamp
+    /// 0 before the first change.
+    public private(set) var version: UInt64 = 0
+    public private(set) var rules: [StoredRule] = []
+
+    /// The public API's limit. Every payment may be held against all of them.
+    public static let countMax = 200
+
+    public init(owner: MerchantMode, created: Timestamp) {
+        self.owner = owner
+        self.created = created
+    }
+
+    /// The next version. A rule that is there already keeps its id, and is not added again.
+    public func applying(_ change: RuleChange) -> Result<RuleBook, RuleRefusal> {
+        var next = self
+        next.version += 1
+        switch change {
+        case .add(let rule):
+            if twin(of: rule) == nil { next.rules.append(rule) }
+        case .remove(let id):
+            guard rules.contains(where: { $0.id == id }) else { return .failure(.noSuchRule) }
+            next.rules.removeAll { $0.id == id }
+        case .replace(let given):
+            guard given.count <= Self.countMax else { return .failure(.rulesExhausted) }
+            next.rules = []
+            for rule in given where next.twin(of: rule) == nil {
+                next.rules.append(twin(of: rule) ?? rule)
+            }
+        }
+        return next.rules.count <= Self.countMax ? .success(next) : .failure(.rulesExhausted)
+    }
+
+    /// The rule that says the same.
+    public func twin(of rule: StoredRule) -> StoredRule? {
+        rules.first { $0.action == rule.action && $0.predicate == rule.predicate }
+    }
+}
+
+extension StoredRule: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.write(id)
+        writer.write(action.rawValue)
+        writer.write(predicate)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        id = try reader.read()
+        action = try reader.readEnum()
+        predicate = try reader.readString()
+    }
+}
+
+extension RuleChange: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .add(let rule): writer.fields(0, rule)
+        case .remove(let id): writer.fields(1, id)
+        case .replace(let rules): writer.fields(2, rules)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .add(try reader.field())
+        case 1: self = .remove(try reader.field())
+        case 2: self = .replace(try reader.field())
+        default: throw .invalid(what: "change of rules", offset: start)
+        }
+    }
+}
+
+extension RuleBook: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(owner, created, version, rules)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        owner = try reader.field()
+        created = try reader.field()
+        version = try reader.field()
+        rules = try reader.field()
+    }
+}
