@@ -1,0 +1,96 @@
+public import Primitives
+
+/// The new cards of one subject that followed each other without a pause of an hour.
+struct CardRun: Hashable, Sendable {
+    private(set) var cardCount: Int64 = 0
+    /// Cards that were declined, or tried with a tiny amount.
+    private(set) var suspectCount: Int64 = 0
+    private var lastCardAt: Int64 = 0
+    /// The last card, or blocked attempt.
+    private var lastAt: Int64 = 0
+
+    /// Both counts are halved here, so that a long good past does not hide a run for ever.
+    private static let cardCountMax: Int64 = 256
+
+    mutating func advance(to age: Int64) {
+        if age - lastAt > SlidingCount.hour { (cardCount, suspectCount) = (0, 0) }
+    }
+
+    mutating func addCard(at age: Int64) {
+        if cardCount >= Self.cardCountMax {
+            (cardCount, suspectCount) = (cardCount / 2, suspectCount / 2)
+        }
+        cardCount += 1
+        (lastCardAt, lastAt) = (age, age)
+    }
+
+    mutating func addSuspect() { suspectCount = min(suspectCount + 1, cardCount) }
+
+    /// Blocked attempts keep a run alive for a day at most: good customers share addresses too.
+    mutating func prolong(at age: Int64) { lastAt = min(age, lastCardAt + SlidingCount.day) }
+}
+
+/// A run of card testing or enumeration, which the present attempt would continue.
+public struct CardTesting: Hashable, Sendable {
+    /// The customer, device or address that the cards share; or the card whose expiry is guessed.
+    public let subject: Subject
+    /// The cards before this one.
+    public let cardCount: Int64
+    /// Those of them that were declined, or tried with a tiny amount.
+    public let suspectCount: Int64
+
+    /// A run is stopped at this card.
+    public static let cardLimit: Int64 = 20
+    /// The largest amount of a probe, in minor units.
+    static let probeAmountMax: Int64 = 200
+
+    /// Nil where the subject's cards are no run.
+    init?(_ profile: Profile?, _ subject: Subject) {
+        guard let run = profile?.run, run.cardCount >= Self.cardLimit - 1 else { return nil }
+        // A carrier's address, or a merchant's server, has many cards too: good ones.
+        guard run.suspectCount * 2 >= run.cardCount else { return nil }
+        self.subject = subject
+        cardCount = run.cardCount
+        suspectCount = run.suspectCount
+    }
+}
+
+extension CardTesting: CustomStringConvertible {
+    public var description: String {
+        guard subject != .card else {
+            return "\(cardCount) expiry dates in a row for one card, \(suspectCount) declined"
+        }
+        return
+            "\(cardCount) cards in a row from one \(subject), \(suspectCount) of them declined or "
+            + "tried with a tiny amount"
+    }
+}
+
+extension CardRun: BinaryCodable {
+    func encode(to writer: inout ByteWriter) {
+        writer.fields(cardCount, suspectCount, lastCardAt, lastAt)
+    }
+
+    init(from reader: inout ByteReader) throws(DecodingError) {
+        cardCount = try reader.readBounded()
+        suspectCount = try reader.readBounded()
+        lastCardAt = try reader.readBounded()
+        lastAt = try reader.readBounded()
+    }
+}
+
+extension CardTesting: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.write(subject.rawValue)
+        writer.fields(cardCount, suspectCount)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        guard let subject = Subject(rawValue: try reader.readByte()) else {
+            throw .invalid(what: "subject", offset: reader.offset - 1)
+        }
+        self.subject = subject
+        cardCount = try reader.field()
+        suspectCount = try reader.field()
+    }
+}

@@ -1,0 +1,68 @@
+/// A forest with the scale of its scores.
+public struct RiskModel: Hashable, Sendable {
+    /// The first 64 bits of the SHA-256 of its file's signed part.
+    public let id: ModelID
+    public let forest: Forest
+    public let scale: ScoreScale
+
+    public init(id: ModelID, forest: Forest, scale: ScoreScale) {
+        self.id = id
+        self.forest = forest
+        self.scale = scale
+    }
+}
+
+public struct ModelID: Hashable, Sendable, CustomStringConvertible {
+    public let rawValue: UInt64
+
+    public init(_ rawValue: UInt64) { self.rawValue = rawValue }
+
+    /// Reads `description`.
+    public init?(_ text: String) {
+        guard text.utf8.count == 16, let value = UInt64(text, radix: 16) else { return nil }
+        rawValue = value
+    }
+
+    /// Sixteen hexadecimal digits.
+    public var description: String {
+        let digits = String(rawValue, radix: 16)
+        return String(repeating: "0", count: 16 - digits.utf8.count) + digits
+    }
+}
+
+/// Turns margins into scores from 0 to 99 that mean the same under every model.
+public struct ScoreScale: Hashable, Sendable {
+    /// One in a hundred good payments of the training had a higher margin.
+    public let elevatedMargin: Float
+    /// One in a thousand had.
+    public let highestMargin: Float
+
+    /// The score of `elevatedMargin`.
+    public static let elevated = 65
+    /// The score of `highestMargin`.
+    public static let highest = 75
+
+    /// Nil unless the margins are in order, and of a size that margins have.
+    public init?(elevatedMargin: Float, highestMargin: Float) {
+        guard elevatedMargin < highestMargin, abs(elevatedMargin) < 1e6, abs(highestMargin) < 1e6
+        else { return nil }
+        self.elevatedMargin = elevatedMargin
+        self.highestMargin = highestMargin
+    }
+
+    public func score(of margin: Float) -> Int {
+        let (low, high) = (Float(Self.elevated), Float(Self.highest))
+        let score =
+            if margin < elevatedMargin {
+                min(low - 1, low - 20 * (elevatedMargin - margin))
+            } else if margin < highestMargin {
+                min(
+                    high - 1,
+                    low + (high - low) * (margin - elevatedMargin)
+                        / (highestMargin - elevatedMargin))
+            } else {
+                high + 4 * (margin - highestMargin)
+            }
+        return Int(min(max(score, 0), 99))
+    }
+}
