@@ -31,7 +31,7 @@ public struct PastDecision: Hashable, Sendable {
     public let at: Timestamp
     public let observation: Observation
     public let assessment: Assessment
-    /// Only then can silence mean that it was good: a blocked or declined attempt is never disputed.
+    /// Only then can silence mean that it was good: other attempts are never disputed.
     public let wasApproved: Bool
     public var labels: [Label]
 
