@@ -81,6 +81,7 @@ let nioEmbedded: Target.Dependency = .product(name: "NIOEmbedded", package: "swi
 let lifecycle: Target.Dependency = .product(
     name: "ServiceLifecycle", package: "swift-service-lifecycle")
 let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
+let histogram: Target.Dependency = .product(name: "Histogram", package: "hdrhistogram-swift")
 let argumentParser: Target.Dependency = .product(
     name: "ArgumentParser", package: "swift-argument-parser")
 
@@ -248,7 +249,7 @@ let commandLine = layer(
                 "Resilience", "Webhooks", "Chaos", "CFaults", "Keyring", "HSM", "PostQuantum",
                 "Clearing", "BackOffice", "Bank", "Archive", "Remote", "WebAssets", "Routing",
                 "Risk", "Rules", "Boosting", "FraudLab",
-                logging, lifecycle, argumentParser,
+                logging, lifecycle, argumentParser, nio, nioPosix, nioSSL, nioTLS, histogram,
             ] + collections,
             swiftSettings: strict,
             // The program runs where no Swift is installed. Tests share all objects with it, and
@@ -272,6 +273,7 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
         .package(url: "https://github.com/apple/swift-nio-ssl", exact: "2.37.6"),
         .package(url: "https://github.com/groue/GRDB.swift", exact: "7.10.0"),
+        .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", exact: "0.2.0"),
         .package(
             url: "https://github.com/hummingbird-project/hummingbird", exact: "2.28.1",
             traits: []),

@@ -1,7 +1,6 @@
 import ArgumentParser
 import Foundation
 import Glibc
-import Synchronization
 
 /// `sunny bench`: figures of this machine, each beside its limit.
 struct BenchCommand: ParsableCommand {
@@ -14,15 +13,15 @@ struct BenchCommand: ParsableCommand {
               sunny bench
               sunny bench --payments 5000 --dir /mnt/disk/bench
               sunny bench --cluster-only
+              sunny bench payments
 
             The journal and the cluster are measured beside a bare write and fdatasync in the same \
             run: the ratio says more than the figure. Payments run against a demo of their own in \
             DIR. Where etcd is on PATH, it gets a load of the same shape.
             """,
-        subcommands: [BenchMemberCommand.self])
+        subcommands: [PaymentsBenchCommand.self, BenchMemberCommand.self, BenchEchoCommand.self])
 
-    @Option(help: "The folder for all files; by default a temporary one.", completion: .directory)
-    var dir: String?
+    @OptionGroup var place: BenchFolderOption
 
     @Option(help: "Payments of each load.")
     var payments = 2000
@@ -47,46 +46,31 @@ struct BenchCommand: ParsableCommand {
 
     func run() throws {
         if codecOnly { return try measureCodec() }
-        let signals = Signals(SIGINT, SIGTERM)
-        // A killed process accepts no more input; the call's error reports it.
-        signal(SIGPIPE, SIG_IGN)
-        let cleanup = BenchCleanup()
-        // The measurements run on threads of their own; this one waits for the end or a signal.
-        let result = Mutex<Result<Void, any Error>?>(nil)
-        Task {
-            do {
-                try await measure(cleanup)
-                result.withLock { $0 = .success(()) }
-            } catch {
-                result.withLock { $0 = .failure(error) }
+        try BenchCleanup.around { cleanup in
+            let failure: (any Error)? = waitFor {
+                do { try await measure(cleanup) } catch { return error }
+                return nil
             }
-        }
-        while true {
-            let number = signals.next(within: 50)
-            let ended = result.withLock { $0 }
-            guard number != nil || ended != nil else { continue }
-            cleanup.run()
-            if let number { endProcess(Signals.status(of: number)) }
-            return try ended?.get() ?? ()
+            if let failure { throw failure }
         }
     }
 
     private func measure(_ cleanup: BenchCleanup) async throws {
         let folder =
-            dir ?? NSTemporaryDirectory()
+            place.dir ?? NSTemporaryDirectory()
             + "sunny-bench-\(ProcessInfo.processInfo.processIdentifier)"
-        if dir == nil { cleanup.add { Files.remove(folder) } }
-        if clusterOnly { return try await measureCluster(folder, cleanup) }
-        if vaultOnly { return try await measureVault(folder, cleanup) }
+        if place.dir == nil { cleanup.add { Files.remove(folder) } }
+        if clusterOnly { return try measureCluster(folder, cleanup) }
+        if vaultOnly { return try measureVault(folder, cleanup) }
         try measureMemory()
         if memoryOnly { return }
         try await measureJournal(folder)
-        try await measureCluster(folder, cleanup)
-        try await measurePayments(folder, cleanup)
-        try await measureVault(folder, cleanup)
+        try measureCluster(folder, cleanup)
+        try measurePayments(folder, cleanup)
+        try measureVault(folder, cleanup)
     }
 
-    private func measureVault(_ folder: String, _ cleanup: BenchCleanup) async throws {
+    private func measureVault(_ folder: String, _ cleanup: BenchCleanup) throws {
         guard DemoVault.isInstalled else { return print("vault: skipped, libsofthsm2 is missing") }
         print("vault (one thread, SoftHSM2)")
         for row in try VaultBench(directory: folder + "/vault").run() {
@@ -94,7 +78,7 @@ struct BenchCommand: ParsableCommand {
                 "  \(pad(row.name, 44)) \(format(row.perSecond, 0))/s, "
                     + "p99 \(format(row.p99Microseconds, 1)) µs")
         }
-        let (hardware, software) = try await GatewayBench(
+        let (hardware, software) = try GatewayBench(
             directory: folder + "/demo", paymentCount: payments
         ).compareVaults(cleanup)
         print("  \(pad("payments with the software vault", 44)) \(format(software, 0))/s")
@@ -130,20 +114,20 @@ struct BenchCommand: ParsableCommand {
         }
     }
 
-    private func measureCluster(_ folder: String, _ cleanup: BenchCleanup) async throws {
+    private func measureCluster(_ folder: String, _ cleanup: BenchCleanup) throws {
         // The next figure takes seconds, and the output may be a pipe.
         let tell = { (line: String) in Console.print(line) }
         fflush(nil)
         let path = folder + "/cluster"
         try ClusterBench(directory: path, cleanup: cleanup, tell: tell).run()
-        try await EtcdBench(directory: folder + "/etcd", cleanup: cleanup, tell: tell).run()
+        try EtcdBench(directory: folder + "/etcd", cleanup: cleanup, tell: tell).run()
         Files.remove(path)
         Files.remove(folder + "/etcd")
     }
 
-    private func measurePayments(_ folder: String, _ cleanup: BenchCleanup) async throws {
+    private func measurePayments(_ folder: String, _ cleanup: BenchCleanup) throws {
         print("payments over HTTP: create and confirm, one node, one acquirer")
-        let (rows, work) = try await GatewayBench(
+        let (rows, work) = try GatewayBench(
             directory: folder + "/demo", paymentCount: payments
         ).run(cleanup)
         for row in rows {
@@ -175,4 +159,10 @@ struct BenchCommand: ParsableCommand {
     private func format(_ value: Double, _ digits: Int) -> String {
         BenchText.format(value, digits)
     }
+}
+
+/// Shared with the subcommand, as the command above takes `--dir` wherever it stands.
+struct BenchFolderOption: ParsableArguments {
+    @Option(help: "The folder for all files; by default a temporary one.", completion: .directory)
+    var dir: String?
 }

@@ -10,7 +10,7 @@ final class BenchProcess: Sendable {
     private let output: Int32
     /// The incomplete last line.
     private let rest = Mutex<[UInt8]>([])
-    private let isGone = Mutex(false)
+    private let status: Mutex<Int32?> = Mutex(nil)
 
     /// - Parameter program: a path; `arguments` begin with the program's name.
     init(
@@ -48,6 +48,30 @@ final class BenchProcess: Sendable {
         guard code == 0 else { throw Self.failure(program, code) }
     }
 
+    /// The path of a program on PATH.
+    static func find(_ name: String) -> String? {
+        (environmentValue("PATH") ?? "").split(separator: ":")
+            .map { "\($0)/\(name)" }.first { access($0, X_OK) == 0 }
+    }
+
+    /// Starts another's program so that it ends with the calling thread, also when this process is
+    /// killed; that takes util-linux's `setpriv`.
+    ///
+    /// - Parameter user: the ids that it runs under, if not ours.
+    static func tied(
+        _ program: String, _ arguments: [String], as user: (uid: uid_t, gid: gid_t)? = nil,
+        log: String
+    ) throws(CommandFailure) -> BenchProcess {
+        guard let setpriv = find("setpriv") else {
+            guard user == nil else { throw failure("setpriv", ENOENT) }
+            return try BenchProcess(program, [program] + arguments, log: log)
+        }
+        let ids: [String] =
+            user.map { ["--reuid", "\($0.uid)", "--regid", "\($0.gid)", "--clear-groups"] } ?? []
+        return try BenchProcess(
+            setpriv, ["setpriv", "--pdeathsig", "KILL"] + ids + [program] + arguments, log: log)
+    }
+
     deinit {
         close(input)
         close(output)
@@ -71,13 +95,33 @@ final class BenchProcess: Sendable {
         }
     }
 
-    /// Kills it. The number is this process's child until it was waited for.
-    func kill() {
-        isGone.withLock { isGone in
-            guard !isGone, pid > 1 else { return }
-            Glibc.kill(pid, SIGKILL)
-            waitpid(pid, nil, 0)
-            isGone = true
+    /// Its standard output up to its end; nil when it has failed.
+    func finish() -> String? {
+        var text: [UInt8] = []
+        while let line = readLine() { text += line + [10] }
+        while isRunning { usleep(1000) }
+        return exitStatus == 0 ? String(decoding: text, as: UTF8.self) : nil
+    }
+
+    var isRunning: Bool { exitStatus == nil }
+
+    /// As `waitpid` has it; nil while it runs.
+    private var exitStatus: Int32? {
+        status.withLock { status in
+            var found: Int32 = 0
+            if status == nil, waitpid(pid, &found, WNOHANG) == pid { status = found }
+            return status
+        }
+    }
+
+    /// Ends it, and waits for that. The number is this process's child until it was waited for.
+    func kill(by signal: Int32 = SIGKILL) {
+        status.withLock { status in
+            guard status == nil, pid > 1 else { return }
+            var found: Int32 = 0
+            Glibc.kill(pid, signal)
+            waitpid(pid, &found, 0)
+            status = found
         }
     }
 

@@ -1,8 +1,6 @@
 import Environment
 import Foundation
 import Glibc
-import Primitives
-import Transport
 
 /// Payments over HTTP against a demo of its own: one node, one acquirer, this machine's disk.
 struct GatewayBench {
@@ -50,48 +48,41 @@ struct GatewayBench {
     }
 
     /// Payments a second with each vault: the medians of five loads, taken in turn.
-    func compareVaults(_ cleanup: BenchCleanup) async throws -> (hardware: Double, software: Double)
-    {
+    func compareVaults(_ cleanup: BenchCleanup) throws -> (hardware: Double, software: Double) {
         let demos = [
             try startDemo(in: directory + "-hsm", [], cleanup),
             try startDemo(in: directory + "-software", ["--software-vault"], cleanup),
         ]
-        let loop = try UVLoop(name: "load")
-        try loop.start()
-        defer { loop.stop() }
         var rates: [[Double]] = [[], []]
         for turn in 0..<10 {
             let (demo, http, _) = demos[turn % 2]
-            let result = await load(
-                loop, http, demo.api_key, count: paymentCount, connections: 64, rate: nil)
+            let result = load(
+                http, demo.api_key, count: paymentCount, connections: 64, rate: nil)
             guard result.failureCount == 0 else { throw BenchError.failedPayments }
             rates[turn % 2].append(result.perSecond)
         }
         return (rates[0].sorted()[2], rates[1].sorted()[2])
     }
 
-    func run(_ cleanup: BenchCleanup) async throws -> (rows: [Row], work: Work) {
+    func run(_ cleanup: BenchCleanup) throws -> (rows: [Row], work: Work) {
         let (demo, http, admin) = try startDemo(in: directory, [], cleanup)
-        let loop = try UVLoop(name: "load")
-        try loop.start()
-        defer { loop.stop() }
 
-        _ = await load(loop, http, demo.api_key, count: 200, connections: 8, rate: nil)
-        let before = await metrics(loop, admin)
+        _ = load(http, demo.api_key, count: 200, connections: 8, rate: nil)
+        let before = BenchMetrics.read(at: admin)
         var rows: [Row] = []
         for connections in [16, 64] {
-            let peak = await load(
-                loop, http, demo.api_key, count: paymentCount, connections: connections,
+            let peak = load(
+                http, demo.api_key, count: paymentCount, connections: connections,
                 rate: nil)
             rows.append(Self.row("\(connections) connections, as fast as they answer", peak))
             let rate = max(1, peak.perSecond / 2)
-            let half = await load(
-                loop, http, demo.api_key, count: paymentCount, connections: connections,
+            let half = load(
+                http, demo.api_key, count: paymentCount, connections: connections,
                 rate: rate)
             rows.append(
                 Self.row("\(connections) connections, open loop at \(Int(rate)) a second", half))
         }
-        let after = await metrics(loop, admin)
+        let after = BenchMetrics.read(at: admin)
         let payments = Double(paymentCount * 4)
         func each(_ name: String) -> Double {
             ((after[name] ?? 0) - (before[name] ?? 0)) / payments
@@ -104,45 +95,15 @@ struct GatewayBench {
     }
 
     private func load(
-        _ loop: UVLoop, _ address: SocketAddress, _ key: String, count: Int, connections: Int,
-        rate: Double?
-    ) async -> LoadGenerator.Result {
-        // In base 36: twenty decimal digits may contain something like a card number, and are
-        // rejected.
-        let run = String(UInt64.random(in: 0...UInt64.max), radix: 36)
-        let body = "amount=1000&currency=usd&confirm=true&payment_method=pm_card_visa"
-        let generator = LoadGenerator(loop: loop, address: address) { number in
-            Array(
-                """
-                POST /v1/payment_intents HTTP/1.1\r
-                Host: \(address)\r
-                Authorization: Bearer \(key)\r
-                Content-Type: application/x-www-form-urlencoded\r
-                Idempotency-Key: bench-\(run)-\(number)\r
-                Content-Length: \(body.utf8.count)\r
-                \r
-                \(body)
-                """.utf8)
-        }
-        return await generator.run(
-            count: count, connectionCount: connections,
-            interval: rate.map { .nanoseconds(Int64(1e9 / $0)) })
+        _ address: SocketAddress, _ key: String, count: Int, connections: Int, rate: Double?
+    ) -> LoadResult {
+        LoadGenerator.run(
+            LoadTraffic(
+                addresses: [address], connectionCount: connections, perSecond: rate,
+                makeClient: BenchShop(key: key).clients(.only(.pay))), for: .requests(count))
     }
 
-    private func metrics(_ loop: UVLoop, _ address: SocketAddress) async -> [String: Double] {
-        let generator = LoadGenerator(loop: loop, address: address) { _ in
-            Array("GET /metrics HTTP/1.1\r\nHost: \(address)\r\n\r\n".utf8)
-        }
-        let result = await generator.run(count: 1, connectionCount: 1, interval: nil)
-        var values: [String: Double] = [:]
-        for line in String(decoding: result.lastAnswer, as: UTF8.self).split(separator: "\n") {
-            let parts = line.split(separator: " ")
-            if parts.count == 2, let value = Double(parts[1]) { values[String(parts[0])] = value }
-        }
-        return values
-    }
-
-    private static func row(_ name: String, _ result: LoadGenerator.Result) -> Row {
+    private static func row(_ name: String, _ result: LoadResult) -> Row {
         Row(
             name: name, perSecond: result.perSecond, p50Microseconds: result.percentile(50),
             p99Microseconds: result.percentile(99), failures: result.failureCount)

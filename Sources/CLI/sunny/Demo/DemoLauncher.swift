@@ -13,8 +13,10 @@ struct DemoLauncher: Sendable {
     let isSupervised: Bool
     /// Variables for the nodes' processes, by the nodes' ids.
     var environments: [String: [String: String]] = [:]
-    /// The programs of nodes that run another release.
+    /// The programs of nodes and acquirers that run another release.
     var programs: [String: String] = [:]
+    /// Of a new cluster; nil for the usual number.
+    var shardCount: Int?
 
     /// How long a start may take: a long journal is to be read.
     private static let startSecondsMax = 60
@@ -33,7 +35,8 @@ struct DemoLauncher: Sendable {
                 "acquirer", "--id", settings.id, "--listen", "\(host):\(settings.port)",
                 "--control", "\(host):\(settings.controlPort)", "--journal", journal, "--folder",
                 folder.files(of: settings.id), "--bank-folder", folder.files(of: Self.bankID),
-            ] + supervision(ports), mark: journal, log: folder.log(of: settings.id))
+            ] + supervision(ports), mark: journal, log: folder.log(of: settings.id),
+            program: programs[settings.id])
         let addresses = try waitForAddresses(of: process, ports)
         guard let address = addresses["address"], let control = addresses["control"] else {
             throw notReady(process)
@@ -98,7 +101,7 @@ struct DemoLauncher: Sendable {
     ) throws(CommandFailure) -> StartedNode {
         let id = demo.nodes[index].id
         let configuration = folder.configuration(of: id)
-        try DemoConfiguration.write(index, of: demo, to: folder)
+        try DemoConfiguration.write(index, of: demo, shardCount: shardCount, to: folder)
         let ports = folder.portsFile(of: id)
         Files.remove(ports)
         Console.progress("starting \(id)")
@@ -118,7 +121,7 @@ struct DemoLauncher: Sendable {
             demo.nodes[index].httpsPort = https.port
             demo.nodes[index].adminPort = admin.port
             // The next start is on the same ports.
-            try DemoConfiguration.write(index, of: demo, to: folder)
+            try DemoConfiguration.write(index, of: demo, shardCount: shardCount, to: folder)
         }
         return StartedNode(
             process: process, admin: admin,
@@ -211,7 +214,7 @@ enum DemoConfiguration {
 
     /// Writes the node's configuration and, in a cluster, a new certificate.
     static func write(
-        _ index: Int, of demo: DemoSettings, to folder: DemoFolder
+        _ index: Int, of demo: DemoSettings, shardCount: Int?, to folder: DemoFolder
     ) throws(CommandFailure) {
         let node = demo.nodes[index]
         if demo.usesHsm == true {
@@ -244,12 +247,14 @@ enum DemoConfiguration {
                 to: node.id, region: node.region, by: authority, for: validity,
                 into: folder.credentials(of: node.id))
         }
-        let text = try text(node, of: demo, in: folder)
-        try Files.write(text, to: folder.configuration(of: node.id))
+        let text = try text(node, of: demo, shardCount: shardCount, in: folder)
+        let routing: [UInt8] = Files.read("\(folder.path)/routing.yaml") ?? []
+        try Files.write(
+            text + String(decoding: routing, as: UTF8.self), to: folder.configuration(of: node.id))
     }
 
     private static func text(
-        _ node: DemoSettings.Node, of demo: DemoSettings, in folder: DemoFolder
+        _ node: DemoSettings.Node, of demo: DemoSettings, shardCount: Int?, in folder: DemoFolder
     ) throws(CommandFailure) -> String {
         guard let cluster = UInt64(demo.cluster, radix: 16) else {
             throw CommandFailure(
@@ -274,6 +279,7 @@ enum DemoConfiguration {
                 NodeFileTemplate.Link(name: $0.id, address: local($0.relayPort ?? $0.port, $0.host))
             }, merchant: demo.keys.section(name: "Demo shop"))
         if demo.usesHsm == true { template.vaultFolder = "\(node.id).vault" }
+        if let shardCount { template.shardCount = shardCount }
         template.allowsPrivateWebhooks = true
         template.passkeyDomain = demo.passkeyDomain
         template.hasFolders = true
