@@ -81,6 +81,7 @@ let nioEmbedded: Target.Dependency = .product(name: "NIOEmbedded", package: "swi
 let lifecycle: Target.Dependency = .product(
     name: "ServiceLifecycle", package: "swift-service-lifecycle")
 let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
+let histogram: Target.Dependency = .product(name: "Histogram", package: "hdrhistogram-swift")
 let argumentParser: Target.Dependency = .product(
     name: "ArgumentParser", package: "swift-argument-parser")
 
@@ -101,6 +102,9 @@ let core = layer(
         room("Topology", ["Primitives"]),
         room("Renewal", ["Primitives"]),
         room("Keyring", ["Primitives"]),
+        room("Routing", ["Primitives", "Payments"]),
+        room("Risk", ["Primitives"]),
+        room("Rules", ["Primitives"]),
     ])
 
 let system = layer(
@@ -127,6 +131,8 @@ let system = layer(
         room("HSM", ["CPKCS11", "Primitives", "Vault"], settings: strictMemory),
         room("PostQuantum", ["Primitives", "Environment", "NodeTLS", "Vault", crypto]),
         room("Telemetry", ["Primitives", logging]),
+        .systemLibrary(name: "CXGBoost"),
+        room("Boosting", ["CXGBoost", "Primitives", "Risk"], settings: strictMemory),
         .target(
             name: "CProcess",
             linkerSettings: [
@@ -148,7 +154,7 @@ let server = layer(
             "Gateway",
             [
                 "Primitives", "Environment", "Payments", "Resilience", "ISO8583", "StateStore",
-                "Vault", "Telemetry", "Cluster", "Clearing", "Archive",
+                "Vault", "Telemetry", "Cluster", "Clearing", "Archive", "Routing", "Risk", "Rules",
             ] + collections),
         .target(name: "CDocuments"),
         .target(name: "CWebAssets", sources: ["assets.c"]),
@@ -157,14 +163,14 @@ let server = layer(
             "MerchantAPI",
             [
                 "Primitives", "Environment", "Payments", "Gateway", "Vault", "Telemetry",
-                "CDocuments", "WebAssets",
+                "CDocuments", "WebAssets", "Risk", "Rules",
             ], excluding: ["openapi.yaml"]),
         room(
             "Node",
             [
                 "Primitives", "Environment", "Payments", "Raft", "Topology", "Journal",
                 "StateStore", "Vault", "Telemetry", "Cluster", "Gateway", "MerchantAPI",
-                "Resilience", "Keyring", "Clearing", "Archive",
+                "Resilience", "Keyring", "Clearing", "Archive", "Routing", "Risk", "Rules",
             ]),
         room("Signing", ["Primitives", "Environment", "PeerWire", "Renewal", "NodeTLS"]),
         room(
@@ -181,7 +187,7 @@ let server = layer(
             [
                 "Primitives", "Environment", "Payments", "Vault", "Cluster", "Gateway",
                 "MerchantAPI", "Node", "NodeTLS", "Topology", "Keyring", "Clearing", "Telemetry",
-                "Webhooks", yams,
+                "Webhooks", "Routing", "Risk", "Rules", yams,
             ]),
         room(
             "Remote",
@@ -194,7 +200,7 @@ let server = layer(
             [
                 "Primitives", "Environment", "Payments", "Topology", "Renewal", "Resilience",
                 "NodeTLS", "Vault", "Cluster", "Gateway", "MerchantAPI", "Node", "Settings",
-                "Keyring", "Clearing", "Archive", "Telemetry",
+                "Keyring", "Clearing", "Archive", "Telemetry", "Routing", "Risk", "Rules",
             ]),
     ])
 
@@ -207,6 +213,7 @@ let simulation = layer(
             ["Primitives", "Environment", "ISO8583", "Payments", "Clearing", "BackOffice", grdb]),
         room("Bank", ["Primitives", "Environment", "Clearing", "BackOffice"]),
         room("Chaos", ["Primitives", "Settings"]),
+        room("FraudLab", ["Primitives", "Risk"]),
         room("CoreSimulator", ["Primitives", "Raft", "Liveness", "Linearizability"]),
         .systemLibrary(
             name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
@@ -220,7 +227,8 @@ let simulation = layer(
                 "CSwiftHooks", "Primitives", "Environment", "Payments", "Linearizability",
                 "ISO8583", "Topology", "Journal", "StateStore", "SQLiteDisk", "Vault", "Cluster",
                 "Gateway", "MerchantAPI", "Acquirer", "Node", "Chaos", "Resilience", "Keyring",
-                "Clearing", "BackOffice", "Bank", "Archive", "Telemetry",
+                "Clearing", "BackOffice", "Bank", "Archive", "Telemetry", "Routing", "Risk",
+                "Rules",
             ] + collections),
     ])
 
@@ -239,8 +247,9 @@ let commandLine = layer(
                 "Linearizability", "Ingress", "Settings", "AdminPages", "Reconciliation",
                 "CProcess", "ISO8583", "PeerWire", "NodeTLS", "Renewal", "Signing",
                 "Resilience", "Webhooks", "Chaos", "CFaults", "Keyring", "HSM", "PostQuantum",
-                "Clearing", "BackOffice", "Bank", "Archive", "Remote", "WebAssets",
-                logging, lifecycle, argumentParser,
+                "Clearing", "BackOffice", "Bank", "Archive", "Remote", "WebAssets", "Routing",
+                "Risk", "Rules", "Boosting", "FraudLab",
+                logging, lifecycle, argumentParser, nio, nioPosix, nioSSL, nioTLS, histogram,
             ] + collections,
             swiftSettings: strict,
             // The program runs where no Swift is installed. Tests share all objects with it, and
@@ -264,6 +273,7 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
         .package(url: "https://github.com/apple/swift-nio-ssl", exact: "2.37.6"),
         .package(url: "https://github.com/groue/GRDB.swift", exact: "7.10.0"),
+        .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", exact: "0.2.0"),
         .package(
             url: "https://github.com/hummingbird-project/hummingbird", exact: "2.28.1",
             traits: []),
@@ -304,6 +314,9 @@ let package = Package(
         .target(name: "ScriptKit", path: "Tests/ScriptKit", swiftSettings: strict),
         tests(of: "Raft", ["Primitives", "ScriptKit"]),
         tests(of: "Resilience", ["Primitives"]),
+        tests(of: "Routing", ["Primitives", "Payments"]),
+        tests(of: "Risk", ["Primitives", "Boosting", "FraudLab", "CAllocations"]),
+        tests(of: "Rules", ["Primitives"]),
         tests(of: "ISO8583", ["Primitives", "ScriptKit"]),
         .executableTarget(
             name: "CodecPipe", dependencies: ["ISO8583"], path: "Tests/CodecPipe",
@@ -329,7 +342,7 @@ let package = Package(
             of: "Gateway",
             [
                 "Primitives", "Environment", "Payments", "Cluster", "StateStore", "Vault", "Node",
-                "Simulator", "Resilience", "ISO8583",
+                "Simulator", "Resilience", "ISO8583", "Routing", "Risk", "Rules",
             ]),
         tests(of: "MerchantAPI", ["Primitives", "Environment", "Payments", "Gateway"]),
         tests(
