@@ -25,12 +25,15 @@ SOURCES := Package.swift Sources Tests
 LIBRARIES := libuv openssl sqlite3
 PACKAGES := pkg-config libuv1-dev libssl-dev openssl libsqlite3-dev python3 python3-venv nodejs \
   spin gcc libc6-dev debootstrap iproute2 nftables libsofthsm2-dev gdb prometheus buildah \
-  esbuild node-typescript node-react node-react-dom node-qrcode-generator libxgboost-dev
+  esbuild node-typescript node-react node-react-dom node-qrcode-generator libxgboost-dev \
+  libmimalloc-dev
 TOOLS := node openssl spin cc strip ip ss nft gcore promtool buildah esbuild tsc
-FILES := /usr/include/softhsm/cryptoki.h /usr/include/xgboost/c_api.h \
+FILES := /usr/include/softhsm/cryptoki.h /usr/include/xgboost/c_api.h /usr/include/mimalloc.h \
   $(addprefix /usr/share/nodejs/,react-dom qrcode-generator typescript)
 # Only tests need these.
 BROWSER := chromium fonts-noto-core
+# Only `bench-payments` needs these.
+RIVALS := etcd-server postgresql
 REQUIREMENTS := Tests/Clients/requirements.txt
 # The Stripe SDK of Debian 12, which test_old_client.py runs instead of the one in REQUIREMENTS.
 OLD_STRIPE := stripe==5.0.0
@@ -197,7 +200,16 @@ bench: build setup ## Measure this machine.
 	@"$(BINARY)" bench $(ARGS)
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" bench_iso8583.py
 
+.PHONY: bench-payments bench-allocations
 .PHONY: bench-settlement bench-operations bench-search bench-console bench-operator-console
+bench-payments: build ## Measure clusters beside etcd, PostgreSQL and a bare echo.
+	@type -P etcd pgbench >/dev/null || { $(call install,$(RIVALS)); }
+	@"$(BINARY)" bench payments $(ARGS)
+
+bench-allocations: build setup ## Count the allocations of a payment, and name their sources.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  bench_allocations.py
+
 bench-settlement: build setup ## Measure a settlement file of a million lines, and reconcile.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_settlement.py $(ARGS)

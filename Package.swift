@@ -256,6 +256,8 @@ let commandLine = layer(
             // have the runtime as a library.
             linkerSettings: [
                 .unsafeFlags(["-static-stdlib"]),
+                // Before the C library, whose `malloc` it replaces for the whole process.
+                .linkedLibrary("mimalloc"),
                 .linkedLibrary("CoreFoundation"), .linkedLibrary("_FoundationICU"),
                 .linkedLibrary("_FoundationCShims"), .linkedLibrary("_FoundationCollections"),
             ]),
@@ -342,7 +344,7 @@ let package = Package(
             of: "Gateway",
             [
                 "Primitives", "Environment", "Payments", "Cluster", "StateStore", "Vault", "Node",
-                "Simulator", "Resilience", "ISO8583", "Routing", "Risk", "Rules",
+                "Simulator", "Resilience", "ISO8583", "Routing", "Risk", "Rules", "CAllocations",
             ]),
         tests(of: "MerchantAPI", ["Primitives", "Environment", "Payments", "Gateway"]),
         tests(

@@ -54,6 +54,41 @@ struct AggregateTableTests {
         #expect(table.takeDirty().isEmpty)
     }
 
+    @Test("a row that was encoded for a checksum is not written once it has changed again")
+    mutating func encodedOnce() throws {
+        set(0...2, count: 1)
+        _ = table.takeWindow()
+        set(0...0, count: 2)
+        table.amend(key(1), Tally(count: 3))
+        #expect(try table.takeDirty().map { try Tally(row: $0.row).count } == [2, 3, 1])
+        // Encoded while it is being written, and changed after that.
+        _ = table.takeWindow()
+        table.written()
+        set(0...0, count: 4)
+        #expect(try table.takeDirty().map { try Tally(row: $0.row).count } == [4])
+    }
+
+    @Test("the index finds what a dictionary finds, also among equal hashes", arguments: 1...10)
+    func index(seed: UInt64) {
+        var random = SeededRandom(seed: seed)
+        var index = PlaceIndex()
+        var model: [Int: UInt32] = [:]
+        for _ in 0..<2000 {
+            let place = Int.random(in: 0..<60, using: &random)
+            if let hash = model.removeValue(forKey: place) {
+                index.remove(place, hash: hash)
+                #expect(index.find(hash) { $0 == place } == nil)
+            } else {
+                // Around the end of the slots, where a run continues at their beginning.
+                let hash = UInt32.random(in: 0..<40, using: &random) &- 20
+                model[place] = hash
+                index.add(place, hash: hash)
+            }
+            #expect(index.count == model.count)
+            #expect(model.allSatisfy { place, hash in index.find(hash) { $0 == place } == place })
+        }
+    }
+
     @Test("what was not used for longest goes, and nothing that is still needed")
     mutating func eviction() {
         set(0...9, count: 1)
@@ -64,7 +99,7 @@ struct AggregateTableTests {
         // All are being written.
         #expect(known(of: 10) == Array(0...9))
 
-        table.touch(key(3))
+        _ = table.use(key(3))
         table.written()
         // The first has changed again, and the fourth was read after the others were written.
         #expect(known(of: 10) == [0, 3, 8, 9])

@@ -86,7 +86,7 @@ import Testing
     @Test("a replica applies a payment with few allocations")
     mutating func allocations() throws {
         var counts: [Int] = []
-        for number in 100..<140 {
+        for number in UInt64(100)..<140 {
             let id = Samples.payment(number)
             let (after, events) = try paid(id)
             let facts: [ShardEvent] = [

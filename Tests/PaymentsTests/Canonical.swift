@@ -117,7 +117,7 @@ extension Attempt.State {
     }
 }
 
-extension PartList {
+extension Array {
     /// The list with each element changed.
     fileprivate func list(_ change: (Element) -> Element) -> Self {
         var list = Self()

@@ -3,7 +3,7 @@ import Payments
 import Primitives
 import Testing
 
-/// The states that a payment has on its common way hold their parts in themselves.
+/// The work of a payment's common way.
 @Suite("evolve")
 struct EvolveCostTests {
     @Test("works on a state that is passed as a pointer")
@@ -31,7 +31,9 @@ struct EvolveCostTests {
         #expect(try Payment(encoded: bytes) == before)
     }
 
-    @Test("allocates nothing for the events of a payment that is paid, captured and paid back")
+    @Test(
+        "allocates only for new parts in the events of a payment that is paid, captured and paid back"
+    )
     func allocations() {
         for capture in [CaptureMethod.automatic, .manual] {
             var walk = Walk(capture)
@@ -57,7 +59,7 @@ struct EvolveCostTests {
                     let before = CAllocationsOfThread()
                     walk.payment.mustEvolve(event)
                     let count = CAllocationsOfThread() - before
-                    #expect(count == 0, "\(count) allocations for \(event)")
+                    #expect(count <= 3, "\(count) allocations for \(event)")
                 }
             }
             #expect(walk.payment.refunds.count == 1)

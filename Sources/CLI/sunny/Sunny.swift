@@ -2,6 +2,7 @@ import AdminPages
 import ArgumentParser
 import CProcess
 import Glibc
+import Ingress
 import Settings
 
 /// The command line: one file for each command.
@@ -47,6 +48,7 @@ struct Sunny: ParsableCommand {
 
     static func main() {
         sunny_tune_allocation()
+        IngressServer.shareCores()
         do {
             var command = try parseAsRoot()
             if var watched = command as? any WatchableCommand, watched.watching.watch {

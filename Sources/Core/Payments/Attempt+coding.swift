@@ -231,7 +231,7 @@ extension Hold: BinaryCodable {
         writer.writeSigned(authorized)
         writer.write(options)
         writer.write(expires)
-        writer.writeList(captures)
+        writer.writeArray(captures)
         writer.writeArray(increments)
     }
 
@@ -240,7 +240,7 @@ extension Hold: BinaryCodable {
         authorized = try reader.readAmount()
         options = try reader.read()
         expires = try reader.read()
-        captures = try reader.readList()
+        captures = try reader.readArray()
         increments = try reader.readArray()
     }
 }

@@ -237,12 +237,12 @@ public struct Hold: Hashable, Sendable {
     public let options: HoldOptions
     /// The time at which the issuer releases the rest.
     public let expires: Timestamp
-    public package(set) var captures: HeadList<Capture>
+    public package(set) var captures: [Capture]
     public package(set) var increments: [Increment]
 
     public init(
         approval: Approval, authorized: Int64, options: HoldOptions, expires: Timestamp,
-        captures: HeadList<Capture> = HeadList(), increments: [Increment] = []
+        captures: [Capture] = [], increments: [Increment] = []
     ) {
         self.approval = approval
         self.authorized = authorized

@@ -74,7 +74,9 @@ public struct CardNumber: Sendable, CustomStringConvertible {
     }
 
     /// Reads ASCII digits; blanks and hyphens between them are allowed, as people type them.
-    public init(_ text: some Sequence<UInt8>) throws(Fault) {
+    @_specialize(where Text == String.UTF8View)
+    @_specialize(where Text == UnsafeBufferPointer<UInt8>)
+    public init<Text: Sequence<UInt8>>(_ text: Text) throws(Fault) {
         let digits = SensitiveBytes(capacity: 20)
         for byte in text {
             switch byte {

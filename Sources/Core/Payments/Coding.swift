@@ -24,11 +24,6 @@ extension ByteWriter {
         write(value != nil)
         if let value { write(value.rawValue) }
     }
-
-    mutating func writeList<List: PartList>(_ list: List) where List.Element: BinaryCodable {
-        writeVarint(UInt64(list.count))
-        for element in list { write(element) }
-    }
 }
 
 extension ByteReader {
@@ -93,16 +88,5 @@ extension ByteReader {
             throw .invalid(what: "evidence", offset: start)
         }
         return evidence
-    }
-
-    mutating func readList<List: PartList>(
-        _ type: List.Type = List.self
-    ) throws(DecodingError) -> List where List.Element: BinaryCodable {
-        let start = offset
-        let count = try readInteger(Int.self)
-        guard count <= remainingCount else { throw .truncated(offset: start) }
-        var list = List()
-        for _ in 0..<count { list.append(try List.Element(from: &self)) }
-        return list
     }
 }

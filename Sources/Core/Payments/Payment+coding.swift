@@ -397,11 +397,11 @@ extension Payment: BinaryCodable {
         writer.writeVarint(version)
         writer.write(status)
         writer.writeOptional(method)
-        writer.writeList(attempts)
-        writer.writeList(refunds)
+        writer.writeArray(attempts)
+        writer.writeArray(refunds)
         writer.writeArray(disputes)
-        writer.writeList(effects)
-        writer.writeList(ledger)
+        writer.writeArray(effects)
+        writer.writeArray(ledger)
         if let fraudWarning { writer.write(fraudWarning) }
     }
 
@@ -415,9 +415,9 @@ extension Payment: BinaryCodable {
             PaymentParts(
                 facts: try reader.read(), version: try reader.readVarint(),
                 status: try reader.read(), method: try reader.readOptional(),
-                attempts: try reader.readList(), refunds: try reader.readList(),
-                disputes: try reader.readArray(), effects: try reader.readList(),
-                ledger: try reader.readList()))
+                attempts: try reader.readArray(), refunds: try reader.readArray(),
+                disputes: try reader.readArray(), effects: try reader.readArray(),
+                ledger: try reader.readArray()))
         if format == Self.warnedVersion { fraudWarning = try reader.read(Timestamp.self) }
         guard isConsistent else { throw .invalid(what: "payment", offset: start) }
     }

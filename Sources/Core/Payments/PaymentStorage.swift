@@ -1,7 +1,7 @@
 public import Primitives
 
-// A payment has a kilobyte of parts, and passes through some hundred calls between a request and
-// its answer. So it is one pointer, and its parts are copied only when a shared payment changes.
+// A payment passes through some hundred calls between a request and its answer. So it is one
+// pointer, and its parts are copied only when a shared payment changes.
 
 /// The stored parts of a payment.
 struct PaymentParts: Hashable, Sendable {
@@ -9,11 +9,11 @@ struct PaymentParts: Hashable, Sendable {
     var version: UInt64
     var status: PaymentStatus
     var method: PaymentMethodSnapshot?
-    var attempts: HeadList<Attempt> = HeadList()
-    var refunds: HeadList<Refund> = HeadList()
+    var attempts: [Attempt] = []
+    var refunds: [Refund] = []
     var disputes: [Dispute] = []
-    var effects: ShortList<3, Effect> = ShortList()
-    var ledger: ShortList<4, LedgerEntry> = ShortList()
+    var effects: [Effect] = []
+    var ledger: [LedgerEntry] = []
     var fraudWarning: Timestamp?
 }
 
@@ -82,7 +82,7 @@ extension Payment {
         }
     }
 
-    public package(set) var attempts: HeadList<Attempt> {
+    public package(set) var attempts: [Attempt] {
         get { storage.parts.attempts }
         @inline(__always) _modify {
             unshare()
@@ -90,7 +90,7 @@ extension Payment {
         }
     }
 
-    public package(set) var refunds: HeadList<Refund> {
+    public package(set) var refunds: [Refund] {
         get { storage.parts.refunds }
         @inline(__always) _modify {
             unshare()
@@ -106,7 +106,7 @@ extension Payment {
         }
     }
 
-    public package(set) var effects: ShortList<3, Effect> {
+    public package(set) var effects: [Effect] {
         get { storage.parts.effects }
         @inline(__always) _modify {
             unshare()
@@ -114,7 +114,7 @@ extension Payment {
         }
     }
 
-    public package(set) var ledger: ShortList<4, LedgerEntry> {
+    public package(set) var ledger: [LedgerEntry] {
         get { storage.parts.ledger }
         @inline(__always) _modify {
             unshare()

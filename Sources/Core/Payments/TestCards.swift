@@ -14,7 +14,8 @@ public enum TestCards {
     }
 
     /// The number behind a `pm_card_…` token; nil for any other text.
-    public static func number(token: some StringProtocol) -> String? {
+    @_specialize(where Text == String)
+    public static func number<Text: StringProtocol>(token: Text) -> String? {
         if let found = tokens.first(where: { $0.token == token }) { return found.number }
         guard token.hasPrefix("pm_card_") else { return nil }
         let country = token.dropFirst("pm_card_".count)

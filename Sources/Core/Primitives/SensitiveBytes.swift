@@ -16,6 +16,7 @@ public final class SensitiveBytes: @unchecked Sendable, CustomStringConvertible 
     }
 
     /// A copy of `bytes`, which the caller wipes if they are not needed any more.
+    @inlinable
     public convenience init(copying bytes: some Collection<UInt8>) {
         self.init(capacity: bytes.count)
         append(bytes)
@@ -29,20 +30,17 @@ public final class SensitiveBytes: @unchecked Sendable, CustomStringConvertible 
     public var isEmpty: Bool { count == 0 }
 
     /// Appends bytes. Only for the creator, before the buffer is shared.
+    @inlinable
     public func append(_ bytes: some Collection<UInt8>) {
-        grow(to: count + bytes.count)
-        // In one go where the bytes lie together, as those of arrays and buffers do.
-        let isCopied: Void? = bytes.withContiguousStorageIfAvailable { bytes in
-            for index in bytes.indices {
-                buffer.initializeElement(at: count + index, to: bytes[index])
-            }
-            count += bytes.count
-        }
-        guard isCopied == nil else { return }
-        for byte in bytes {
-            buffer.initializeElement(at: count, to: byte)
-            count += 1
-        }
+        _ = room(for: bytes.count).initialize(from: bytes)
+    }
+
+    /// Counts so many bytes more, which the caller sets.
+    @usableFromInline
+    func room(for added: Int) -> UnsafeMutableBufferPointer<UInt8> {
+        grow(to: count + added)
+        defer { count += added }
+        return UnsafeMutableBufferPointer(rebasing: buffer[count..<(count + added)])
     }
 
     /// Hands the bytes to `body`; they are gone when it returns.

@@ -16,8 +16,9 @@ public import StateStore
 public struct ChangedAggregate<Aggregate: ShardAggregate>: Sendable {
     public let key: AggregateKey
     public let aggregate: Aggregate
+    fileprivate let encoded: AggregateRow?
 
-    public var row: AggregateRow { aggregate.row(key: key) }
+    public var row: AggregateRow { encoded ?? aggregate.row(key: key) }
 }
 
 /// The aggregates in memory, and which of them the store does not have yet. A value without I/O.
@@ -58,7 +59,7 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
 
     /// The same as a use, which delays its eviction; nil outside for an unknown key.
     @inlinable
-    mutating func use(_ key: AggregateKey) -> Aggregate?? {
+    public mutating func use(_ key: AggregateKey) -> Aggregate?? {
         guard let place = places[key] else { return nil }
         places.noteUse(of: place)
         return .some(aggregates[place])
@@ -108,7 +109,10 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
         changed.reserveCapacity(taken.count)
         for place in taken {
             guard let aggregate = aggregates[place] else { continue }
-            changed.append(ChangedAggregate(key: places.key(at: place), aggregate: aggregate))
+            changed.append(
+                ChangedAggregate(
+                    key: places.key(at: place), aggregate: aggregate,
+                    encoded: places.takeRow(at: place)))
         }
         return changed
     }
@@ -147,7 +151,9 @@ public struct AggregateTable<Aggregate: ShardAggregate>: Sendable {
         checksums.reserveCapacity(window.count)
         for place in window {
             guard let aggregate = aggregates[place] else { continue }
-            checksums.append(aggregate.row(key: places.key(at: place)).checksum)
+            let row = aggregate.row(key: places.key(at: place))
+            checksums.append(row.checksum)
+            places.keep(row, at: place)
         }
         return checksums
     }

@@ -14,13 +14,15 @@ struct PlaceTable: Sendable {
         var isWriting = false
         /// Changed since the last `takeWindow`.
         var isInWindow = false
+        /// Whether `rows` has it.
+        var isEncoded = false
         /// The last use, by the table's own counter.
         var usedAt: UInt64
 
         var mayGo: Bool { key != nil && !isDirty && !isWriting && !isInWindow }
     }
 
-    private var places: [AggregateKey: Int] = [:]
+    private var index = PlaceIndex()
     private var marks: [Mark] = []
     private var free: [Int] = []
     private var window: [Int] = []
@@ -28,15 +30,19 @@ struct PlaceTable: Sendable {
     /// Changed places whose newest state is not being written, in the order of their changes.
     private(set) var dirty: [Int] = []
     private(set) var writing: [Int] = []
+    /// The rows of dirty places that were encoded for a checksum, and have not changed since.
+    private var rows: [Int: AggregateRow] = [:]
 
-    var count: Int { places.count }
+    var count: Int { index.count }
 
     @usableFromInline
-    subscript(key: AggregateKey) -> Int? { places[key] }
+    subscript(key: AggregateKey) -> Int? {
+        index.find(key.shortHash) { marks[$0].key == key }
+    }
 
     @usableFromInline
     func known(_ key: AggregateKey) -> Int {
-        guard let place = places[key] else {
+        guard let place = self[key] else {
             preconditionFailure("\(key) was read before it was loaded")
         }
         return place
@@ -54,7 +60,7 @@ struct PlaceTable: Sendable {
         let mark = Mark(key: key, usedAt: useCount)
         let place = free.popLast() ?? marks.count
         if place == marks.count { marks.append(mark) } else { marks[place] = mark }
-        places[key] = place
+        index.add(place, hash: key.shortHash)
         return place
     }
 
@@ -67,6 +73,7 @@ struct PlaceTable: Sendable {
     @usableFromInline
     mutating func noteChange(at place: Int, isCompared: Bool = true) {
         noteUse(of: place)
+        _ = takeRow(at: place)
         if !marks[place].isDirty {
             marks[place].isDirty = true
             dirty.append(place)
@@ -75,6 +82,19 @@ struct PlaceTable: Sendable {
             marks[place].isInWindow = true
             window.append(place)
         }
+    }
+
+    /// Spares the writer a second encoding.
+    mutating func keep(_ row: AggregateRow, at place: Int) {
+        guard marks[place].isDirty else { return }
+        marks[place].isEncoded = true
+        rows[place] = row
+    }
+
+    mutating func takeRow(at place: Int) -> AggregateRow? {
+        guard marks[place].isEncoded else { return nil }
+        marks[place].isEncoded = false
+        return rows.removeValue(forKey: place)
     }
 
     /// Dirty places are being written from now on.
@@ -127,7 +147,7 @@ struct PlaceTable: Sendable {
             }
         }
         for place in uses.indices where uses[place] <= low {
-            places[key(at: place)] = nil
+            index.remove(place, hash: key(at: place).shortHash)
             marks[place].key = nil
             free.append(place)
         }

@@ -85,7 +85,7 @@ public struct Replica<Machine: ShardMachine>: Sendable {
         } where: {
             $0.isOpen
         }
-        return stored.found.map { $0.aggregate }
+        return stored.found.sorted { $0.row.key.name < $1.row.key.name }.map { $0.aggregate }
     }
 
     /// All aggregates of a kind, sorted by id: for checks. Memory grows with the shard. Loop only.
@@ -98,7 +98,7 @@ public struct Replica<Machine: ShardMachine>: Sendable {
         } where: { _ in
             true
         }
-        return stored.found.map { $0.aggregate }
+        return stored.found.sorted { $0.row.key.name < $1.row.key.name }.map { $0.aggregate }
     }
 
     /// All aggregates of a kind, in portions. The reading thread turns stored rows into `Output`,
@@ -197,18 +197,19 @@ public struct Replica<Machine: ShardMachine>: Sendable {
                 read = read.with(limit: read.limit * 2)
                 continue
             }
-            let merged = found.sorted { $0.row.isNewer(than: $1.row) }
+            // Thousands may wait for the store: their places are sorted, not they.
+            let order = found.indices.sorted { found[$0].row.isNewer(than: found[$1].row) }
             switch query.cursor {
-            case .before: return merged.suffix(query.limit).map { $0.aggregate }
-            case .after, nil: return merged.prefix(query.limit).map { $0.aggregate }
+            case .before: return order.suffix(query.limit).map { found[$0].aggregate }
+            case .after, nil: return order.prefix(query.limit).map { found[$0].aggregate }
             }
         }
     }
 
     private typealias Stored = (aggregate: Machine.Aggregate, row: AggregateRow)
 
-    /// The stored rows that `read` returns, merged with newer states in memory; and how many it
-    /// returned.
+    /// The stored rows that `read` returns, merged with newer states in memory, in no order; and
+    /// how many it returned.
     private func merged(
         _ kind: AggregateKind,
         _ read: @escaping @Sendable () throws(StateStoreError) -> [AggregateRow],
@@ -220,7 +221,7 @@ public struct Replica<Machine: ShardMachine>: Sendable {
             let row = aggregate.row(key: key)
             if matches(row) { found.append((aggregate, row)) }
         }
-        return (found.sorted { $0.row.key.name < $1.row.key.name }, stored.count)
+        return (found, stored.count)
     }
 
     private func storedRows(

@@ -186,9 +186,7 @@ package struct RowSealing: Sendable {
         nextNumber += UInt64(count)
         return { rows in
             precondition(rows.count <= count, "\(rows.count) rows instead of \(count)")
-            return rows.enumerated().map { place, row in
-                row.sealed(key, life: life, number: first + UInt64(place))
-            }
+            return rows.indices.map { rows[$0].sealed(key, life: life, number: first + UInt64($0)) }
         }
     }
 

@@ -48,6 +48,12 @@ public struct IngressServer: Service {
         self.onListening = onListening
     }
 
+    /// Has half as many threads read connections as there are cores: the node's loop needs one, and
+    /// fewer threads find more to do each time they wake. Once, before any network is used.
+    public static func shareCores() {
+        NIOSingletons.groupLoopCountSuggestion = max(1, System.coreCount / 2)
+    }
+
     /// Runs `body` on each thread that reads connections, before those that are accepted later.
     public static func onEachThread(_ body: @escaping @Sendable () -> Void) {
         for loop in EventLoopGroupProvider.singleton.eventLoopGroup.makeIterator() {

@@ -76,6 +76,25 @@ public struct AggregateName: Hashable, Comparable, Sendable, CustomStringConvert
         return (a.bigEndian, b.bigEndian, c.bigEndian, d.bigEndian, e.bigEndian, count)
     }
 
+    /// Secret for each process, so that a caller cannot choose ids that collide.
+    private static let seeds: (UInt64, UInt64) = (
+        UInt64(truncatingIfNeeded: 1.hashValue), UInt64(truncatingIfNeeded: 2.hashValue)
+    )
+
+    /// Folded multiplications, as in wyhash: a fifth of the time of `Hasher`.
+    func shortHash(after context: UInt64) -> UInt32 {
+        guard long == nil else { return UInt32(truncatingIfNeeded: hashValue ^ Int(context)) }
+        func fold(_ left: UInt64, _ right: UInt64) -> UInt64 {
+            let product = left.multipliedFullWidth(by: right)
+            return product.high ^ product.low
+        }
+        let (first, second) = Self.seeds
+        var state = fold(words.0 ^ first, words.1 ^ second)
+        state = fold(words.2 ^ first, words.3 ^ state)
+        state = fold(words.4 ^ first, context ^ state)
+        return UInt32(truncatingIfNeeded: fold(state, second | 1))
+    }
+
     public func hash(into hasher: inout Hasher) {
         withBytes { hasher.combine(bytes: $0) }
     }

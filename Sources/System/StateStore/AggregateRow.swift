@@ -38,9 +38,9 @@ public struct AggregateKey: Hashable, Sendable {
         kind == other.kind ? name < other.name : kind < other.kind
     }
 
-    public func hash(into hasher: inout Hasher) {
-        hasher.combine(UInt64(group.rawValue) << 8 | UInt64(kind.rawValue))
-        hasher.combine(name)
+    /// A hash for tables in memory; another in each process.
+    public var shortHash: UInt32 {
+        name.shortHash(after: UInt64(group.rawValue) << 8 | UInt64(kind.rawValue))
     }
 }
 

@@ -38,7 +38,8 @@ struct BatchWriter: ~Copyable {
         }
         counts.statements += UInt64(batch.removed.count)
         // In the order of the table, pages fill instead of splitting: a third less time.
-        let order = batch.rows.indices.sorted { batch.rows[$0].key.precedes(batch.rows[$1].key) }
+        let keys = batch.rows.map(\.key)
+        let order = keys.indices.sorted { keys[$0].precedes(keys[$1]) }
         for place in order {
             let row = batch.rows[place]
             precondition(

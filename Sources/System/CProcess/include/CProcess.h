@@ -37,5 +37,5 @@ void sunny_wipe_freed_memory(void);
 void sunny_allow_paced_writes(void);
 void sunny_pace_writes_of_this_thread(void);
 
-/// Sets how the C library and SQLite allocate. Before any database is opened.
+/// Sets how SQLite allocates. Before any database is opened.
 void sunny_tune_allocation(void);
