@@ -1,0 +1,157 @@
+/// The condition of a rule. A comparison with a missing value is unknown, and so is its negation:
+/// a rule matches only where its condition is known to hold.
+public struct Condition: Hashable, Sendable {
+    enum Field: Hashable, Sendable {
+        case attribute(Attribute)
+        case metadata(String)
+    }
+
+    enum Relation: Hashable, Sendable {
+        case equal, unequal, less, atMost, greater, atLeast
+    }
+
+    indirect enum Node: Hashable, Sendable {
+        case any([Node])
+        case all([Node])
+        case not(Node)
+        case missing(Field)
+        case compare(Field, Relation, RuleValue)
+        case compareFields(Field, Relation, Field)
+        case among(Field, Set<RuleValue>, areNumbers: Bool)
+        /// The parts between the wildcards, in UTF-8: at least one.
+        case like(Field, parts: [[UInt8]])
+    }
+
+    let root: Node
+
+    /// Reads the text behind a rule's `if`.
+    public init(_ predicate: String, _ vocabulary: some Vocabulary) throws(RuleError) {
+        var parser = try Parser(predicate, vocabulary)
+        self = try parser.wholeCondition()
+    }
+
+    init(root: Node) { self.root = root }
+
+    public func matches(_ facts: some RuleFacts) -> Bool { root.truth(facts) == true }
+}
+
+extension Condition.Node {
+    /// Nil for unknown.
+    fileprivate func truth(_ facts: some RuleFacts) -> Bool? {
+        switch self {
+        case .any(let nodes): return Self.truth(of: nodes, decidedBy: true, facts)
+        case .all(let nodes): return Self.truth(of: nodes, decidedBy: false, facts)
+        case .not(let node): return node.truth(facts).map { !$0 }
+        case .missing(let field): return field.value(facts, asNumber: false) == nil
+        case .compare(let field, let relation, let value):
+            return field.value(facts, asNumber: value.isNumber).map { relation.holds($0, value) }
+        case .compareFields(let left, let relation, let right):
+            let asNumber = left.isNumber || right.isNumber || relation.isOrder
+            guard var one = left.value(facts, asNumber: asNumber),
+                var other = right.value(facts, asNumber: asNumber)
+            else { return nil }
+            if left.ignoresCase || right.ignoresCase { (one, other) = (one.folded, other.folded) }
+            return relation.holds(one, other)
+        case .among(let field, let values, let areNumbers):
+            return field.value(facts, asNumber: areNumbers).map(values.contains)
+        case .like(let field, let parts):
+            guard case .text(let text)? = field.value(facts, asNumber: false) else { return nil }
+            return Self.fits(Array(text.utf8), parts)
+        }
+    }
+
+    private static func truth(
+        of nodes: [Condition.Node], decidedBy decisive: Bool, _ facts: some RuleFacts
+    ) -> Bool? {
+        var result: Bool? = !decisive
+        for node in nodes {
+            let truth = node.truth(facts)
+            if truth == decisive { return decisive }
+            if truth == nil { result = nil }
+        }
+        return result
+    }
+
+    /// The first place of each part is as good as any later one, so nothing is tried twice.
+    private static func fits(_ text: [UInt8], _ parts: [[UInt8]]) -> Bool {
+        let (first, last) = (parts[0], parts[parts.count - 1])
+        guard parts.count > 1 else { return text == first }
+        guard text.count >= first.count + last.count, text.starts(with: first),
+            text.suffix(last.count).elementsEqual(last)
+        else { return false }
+        var rest = text.dropFirst(first.count).dropLast(last.count)
+        for part in parts.dropFirst().dropLast() {
+            while !rest.starts(with: part) {
+                guard rest.popFirst() != nil else { return false }
+            }
+            rest = rest.dropFirst(part.count)
+        }
+        return true
+    }
+}
+
+extension Condition.Field {
+    /// Nil for metadata, which is a text or a number as its comparison needs it.
+    var kind: Attribute.Kind? {
+        if case .attribute(let attribute) = self { attribute.kind } else { nil }
+    }
+
+    var isNumber: Bool { kind == .number }
+
+    var ignoresCase: Bool {
+        switch kind {
+        case .text?, .word?: true
+        case .number?, .flag?, .identifier?, nil: false
+        }
+    }
+
+    fileprivate func value(_ facts: some RuleFacts, asNumber: Bool) -> RuleValue? {
+        switch self {
+        case .attribute(let attribute):
+            let value = facts.value(of: attribute)
+            return ignoresCase ? value?.folded : value
+        case .metadata(let key):
+            return facts.metadata(key).flatMap { asNumber ? RuleValue(decimal: $0) : .text($0) }
+        }
+    }
+}
+
+extension Condition.Relation {
+    var isOrder: Bool { self != .equal && self != .unequal }
+
+    fileprivate func holds(_ left: RuleValue, _ right: RuleValue) -> Bool {
+        guard case .number(let left) = left, case .number(let right) = right else {
+            return (left == right) == (self == .equal)
+        }
+        return switch self {
+        case .equal: left == right
+        case .unequal: left != right
+        case .less: left < right
+        case .atMost: left <= right
+        case .greater: left > right
+        case .atLeast: left >= right
+        }
+    }
+}
+
+extension RuleValue {
+    /// Reads up to 15 digits with a sign and three decimals, which fit thousandths.
+    init?(decimal text: String) {
+        let isNegative = text.utf8.first == UInt8(ascii: "-")
+        let parts = text.utf8.dropFirst(isNegative ? 1 : 0)
+            .split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
+        guard (1...2).contains(parts.count), (1...15).contains(parts[0].count),
+            parts.count == 1 || (1...3).contains(parts[1].count),
+            parts.joined().allSatisfy({ (0x30...0x39).contains($0) })
+        else { return nil }
+        var value = parts.joined().reduce(Int64(0)) { $0 * 10 + Int64($1 - 0x30) }
+        for _ in (parts.count == 2 ? parts[1].count : 0)..<3 { value *= 10 }
+        self = .number(thousandths: isNegative ? -value : value)
+    }
+
+    var isNumber: Bool { if case .number = self { true } else { false } }
+
+    var folded: RuleValue {
+        if case .text(let text) = self { .text(text.lowercased()) } else { self }
+    }
+}

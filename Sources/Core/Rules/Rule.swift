@@ -1,0 +1,90 @@
+// A merchant's rule, in the syntax of Stripe Radar.
+//
+//   rule        action "if" condition
+//   action      "Allow" | "Block" | "Review" | "Request 3D Secure" | "Request 3DS"
+//   condition   all { ("or" | "||") all }
+//   all         single { ("and" | "&&") single }
+//   single      ("not" | "!") single | "(" condition ")" | "is_missing(" field ")" | comparison
+//   comparison  field [ ("=" | "!=" | "<" | "<=" | ">" | ">=") (value | field)
+//                     | "in" "(" value { "," value } ")" | ("includes" | "like") text ]
+//   field       ":" attribute ":" | "::" metadata key "::"
+
+/// An action, and the condition under which it is taken.
+public struct Rule: Hashable, Sendable {
+    public enum Action: Hashable, Sendable {
+        case allow, block, review, challenge
+    }
+
+    public let action: Action
+    /// The text behind `if`.
+    public let predicate: String
+    public let condition: Condition
+
+    public init(_ text: String, _ vocabulary: some Vocabulary) throws(RuleError) {
+        var parser = try Parser(text, vocabulary)
+        action = try parser.action()
+        predicate = parser.rest
+        condition = try parser.wholeCondition()
+    }
+}
+
+/// A fact about a payment that rules can name.
+public struct Attribute: Hashable, Sendable {
+    public enum Kind: Hashable, Sendable {
+        case number, flag
+        /// Compared exactly, as ids are.
+        case identifier
+        /// Compared without regard to case.
+        case text
+        /// The same, and one of these words in lower case.
+        case word([String])
+    }
+
+    /// The vocabulary's own number for it.
+    public let id: Int
+    public let kind: Kind
+
+    public init(id: Int, kind: Kind) {
+        self.id = id
+        self.kind = kind
+    }
+}
+
+/// The attributes that exist.
+public protocol Vocabulary {
+    func attribute(named name: String) -> Attribute?
+    /// For suggestions.
+    var names: [String] { get }
+}
+
+public enum RuleValue: Hashable, Sendable {
+    /// In thousandths: no currency has smaller units.
+    case number(thousandths: Int64)
+    case text(String)
+    case flag(Bool)
+}
+
+/// One payment, as rules see it. Nil is missing.
+public protocol RuleFacts {
+    func value(of attribute: Attribute) -> RuleValue?
+    func metadata(_ key: String) -> String?
+}
+
+/// The reason why a text is no rule.
+public struct RuleError: Error, Hashable, Sendable, CustomStringConvertible {
+    /// Counts Unicode scalars from 1.
+    public let column: Int
+    public let message: String
+
+    public var description: String { "column \(column): \(message)" }
+}
+
+/// Every payment may meet every rule of its merchant, on the shard's loop.
+public enum RuleLimits {
+    public static let byteCountMax = 2000
+    public static let comparisonCountMax = 16
+    /// Of parentheses and negations: parser and evaluation recurse.
+    public static let depthMax = 12
+    /// Of the text behind `includes` and `like`, which is searched for.
+    public static let patternByteCountMax = 64
+}
