@@ -213,7 +213,7 @@ def needed(route: str) -> set[str]:
         return builders | {"viewer"}
     if method == "GET" or first in ("me", "sign_out"):
         return set(ROLES)
-    is_support = first in ("refunds", "disputes", "files", "customers") or path in (
+    is_support = first in ("refunds", "disputes", "files", "customers", "reviews") or path in (
         "/v1/payment_intents/:id/capture",
         "/v1/payment_intents/:id/cancel",
         "/v1/charges/:id/capture",

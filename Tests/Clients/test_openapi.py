@@ -273,6 +273,7 @@ def test_every_route_answers_as_documented(call: Caller, hooks: HookServer) -> N
     use_setups(call)
     use_money(call)
     use_checkout(call)
+    use_radar(call)
     assert call.routes == documented_routes()
 
 
@@ -358,6 +359,26 @@ def use_checkout(call: Caller) -> None:
     call("GET /v1/payment_links")
     assert len(call(f"GET {route}", expand=["data.payment_link"])["data"]) == 3
     assert len(call("GET /v1/events", types=["checkout.*", "payment_link.*"])["data"]) == 6
+
+
+def use_radar(call: Caller) -> None:
+    route, text = "/v1/radar/rules", "Review if ::watch:: = 'yes'"
+    rule = call(f"POST {route}", rule=text)["id"]
+    payer = {"session": "browser-1", "ip_address": "192.0.2.1"}
+    paths = ["review.charge", "latest_charge.outcome.rule"]
+    payment = call(PAY, **sale(metadata={"watch": "yes"}, radar_options=payer), expand=paths)
+    review = call("GET /v1/reviews", expand=["data.charge"])["data"][0]["id"]
+    call("POST /v1/reviews/{id}/approve", review)
+    call("GET /v1/reviews/{id}", review, expand=["payment_intent"])
+    report = {"user_report": "safe"}
+    call("POST /v1/charges/{id}", payment["latest_charge"]["id"], fraud_details=report)
+    blocked = call(PAY, status=402, **sale(payment_method="pm_card_radarBlock"))["error"]
+    call("GET /v1/charges/{id}", blocked["charge"])
+    assert len(call("GET /v1/events", type="review.*")["data"]) == 2
+    call(f"POST {route}/test", rule=text)
+    call(f"POST {route}/replace", rules=[text])
+    call(f"GET {route}")
+    call(f"DELETE {route}/{{id}}", rule)
 
 
 def use_setups(call: Caller) -> None:
@@ -593,6 +614,7 @@ def generated_document(account: str) -> dict[str, Any]:
         "PaymentMethodId": ids("pm"),
         "PaymentMethodParameter": one_of(*ids("pm")["enum"], *cards.TOKENS),
         "RefundId": ids("re"),
+        "RuleText": one_of("Review if :amount_in_usd: > 900000", "Allow if ::a:: = 'b'"),
         "SetupIntentId": ids("seti"),
         "SourceParameter": one_of(*ids("tok")["enum"], *ids("pm")["enum"], "tok_visa"),
         "TokenCardParameter": card,

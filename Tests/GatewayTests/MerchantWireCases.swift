@@ -9,7 +9,7 @@ enum CommandCase: CaseIterable {
     case cancelPayment, createRefund, cancelRefund, updatePayment, updateRefund
     case account, createCustomer, updateCustomer, deleteCustomer, attachMethod, detachMethod
     case updateMethod, createEndpoint, updateEndpoint, deleteEndpoint, resendEvent, log, team
-    case confirmPaymentPresent, authenticatePayment, setUp, answerDispute, money, checkout
+    case confirmPaymentPresent, authenticatePayment, setUp, answerDispute, money, checkout, rules
 
     init(_ command: MerchantCommand) {
         self =
@@ -49,6 +49,7 @@ enum CommandCase: CaseIterable {
             case .team: .team
             case .setUp: .setUp
             case .money: .money
+            case .rules: .rules
             case .checkout: .checkout
             }
     }
@@ -88,7 +89,7 @@ enum QueryCase: CaseIterable {
     case key, account, customer, endpoint, customers, methods, endpoints, charges, refunds
     case customerPayments, event, events, accounts, auditLines, search, setupIntent
     case setupIntents, payouts, files, disputes, fraudWarnings, money, checkout
-    case teamMembers, console
+    case teamMembers, console, ruleBooks, reviews
 
     init(_ query: MerchantQuery) {
         switch query {
@@ -110,6 +111,7 @@ enum QueryCase: CaseIterable {
                 case .setupIntents: .setupIntents
                 case .payouts: .payouts
                 case .files: .files
+                case .ruleBooks: .ruleBooks
                 }
         case .parts(let page):
             self =
@@ -117,6 +119,7 @@ enum QueryCase: CaseIterable {
                 case .charges: .charges
                 case .refunds: .refunds
                 case .disputes: .disputes
+                case .reviews: .reviews
                 case .fraudWarnings: .fraudWarnings
                 case .payments: .customerPayments
                 }

@@ -95,7 +95,7 @@ enum WireSamples {
                     payment, charge: 61, amount: -300, reason: .duplicate, metadata: metadata)
             ),
             ("cancelRefund", .cancelRefund(payment, number: 61)),
-        ] + objectCommands + moneyCommands + checkoutCommands + consoleCommands
+        ] + objectCommands + moneyCommands + checkoutCommands + consoleCommands + radarCommands
 
     static let queries: [(name: String, query: MerchantQuery)] =
         [
@@ -119,7 +119,7 @@ enum WireSamples {
                         limit: 100, cursor: .before(payment), createdFrom: 1_700_000_000,
                         createdThrough: .max))
             ),
-        ] + objectQueries + moneyQueries + checkoutQueries + consoleQueries
+        ] + objectQueries + moneyQueries + checkoutQueries + consoleQueries + radarQueries
 
     static let asks: [(name: String, ask: MerchantAsk)] =
         commands.map { ($0.name, .command(request($0.command))) }
@@ -228,7 +228,7 @@ extension WireSamples {
             ("payments-none", .payments([], hasMore: false)),
             ("noSuchCursor", .noSuchCursor(payment)),
         ] + failures.map { ("failure", .failure($0)) } + objectReplies + moneyReplies
-        + checkoutReplies + consoleReplies
+        + checkoutReplies + consoleReplies + radarReplies
 
     static let answers: [(name: String, answer: MerchantAnswer)] =
         commandReplies.map { ($0.name, .command($0.reply)) }

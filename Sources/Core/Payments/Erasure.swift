@@ -143,7 +143,7 @@ extension MerchantRecord {
         case .method(let method): .method(method.erased)
         case .setupIntent(let intent): .setupIntent(intent.erased)
         case .checkout(.session(let session)): .checkout(.session(session.erased))
-        case .account, .endpoint, .auditLine, .teamMember, .money, .checkout(.link): self
+        case .account, .endpoint, .auditLine, .teamMember, .money, .checkout(.link), .rules: self
         }
     }
 }

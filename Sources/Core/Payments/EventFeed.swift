@@ -256,6 +256,7 @@ extension MerchantEvent: BinaryCodable {
         case (.payment(let payment, _, let part?), .dispute):
             payment.disputes.indices.contains(part)
         case (.payment(let payment, _, nil), .fraudWarning): payment.fraudWarning != nil
+        case (.payment(let payment, _, nil), .review): payment.review != nil
         case (.record, .record): true
         case (.payment, _), (.record, _): false
         }

@@ -28,6 +28,8 @@ public enum EventType: UInt8, CaseIterable, Sendable {
     case payoutUpdated, payoutPaid, payoutFailed, payoutCanceled, balanceAvailable, fileCreated
     case sessionCompleted = 144
     case sessionExpired, linkCreated, linkUpdated
+    case reviewOpened = 160
+    case reviewClosed
 
     public var name: String {
         switch self {
@@ -76,12 +78,14 @@ public enum EventType: UInt8, CaseIterable, Sendable {
         case .sessionExpired: "checkout.session.expired"
         case .linkCreated: "payment_link.created"
         case .linkUpdated: "payment_link.updated"
+        case .reviewOpened: "review.opened"
+        case .reviewClosed: "review.closed"
         }
     }
 
     /// The object that the event shows.
     public enum Subject: Sendable {
-        case payment, charge, refund, dispute, fraudWarning, record
+        case payment, charge, refund, dispute, fraudWarning, review, record
     }
 
     public var subject: Subject {
@@ -102,6 +106,7 @@ public enum EventType: UInt8, CaseIterable, Sendable {
         case .disputeCreated, .disputeUpdated, .disputeClosed, .fundsWithdrawn, .fundsReinstated:
             .dispute
         case .fraudWarningCreated: .fraudWarning
+        case .reviewOpened, .reviewClosed: .review
         }
     }
 
@@ -119,7 +124,7 @@ public enum EventType: UInt8, CaseIterable, Sendable {
             .setupSucceeded, .setupFailed, .setupCanceled, .endpointDisabled, .disputeCreated,
             .disputeClosed, .fundsWithdrawn, .fundsReinstated, .fraudWarningCreated, .payoutCreated,
             .payoutPaid, .payoutFailed, .payoutCanceled, .balanceAvailable, .fileCreated,
-            .sessionCompleted, .sessionExpired, .linkCreated:
+            .sessionCompleted, .sessionExpired, .linkCreated, .reviewOpened, .reviewClosed:
             false
         }
     }

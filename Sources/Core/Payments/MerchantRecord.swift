@@ -13,6 +13,7 @@ public enum MerchantRecord: Hashable, Sendable {
     /// From version 7 on.
     indirect case checkout(CheckoutRecord)
     indirect case teamMember(TeamMember)
+    indirect case rules(RuleBook)
 
     public var merchant: MerchantID {
         switch self {
@@ -22,6 +23,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .endpoint(let endpoint): endpoint.merchant
         case .auditLine: .operators
         case .teamMember(let member): member.merchant
+        case .rules(let book): book.owner.merchant
         case .setupIntent(let intent): intent.facts.merchant
         case .money(let record): record.owner.merchant
         case .checkout(let record): record.owner.merchant
@@ -38,6 +40,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .setupIntent(let intent): intent.facts.isLive
         case .money(let record): record.owner.isLive
         case .checkout(let record): record.owner.isLive
+        case .rules(let book): book.owner.isLive
         }
     }
 
@@ -52,12 +55,13 @@ public enum MerchantRecord: Hashable, Sendable {
         case .setupIntent(let intent): intent.facts.at
         case .money(let record): record.created
         case .checkout(let record): record.created
+        case .rules(let book): book.created
         }
     }
 
     public var metadata: Metadata {
         switch self {
-        case .account, .auditLine, .teamMember: []
+        case .account, .auditLine, .teamMember, .rules: []
         case .customer(let customer): customer.details?.metadata ?? []
         case .method(let method): method.metadata
         case .endpoint(let endpoint): endpoint.metadata
@@ -72,7 +76,7 @@ public enum MerchantRecord: Hashable, Sendable {
     public var isDeleted: Bool {
         switch self {
         case .money(.file(let file)): file.state != .stored
-        case .account, .method, .auditLine, .setupIntent, .money, .checkout: false
+        case .account, .method, .auditLine, .setupIntent, .money, .checkout, .rules: false
         case .customer(let customer): customer.details == nil
         case .endpoint(let endpoint): endpoint.isDeleted
         case .teamMember(let member): member.state == .removed
@@ -91,6 +95,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .setupIntent(let intent): intent.revision
         case .money(let record): record.version
         case .checkout(let record): record.version
+        case .rules(let book): book.version
         }
     }
 }
@@ -113,6 +118,7 @@ public enum ObjectRefusal: Hashable, Sendable {
     case noSuchSetup(SetupIntentID)
     case money(MoneyRefusal)
     case checkout(CheckoutRefusal)
+    case rules(RuleRefusal)
 }
 
 extension MerchantRecord: BinaryCodable {
@@ -139,6 +145,7 @@ extension MerchantRecord: BinaryCodable {
             writer.write(intent)
         case .money(let record): writer.fields(6, record)
         case .checkout(let record): writer.fields(7, record)
+        case .rules(let book): writer.fields(50, book)
         }
     }
 
@@ -154,6 +161,7 @@ extension MerchantRecord: BinaryCodable {
         case 5: self = .setupIntent(try reader.read())
         case 6: self = .money(try reader.read())
         case 7: self = .checkout(try reader.read())
+        case 50: self = .rules(try reader.read())
         default: throw .invalid(what: "record", offset: start)
         }
     }
@@ -192,6 +200,7 @@ extension ObjectRefusal: BinaryCodable {
             writer.write(id)
         case .money(let refusal): writer.fields(9, refusal)
         case .checkout(let refusal): writer.fields(10, refusal)
+        case .rules(let refusal): writer.fields(50, refusal)
         }
     }
 
@@ -210,6 +219,7 @@ extension ObjectRefusal: BinaryCodable {
         case 8: self = .noSuchSetup(try reader.read())
         case 9: self = .money(try reader.read())
         case 10: self = .checkout(try reader.read())
+        case 50: self = .rules(try reader.read())
         default: throw .invalid(what: "refusal about an object", offset: start)
         }
     }

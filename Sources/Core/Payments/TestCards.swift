@@ -43,6 +43,16 @@ public enum TestCards {
         }
     }
 
+    /// The scores of the cards that stand for a risk level; nil for others.
+    public static func risk(of card: CardFacts) -> (score: Int, isAlwaysBlocked: Bool)? {
+        switch card.brand == .visa ? card.lastFour : "" {
+        case "0019": (95, true)
+        case "4954": (85, false)
+        case "9235": (70, false)
+        default: nil
+        }
+    }
+
     /// Every number of the lists, some of them twice.
     package static let allNumbers: [String] =
         tokens.map { $0.number } + countries.map { $0.number } + others
@@ -96,9 +106,8 @@ public enum TestCards {
         (
             .riskChecks,
             [
-                "4100000000000019", "4000000000004954", "4000000000009235", "4000008400000407",
-                "4000008400000159", "4000008400001017", "4001858821843804", "4000058400307872",
-                "4000058400306072",
+                "4000008400000407", "4000008400000159", "4000008400001017", "4001858821843804",
+                "4000058400307872", "4000058400306072",
             ]
         ),
         (
@@ -163,6 +172,7 @@ public enum TestCards {
         ("pm_card_threeDSecureRequiredChargeDeclined", "4000008400001629"),
         ("pm_card_threeDSecureRequiredProcessingError", "4000008400001280"),
         ("pm_card_adaptive3dsChallenge", "4000008405600003"),
+        ("pm_card_chargeDeclinedFraudulent", "4100000000000019"),
         ("pm_card_radarBlock", "4100000000000019"),
         ("pm_card_riskLevelHighest", "4000000000004954"),
         ("pm_card_riskLevelElevated", "4000000000009235"),

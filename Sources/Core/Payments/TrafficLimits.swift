@@ -22,6 +22,8 @@ public struct TrafficLimits: Hashable, Sendable {
     public static let usualCardDeclines = 30
     /// A shop with a hundred payments a second, a tenth of them declined, all from one server.
     public static let usualAddressDeclines = 36_000
+    /// A customer at the payment page, or the few behind one carrier's address.
+    public static let usualPayerDeclines = 100
     /// More than one node answers.
     public static let usualKeyRequests = 10_000
 

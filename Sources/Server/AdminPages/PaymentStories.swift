@@ -1,3 +1,4 @@
+import Gateway
 package import Node
 import Payments
 import Primitives
@@ -90,11 +91,11 @@ extension PaymentStory {
         let events = recorded.events
         isCut = if case .created? = events.first { false } else { true }
         var last = payment.created
-        steps = events.map { event in
+        steps = events.flatMap { event in
             last = event.time ?? last
             let milliseconds = String(1000 + last.milliseconds % 1000).dropFirst()
             let text = CivilText.text(last).replacing(" UTC", with: ".\(milliseconds)")
-            return Step(at: text, what: event.words(in: payment))
+            return (event.riskLines + [event.words(in: payment)]).map { Step(at: text, what: $0) }
         }
     }
 }
@@ -135,6 +136,18 @@ extension PaymentEvent {
         }
     }
 
+    /// The decision about a confirmation, at the first event that has it.
+    fileprivate var riskLines: [String] {
+        let presence: Presence? =
+            switch self {
+            case .attemptStarted(let start) where start.presence.authentication == nil:
+                start.presence
+            case .actionRequired(let challenge) where challenge.attempt == nil: challenge.presence
+            default: nil
+            }
+        return presence?.screening?.decision?.explanation ?? []
+    }
+
     fileprivate func words(in payment: Payment) -> String {
         func money(_ amount: Int64) -> String {
             "\(amount) \(payment.terms.amount.currency.code)"
@@ -148,6 +161,7 @@ extension PaymentEvent {
         case .created(let facts): return "created for \(money(facts.terms.amount.minorUnits))"
         case .attemptStarted(let start):
             let card = "\(start.method.card.brand) …\(start.method.card.lastFour)"
+            if start.isBlocked { return "attempt \(start.number) with \(card)" }
             return "attempt \(start.number) with \(card), sent \(start.trace.words)"
         case .actionRequired: return "the cardholder has to authenticate"
         case .authenticationFailed: return "the cardholder did not authenticate"
@@ -158,6 +172,8 @@ extension PaymentEvent {
             return "\(request.words) approved for \(money(amount)), code \(approval.code)"
         case .declined(let request, let decline, _):
             return "\(request.words) declined with response code \(decline.responseCode)"
+        case .notSent(let request, _) where payment.attempts[request.attempt].isBlocked:
+            return "\(request.words) was blocked: no acquirer has seen it"
         case .notSent(let request, _): return "\(request.words) was not sent: no link took it"
         case .lost(let request, let reason, let reversal):
             return "no certain answer to \(request.words) (\(reason)): reversal \(reversal.words)"

@@ -91,7 +91,7 @@ extension MerchantRecord {
             )
         case .checkout(.session(let session)):
             (session.terms.customer, [session.id.stem, session.intent] + session.cards.map(\.stem))
-        case .account, .endpoint, .auditLine, .teamMember, .money, .checkout(.link): nil
+        case .account, .endpoint, .auditLine, .teamMember, .money, .checkout(.link), .rules: nil
         }
     }
 }
@@ -119,7 +119,7 @@ extension GatewayAggregate {
         case .idempotency(let record, _):
             if case .completed(let outcome) = record.state { outcome.person } else { nil }
         case .books, .backup, .shard, .attempt, .due, .feed, .delivery, .place, .money, .totals,
-            .auditPlace:
+            .auditPlace, .radar:
             nil
         }
     }
@@ -138,7 +138,7 @@ extension GatewayAggregate {
             }
             return .idempotency(record, merchant: merchant)
         case .books, .backup, .shard, .attempt, .due, .feed, .delivery, .place, .money, .totals,
-            .auditPlace:
+            .auditPlace, .radar:
             return self
         }
     }

@@ -1,6 +1,7 @@
 public import Cluster
 import Payments
 public import Primitives
+import Risk
 public import StateStore
 
 /// The meaning of a merchant shard's log. It checks every base version before it changes anything:
@@ -67,7 +68,7 @@ public enum GatewayMachine: ShardMachine {
             case .recordCarried(let record):
                 keys.known.append(.record(record, in: group))
             case .clockCorrected, .eventsKept, .testClock, .stored, .backup, .jumped, .totalsKept,
-                .auditPlaced:
+                .auditPlaced, .radar:
                 break
             }
         }
@@ -109,6 +110,7 @@ public enum GatewayMachine: ShardMachine {
             (.fileDue, AggregateKey.notDue + 1),
             (.sessionDue, AggregateKey.notDue + 1),
             (.piece, AggregateKey.notDue + 1),
+            (.profile, stamp.milliseconds - Profile.lifetimeMilliseconds),
         ]
     }
 
@@ -117,7 +119,7 @@ public enum GatewayMachine: ShardMachine {
 
     /// The kinds of `expired`: each replica removes such rows in its own time.
     package static var expiringKinds: Set<AggregateKind> {
-        [.idempotency, .mintedIdempotency, .feedPage, .eventCopy]
+        [.idempotency, .mintedIdempotency, .feedPage, .eventCopy, .profile]
     }
 
     static func shardFacts(
@@ -155,7 +157,7 @@ public enum GatewayMachine: ShardMachine {
             case .completed: return key
             }
         case .clockCorrected, .eventsKept, .delivered, .cardsResealed, .erased, .testClock, .stored,
-            .balanceTold, .backup, .recordCarried, .jumped, .totalsKept, .auditPlaced:
+            .balanceTold, .backup, .recordCarried, .jumped, .totalsKept, .auditPlaced, .radar:
             return nil
         }
     }
@@ -224,6 +226,8 @@ public enum GatewayMachine: ShardMachine {
             facts.nextTraceSequence &+= traces
         case .auditPlaced(let place):
             table.set(place.key(in: group), .auditPlace(place))
+        case .radar(let rows):
+            for row in rows { table.set(row.key(in: group), .radar(row)) }
         case .clockCorrected, .eventsKept, .totalsKept:
             break
         }
@@ -251,6 +255,7 @@ public enum GatewayMachine: ShardMachine {
                 table.set(.attempt(start.trace, in: group), .attempt(place))
             }
             let before = current?.payment.status
+            let review = current?.payment.review
             if current == nil {
                 current = RecordedPayment(
                     first: event, at: context.stamp, keepsHistory: context.keepsEvents)
@@ -263,6 +268,9 @@ public enum GatewayMachine: ShardMachine {
             let next = events.indices.contains(place + 1) ? events[place + 1] : nil
             let told = current!.payment.announcements(of: event, before: before, next: next)
             lines += told.map { context.line(of: $0, current!.payment) }
+            if let told = follow(review, of: current!.payment, group, &table) {
+                lines.append(context.line(of: told, current!.payment))
+            }
         }
         guard let payment = current?.payment else { return }
         if payment.ledger.count > postedCount {

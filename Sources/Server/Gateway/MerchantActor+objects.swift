@@ -55,6 +55,8 @@ extension MerchantActor {
             return await decide(command, &facts)
         case .team(let command):
             return await decide(command, &facts)
+        case .rules(let change):
+            return await decide(change, isLive: request.isLive, &facts)
         case .createCustomer(let update, let source):
             return await createCustomer(update, source, request, &facts)
         case .updateCustomer(let id, let update):

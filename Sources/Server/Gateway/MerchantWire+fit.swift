@@ -196,6 +196,7 @@ extension PaymentPart {
         case .payments: true
         case .disputes: payment.disputes.indices.contains(number)
         case .fraudWarnings: payment.fraudWarning != nil
+        case .reviews: payment.review != nil
         }
     }
 }

@@ -55,6 +55,7 @@ extension ObjectCommand {
             writer.write(UInt8(12))
             order.encode(to: &writer)
         case .money(let command): writer.fields(13, command)
+        case .rules(let change): writer.fields(50, change)
         case .checkout(let command):
             writer.write(UInt8(14))
             command.encode(to: &writer)
@@ -84,6 +85,7 @@ extension ObjectCommand {
         case 11: self = .log(try reader.read())
         case 12: self = .setUp(try SetupOrder(from: &reader, code))
         case 13: self = .money(try reader.read())
+        case 50: self = .rules(try reader.read())
         case 14: self = .checkout(try CheckoutCommand(from: &reader, code))
         default: throw .invalid(what: "command about an object", offset: start)
         }
@@ -125,6 +127,7 @@ extension ObjectPage: BinaryCodable {
         case .setupIntents: writer.write(UInt8(5))
         case .payouts: writer.write(UInt8(6))
         case .files: writer.write(UInt8(7))
+        case .ruleBooks: writer.write(UInt8(50))
         }
         switch cursor {
         case nil: writer.write(UInt8(0))
@@ -152,6 +155,7 @@ extension ObjectPage: BinaryCodable {
         case 5: kind = .setupIntents
         case 6: kind = .payouts
         case 7: kind = .files
+        case 50: kind = .ruleBooks
         default: throw .invalid(what: "kind of objects", offset: start)
         }
         let cursorStart = reader.offset
@@ -189,6 +193,7 @@ extension PartPage: BinaryCodable {
             writer.write(customer)
         case .disputes: writer.write(UInt8(3))
         case .fraudWarnings: writer.write(UInt8(4))
+        case .reviews: writer.write(UInt8(50))
         }
         switch cursor {
         case nil: writer.write(UInt8(0))
@@ -214,6 +219,7 @@ extension PartPage: BinaryCodable {
         case 2: kind = .payments(of: try reader.read())
         case 3: kind = .disputes
         case 4: kind = .fraudWarnings
+        case 50: kind = .reviews
         default: throw .invalid(what: "kind of parts", offset: start)
         }
         let cursorStart = reader.offset

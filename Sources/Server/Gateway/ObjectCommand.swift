@@ -22,6 +22,7 @@ public enum ObjectCommand: Sendable {
     case setUp(SetupOrder)
     case money(MoneyCommand)
     case checkout(CheckoutCommand)
+    case rules(RuleChange)
 }
 
 /// The facts of a new webhook endpoint.
@@ -58,6 +59,8 @@ public struct ObjectPage: Hashable, Sendable {
         case teamMembers
         case setupIntents
         case payouts, files
+        /// At most one.
+        case ruleBooks
     }
 
     public enum Cursor: Hashable, Sendable {
@@ -105,6 +108,8 @@ public struct PartPage: Hashable, Sendable {
         case refunds
         case payments(of: CustomerID)
         case disputes, fraudWarnings
+        /// The open ones.
+        case reviews
     }
 
     public enum Cursor: Hashable, Sendable {

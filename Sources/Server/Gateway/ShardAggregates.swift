@@ -31,6 +31,7 @@ public enum GatewayAggregate: Hashable, Sendable {
     indirect case backup(BackupRow)
     indirect case totals(HourTotals)
     indirect case auditPlace(AuditPlace)
+    indirect case radar(RadarRow)
 }
 
 /// An object of which something ends by itself: a hold, a challenge, a file or a session.
@@ -199,6 +200,7 @@ extension AggregateKey {
         case .setupIntent(let intent): .setupIntent(intent.facts.id, in: group)
         case .money(let record): record.key(in: group)
         case .checkout(let record): CheckoutSubject(record).key(in: group)
+        case .rules(let book): .ruleBook(book.owner, in: group)
         }
     }
 
@@ -329,6 +331,9 @@ extension GatewayAggregate: ShardAggregate {
         case .auditPlace(let place):
             writer.write(place)
             (owner, created) = ("\(place.merchant)", Int64(clamping: place.request))
+        case .radar(let row):
+            writer.write(row)
+            (owner, created) = (row.owner, row.created)
         case .backup(let row):
             writer.write(row)
             owner = ""
@@ -360,7 +365,7 @@ extension GatewayAggregate: ShardAggregate {
             self = .shard(facts)
         case .attempt:
             self = .attempt(try AttemptPlace(from: &reader))
-        case .refundPlace, .customerPayment, .disputePlace, .warningPlace:
+        case .refundPlace, .customerPayment, .disputePlace, .warningPlace, .reviewPlace:
             self = .place(try AttemptPlace(from: &reader))
         case .fileDue:
             self = .due(
@@ -390,9 +395,10 @@ extension GatewayAggregate: ShardAggregate {
         case .transaction, .share, .purse, .cursor, .progress, .clearingBreak, .piece, .submission:
             self = .money(try reader.read())
         case .backup: self = .backup(try reader.read())
-        case .teamMember: self = .record(try reader.read())
+        case .teamMember, .ruleBook: self = .record(try reader.read())
         case .totals: self = .totals(try reader.read())
         case .auditPlace: self = .auditPlace(try reader.read())
+        case let kind where RadarRow.holds(kind): self = .radar(try reader.read())
         default:
             throw .invalid(what: "aggregate kind", offset: 0)
         }

@@ -71,6 +71,7 @@ public enum ShardEvent: Hashable, Sendable {
     /// as what follows.
     case totalsKept
     case auditPlaced(AuditPlace)
+    case radar([RadarRow])
 }
 
 /// A row within its shard.
@@ -140,7 +141,7 @@ public struct ShardEntry: Hashable, Sendable {
             case .keyClaimed(let facts, _), .keyCompleted(let facts, _, _): return facts.requestID
             case .payment, .methodCreated, .clockCorrected, .eventsKept, .recordChanged,
                 .delivered, .cardsResealed, .erased, .testClock, .stored, .balanceTold, .backup,
-                .recordCarried, .jumped, .totalsKept, .auditPlaced:
+                .recordCarried, .jumped, .totalsKept, .auditPlaced, .radar:
                 continue
             }
         }
@@ -287,6 +288,7 @@ extension ShardEvent: BinaryCodable {
         case .jumped(let eras, let traces): writer.fields(15, eras, traces)
         case .totalsKept: writer.fields(40)
         case .auditPlaced(let place): writer.fields(41, place)
+        case .radar(let rows): writer.fields(50, rows)
         }
     }
 
@@ -315,6 +317,7 @@ extension ShardEvent: BinaryCodable {
         case 15: self = .jumped(eras: try reader.field(), traces: try reader.field())
         case 40: self = .totalsKept
         case 41: self = .auditPlaced(try reader.field())
+        case 50: self = .radar(try reader.field())
         default: throw .invalid(what: "shard event", offset: start)
         }
     }

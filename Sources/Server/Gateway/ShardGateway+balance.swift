@@ -10,7 +10,7 @@ import StateStore
 extension ShardGateway {
     /// Decides a command on the payment's present state, with no await between reading the balance
     /// and reserving the refund.
-    func decide(
+    func decideWithinBalance(
         _ payment: Payment, _ command: PaymentCommand
     ) async -> Result<[PaymentEvent], Refusal> {
         let account = await account(payment.merchant)

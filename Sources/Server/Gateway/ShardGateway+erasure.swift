@@ -98,7 +98,7 @@ extension ShardGateway {
             let merchant = merchant(id)
             await merchant.enterObjectsCertainly()
             let names = rows[start...].prefix(Self.erasedCountMax).map { RowName($0) }
-            let isCommitted = await proposeCertainly([.erased(names)])
+            let isCommitted = await proposeCertainly(forgetting(names) + [.erased(names)])
             await merchant.leaveObjects()
             passivate(merchant)
             guard isCommitted else { return false }

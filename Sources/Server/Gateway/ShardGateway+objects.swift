@@ -108,6 +108,7 @@ extension Replica where Machine == GatewayMachine {
             case .setupIntents: (.setupIntent, nil)
             case .payouts: (.payout, nil)
             case .files: (.file, nil)
+            case .ruleBooks: (.ruleBook, nil)
             }
         let owner =
             page.kind == .accounts
@@ -145,6 +146,7 @@ extension Replica where Machine == GatewayMachine {
             case .refunds: (.refundPlace, nil)
             case .disputes: (.disputePlace, nil)
             case .fraudWarnings: (.warningPlace, nil)
+            case .reviews: (.reviewPlace, nil)
             case .payments(let customer): (.customerPayment, customer)
             }
         let owner = objectOwner(asker.merchant, isLive: asker.isLive, of: customer)
@@ -152,7 +154,11 @@ extension Replica where Machine == GatewayMachine {
         switch page.cursor {
         case .after(let part), .before(let part):
             guard let key = await key(of: part, page.kind),
-                let row = await fetch(key)?.row(key: key), row.owner == owner
+                let row = await fetch(key)?.row(key: key)
+            else { return nil }
+            // A caller may close each review before it turns the page.
+            let closed = page.kind == .reviews ? await payment(part.payment) : nil
+            guard closed.map({ objectOwner($0.merchant, isLive: $0.isLive) }) ?? row.owner == owner
             else { return nil }
             let place = ListPosition(created: row.created, id: key.id)
             if case .after = page.cursor { cursor = .after(place) } else { cursor = .before(place) }
@@ -177,6 +183,7 @@ extension Replica where Machine == GatewayMachine {
         case .refunds: return .place(.refundPlace, part, in: group)
         case .disputes: return .place(.disputePlace, part, in: group)
         case .fraudWarnings: return .place(.warningPlace, part, in: group)
+        case .reviews: return .place(.reviewPlace, part, in: group)
         case .payments: return .customerPayment(part.payment, in: group)
         case .charges:
             guard let payment = await payment(part.payment),

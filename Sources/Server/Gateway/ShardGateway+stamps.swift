@@ -37,8 +37,10 @@ extension ShardGateway {
         if host.clusterVersion >= .seventh, events.contains(where: { $0.isCounted }) {
             kept.append(.totalsKept)
         }
-        let corrections: [ShardEvent] = stamps.isCorrected ? [.clockCorrected] : []
-        return ShardEntry(stamp: stamp, events: kept + events + corrections)
+        kept += events
+        if let rows = radar.profiles?.takeRows(), !rows.isEmpty { kept.append(.radar(rows)) }
+        if stamps.isCorrected { kept.append(.clockCorrected) }
+        return ShardEntry(stamp: stamp, events: kept)
     }
 
     func noteApplied(_ entry: ShardEntry) {

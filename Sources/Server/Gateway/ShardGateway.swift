@@ -70,6 +70,7 @@ actor ShardGateway: LoopActor {
     private var deliveries: WebhookDeliveries?
     private nonisolated let webhooks: WebhookParts?
     nonisolated let searches: SearchKeeper
+    var radar = Radar()
     /// Declines by merchant and card.
     private var declines = PeriodCounter<String>(period: .seconds(3600))
     /// Faults that merchants of test mode have ordered.
@@ -295,6 +296,7 @@ actor ShardGateway: LoopActor {
     private func committed(_ entry: ShardEntry, _ events: [ShardEvent]) {
         noteApplied(entry)
         metrics.committed(events)
+        radarCommitted(events)
         searches.onLoop { $0.committed(events) }
         isUrgent = isUrgent || events.contains { $0.outlivesRestore }
         guard let deliveries else { return }
@@ -308,7 +310,7 @@ actor ShardGateway: LoopActor {
                 deliveries.onLoop { $0.eventsCommitted(of: balance.owner) }
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
                 .recordChanged, .delivered, .cardsResealed, .erased, .testClock, .stored, .backup,
-                .recordCarried, .jumped, .totalsKept, .auditPlaced:
+                .recordCarried, .jumped, .totalsKept, .auditPlaced, .radar:
                 continue
             }
         }

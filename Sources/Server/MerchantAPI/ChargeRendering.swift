@@ -86,11 +86,11 @@ extension JSONWriter {
         null("failure_balance_transaction")
         member("failure_code", facts.decline?.reason.code)
         member("failure_message", facts.decline?.reason.message)
-        object("fraud_details") { _ in }
+        fraudDetails(attempt, of: payment)
         member("livemode", payment.isLive)
         metadata(terms.metadata)
         null("on_behalf_of")
-        outcome(facts)
+        outcome(attempt, facts, expansion["outcome"])
         member("paid", facts.isPaid)
         reference("payment_intent", payment.id.description, expansion["payment_intent"]) {
             $0.payment(payment, $1)
@@ -101,14 +101,14 @@ extension JSONWriter {
             writer.member("type", "card")
         }
         null("presentment_details")
-        object("radar_options") { _ in }
+        radarOptions(attempt)
         member("receipt_email", terms.receiptEmail)
         null("receipt_number")
         null("receipt_url")
         let refundable = max(facts.amountCaptured, attempt.shownAmount)
         member("refunded", facts.amountRefunded > 0 && facts.amountRefunded == refundable)
         if let expansion = expansion["refunds"] { refunds(attempt, of: payment, expansion) }
-        null("review")
+        review(of: payment, charge: attempt.number, expansion)
         shipping(terms.details.shipping)
         null("source")
         null("source_transfer")
@@ -121,22 +121,21 @@ extension JSONWriter {
         null("transfer_group")
     }
 
-    private mutating func outcome(_ facts: ChargeFacts) {
+    private mutating func outcome(_ attempt: Attempt, _ facts: ChargeFacts, _ expansion: Expansion?)
+    {
         object("outcome") { writer in
             writer.null("advice_code")
             writer.null("network_advice_code")
             let code = facts.decline?.responseCode ?? ""
             writer.member("network_decline_code", code.isEmpty ? nil : code)
             writer.member("network_status", facts.networkStatus)
-            writer.member("reason", facts.decline?.reason.declineCode)
-            writer.member("risk_level", "not_assessed")
-            writer.member(
-                "seller_message",
-                facts.decline == nil
+            writer.outcome(
+                of: attempt, facts.decline, type: facts.outcomeType,
+                message: facts.decline == nil
                     ? "Payment complete."
                     : facts.outcomeType == "issuer_declined"
-                        ? "The bank declined the payment." : "The payment was not completed.")
-            writer.member("type", facts.outcomeType)
+                        ? "The bank declined the payment." : "The payment was not completed.",
+                expansion)
         }
     }
 

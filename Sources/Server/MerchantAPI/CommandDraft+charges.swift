@@ -37,6 +37,7 @@ extension CommandDraft {
         let source = try parameters.text("source").map { (text) throws(APIError) in
             try MethodDraft.source(text, in: context)
         }
+        let screening = try parameters.screening(in: context)
         try parameters.finish(unsupported: [
             "application_fee", "application_fee_amount", "card", "destination", "on_behalf_of",
             "radar_options", "transfer_data", "transfer_group",
@@ -44,11 +45,11 @@ extension CommandDraft {
         guard source != nil || terms.details.customer != nil else {
             throw .invalid("Must provide source or customer.", code: "parameter_missing")
         }
-        return .createCharge(terms, source)
+        return .createCharge(terms, source, screening)
     }
 
     static func readChargeChange(
-        _ text: String, _ parameters: inout Parameters, in _: ReadingContext
+        _ text: String, _ parameters: inout Parameters, in context: ReadingContext
     ) throws(APIError) -> CommandDraft {
         let charge = try PartID.namedCharge(text)
         var update = PaymentUpdate()
@@ -56,7 +57,8 @@ extension CommandDraft {
         update.receiptEmail = try parameters.emailUpdate("receipt_email")
         update.metadata = try parameters.metadataUpdate()
         update.shipping = try parameters.shippingUpdate()
-        try parameters.finish(unsupported: ["customer", "fraud_details", "transfer_group"])
+        update.judgement.report = try parameters.fraudReport(in: context)
+        try parameters.finish(unsupported: ["customer", "transfer_group"])
         return .updateCharge(charge, update)
     }
 

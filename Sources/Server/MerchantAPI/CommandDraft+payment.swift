@@ -145,7 +145,15 @@ extension CommandDraft {
             }
         }
         let hasReturnAddress = parameters.has("return_url")
-        let presence = try readPresence(&parameters, in: context)
+        var presence = try readPresence(&parameters, in: context)
+        if let screening = try parameters.screening(in: context) {
+            guard confirm else {
+                throw .invalid(
+                    "The parameter radar_options can only be used with confirm=true: pass it when "
+                        + "you confirm.", param: "radar_options")
+            }
+            presence?.screening = screening
+        }
         guard !confirm || !mayRedirect || hasReturnAddress || presence?.isOffSession == true else {
             throw .invalid(
                 "This PaymentIntent is configured to accept payment methods that might redirect "

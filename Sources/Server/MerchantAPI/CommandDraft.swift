@@ -18,7 +18,7 @@ enum CommandDraft: Sendable {
     case object(ObjectDraft)
     case createToken(CardDraft)
     /// Without a source, the customer's own is charged.
-    case createCharge(PaymentTerms, MethodDraft?)
+    case createCharge(PaymentTerms, MethodDraft?, Screening?)
     case updateCharge(PartID, PaymentUpdate)
     case captureCharge(PartID, amount: Int64?)
     case answerDispute(PartID, DisputeAnswer)
@@ -27,7 +27,7 @@ enum CommandDraft: Sendable {
     var card: CardDraft? {
         switch self {
         case .createPaymentMethod(let card), .createToken(let card),
-            .createCharge(_, .card(let card)):
+            .createCharge(_, .card(let card), _):
             card
         case .createPayment(_, .card(let card), _, _), .confirmPayment(_, .card(let card), _),
             .updatePayment(_, _, .card(let card), _):
@@ -97,7 +97,9 @@ extension CommandDraft {
     ) throws(APIError) -> CommandDraft {
         let id = try PaymentID.named(text)
         let method = try MethodDraft.read(&parameters, in: context)
-        let presence = try readPresence(&parameters, in: context)
+        var presence = try readPresence(&parameters, in: context)
+        let screening = try parameters.screening(in: context)
+        presence?.screening = screening
         try parameters.finish(unsupported: [
             "amount_details", "amount_to_confirm", "capture_method", "client_secret",
             "confirmation_token", "excluded_payment_method_types", "hooks", "mandate",

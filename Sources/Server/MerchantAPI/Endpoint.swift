@@ -38,7 +38,8 @@ struct Endpoint: Sendable {
         self.mayCarryCard = mayCarryCard
         self.handler = handler
         segments = address.dropFirst().split(separator: "/").map(String.init)
-        let name = segments[1] == "checkout" ? "checkout_sessions" : segments[1]
+        let name =
+            ["checkout": "checkout_sessions", "reviews": "radar"][segments[1]] ?? segments[1]
         resource = APIResource.allCases.first { $0.name == name } ?? .account
     }
 

@@ -93,6 +93,7 @@ extension JSONWriter {
             case (.dispute, let number?) where payment.disputes.indices.contains(number):
                 dispute(payment.disputes[number], of: payment, .none)
             case (.fraudWarning, _): fraudWarning(of: payment, .none)
+            case (.review, _): if let found = payment.review { review(found, of: payment, .none) }
             default: self.payment(payment, .none)
             }
         case .record(let record, let earlier):
@@ -115,6 +116,8 @@ extension JSONWriter {
         case .money(.file(let file)): self.file(file)
         case .money(.balance(let balance)): self.balance(balance)
         case .checkout(let record): checkout(record, CheckoutExpansion(members: expansion))
+        // No event shows it.
+        case .rules: break
         // Merchants have none.
         case .auditLine, .teamMember, .money(.plan): break
         }

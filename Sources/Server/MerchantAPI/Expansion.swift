@@ -87,8 +87,9 @@ enum ExpandableObject: Sendable {
     indirect case list(ExpandableObject)
     case customer, payout
     case session, paymentLink, lineItem, price
-    /// Or a fraud warning.
+    /// Or a fraud warning, or a review.
     case dispute
+    case outcome
     /// One without members that can be shown whole.
     case plain
 
@@ -114,7 +115,8 @@ enum ExpandableObject: Sendable {
             case "latest_charge": .object(.charge)
             case "payment_method": .object(.paymentMethod)
             case "customer": .object(.customer)
-            case "application", "invoice", "on_behalf_of", "review": .absent
+            case "review": .object(.dispute)
+            case "application", "invoice", "on_behalf_of": .absent
             default: nil
             }
         case .paymentMethod:
@@ -124,9 +126,11 @@ enum ExpandableObject: Sendable {
             case "payment_intent": .object(.paymentIntent)
             case "balance_transaction": .object(.balanceTransaction)
             case "refunds": .object(.list(.refund))
+            case "review": .object(.dispute)
+            case "outcome": .object(.outcome)
             case "customer": .object(.customer)
             case "application", "application_fee", "failure_balance_transaction",
-                "invoice", "on_behalf_of", "review", "source_transfer", "transfer":
+                "invoice", "on_behalf_of", "source_transfer", "transfer":
                 .absent
             default: nil
             }
@@ -177,6 +181,7 @@ enum ExpandableObject: Sendable {
         case .paymentLink: name == "line_items" ? .object(.list(.lineItem)) : nil
         case .lineItem: name == "price" ? .object(.price) : nil
         case .price: name == "product" ? .object(.plain) : nil
+        case .outcome: name == "rule" ? .object(.plain) : nil
         case .plain: nil
         }
     }

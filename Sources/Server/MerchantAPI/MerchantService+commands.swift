@@ -106,7 +106,7 @@ extension MerchantService {
         _ draft: inout CommandDraft, _ asker: Asker
     ) async throws(APIError) {
         switch draft {
-        case .createCharge(let terms, nil):
+        case .createCharge(let terms, nil, let screening):
             guard let customer = terms.details.customer else { return }
             guard case .object(.customer(let found)?) = try await ask(.customer(customer), asker),
                 let details = found.details
@@ -116,11 +116,19 @@ extension MerchantService {
                     "Cannot charge a customer that has no active card", code: "missing",
                     param: "card")
             }
-            draft = .createCharge(terms, .stored(method))
+            draft = .createCharge(terms, .stored(method), screening)
+        case .updateCharge(let id, let update) where update.judgement.approvesReview:
+            _ = try await review(id, asker)
         case .updateCharge(let id, _), .captureCharge(let id, _):
             guard let payment = try await payment(id.payment, asker),
                 let charge = payment.charge(id.number)
             else { throw .noSuch("charge", id.text(prefix: "ch_"), param: "id", status: 404) }
+            if case .updateCharge(_, let update) = draft, update.judgement.report != nil,
+                charge.hold == nil
+            {
+                throw .invalid(
+                    "Only a charge that was approved can be reported.", param: "fraud_details")
+            }
             // The payment's other charge may be capturable.
             if case .captureCharge = draft, charge.failure != nil {
                 throw .invalid(
@@ -214,9 +222,11 @@ extension CommandDraft {
             return .updatePayment(id, update, method: method?.source(sealed))
         case .updateRefund(let id, let metadata):
             return .updateRefund(id.payment, number: id.number, metadata)
-        case .createCharge(let terms, let method):
+        case .createCharge(let terms, let method, let screening):
             return .createPayment(
-                NewPayment(terms: terms, method: method?.source(sealed), confirm: true))
+                NewPayment(
+                    terms: terms, method: method?.source(sealed), confirm: true,
+                    presence: screening.map { Presence(declinesOnAction: true, screening: $0) }))
         case .updateCharge(let charge, let update):
             return .updatePayment(charge.payment, update, method: nil)
         case .captureCharge(let charge, let amount):
@@ -261,6 +271,11 @@ extension CommandDraft {
             if case .answerDispute(let id, _) = self, payment.disputes.indices.contains(id.number) {
                 return Answer { $0.dispute(payment.disputes[id.number], of: payment, expansion) }
             }
+            if case .updateCharge(_, let update) = self, update.judgement.approvesReview,
+                let review = payment.review
+            {
+                return Answer { $0.review(review, of: payment, expansion) }
+            }
             guard let charge = charge(of: payment) else {
                 return Answer { $0.payment(payment, expansion) }
             }
@@ -275,6 +290,11 @@ extension CommandDraft {
             return Answer { $0.setup(intent) }
         case .record(.method(let method)):
             return Answer { $0.paymentMethod(method, expansion) }
+        case .record(.rules(let book)):
+            guard case .object(.command(.rules(let change))) = self else {
+                return Answer(rules: book.rules)
+            }
+            return Answer(change, book)
         case .record(let record):
             return Answer { $0.record(record, expansion) }
         case .refund(let payment, let number):

@@ -52,7 +52,7 @@ extension JSONWriter {
         null("presentment_details")
         null("processing")
         member("receipt_email", payment.terms.receiptEmail)
-        null("review")
+        review(of: payment, expansion)
         member("setup_future_usage", payment.terms.details.futureUsage?.word)
         shipping(payment.terms.details.shipping)
         null("source")

@@ -72,7 +72,7 @@ extension CommandDraft {
     private func limitError(for refusal: Refusal, _ payment: Payment?) -> APIError {
         var amount = payment?.terms.amount
         switch self {
-        case .createPayment(let terms, _, _, _), .createCharge(let terms, _):
+        case .createPayment(let terms, _, _, _), .createCharge(let terms, _, _):
             amount = terms.amount
         case .updatePayment(_, let update, _, _): amount = update.amount ?? amount
         default: break
@@ -181,6 +181,7 @@ extension CommandDraft {
                     + "PaymentIntent to use it.", param: "customer")
         case .money(let refusal): return error(for: refusal)
         case .checkout(let refusal): return error(for: refusal)
+        case .rules(let refusal): return APIError(refusal)
         case .noSuchSetup(let id):
             return .noSuch("setupintent", id.description, param: "intent", status: 404)
         case .endpointsExhausted:

@@ -122,8 +122,10 @@ paths:
                 metadata: {$ref: "#/components/schemas/MetadataParameter"}
                 receipt_email: {$ref: "#/components/schemas/EmailParameter"}
                 statement_descriptor_suffix: {$ref: "#/components/schemas/StatementSuffix"}
+                radar_options: {$ref: "#/components/schemas/RadarOptions"}
                 expand: {$ref: "#/components/schemas/ExpandCharge"}
             encoding:
+              radar_options: {style: deepObject, explode: true}
               shipping: {style: deepObject, explode: true}
               metadata: {style: deepObject, explode: true}
               expand: {style: deepObject, explode: true}
@@ -176,8 +178,15 @@ paths:
                 description: {$ref: "#/components/schemas/ShortText"}
                 metadata: {$ref: "#/components/schemas/MetadataParameter"}
                 receipt_email: {$ref: "#/components/schemas/EmailParameter"}
+                fraud_details:
+                  type: object
+                  additionalProperties: false
+                  required: [user_report]
+                  properties:
+                    user_report: {type: string, enum: ["", safe, fraudulent]}
                 expand: {$ref: "#/components/schemas/ExpandCharge"}
             encoding:
+              fraud_details: {style: deepObject, explode: true}
               shipping: {style: deepObject, explode: true}
               metadata: {style: deepObject, explode: true}
               expand: {style: deepObject, explode: true}
@@ -811,6 +820,7 @@ paths:
                 return_url: [confirm]
                 off_session: [confirm]
                 error_on_requires_action: [confirm]
+                radar_options: [confirm]
               properties:
                 amount: {$ref: "#/components/schemas/ChargeAmount"}
                 currency: {$ref: "#/components/schemas/CurrencyParameter"}
@@ -860,9 +870,11 @@ paths:
                   $ref: "#/components/schemas/ReturnURL"
                 off_session: {$ref: "#/components/schemas/OffSession"}
                 error_on_requires_action: {type: boolean}
+                radar_options: {$ref: "#/components/schemas/RadarOptions"}
                 use_stripe_sdk: {type: boolean}
                 expand: {$ref: "#/components/schemas/ExpandPaymentIntent"}
             encoding:
+              radar_options: {style: deepObject, explode: true}
               payment_method_data: {style: deepObject, explode: true}
               payment_method_options: {style: deepObject, explode: true}
               payment_method_types: {style: deepObject, explode: true}
@@ -1035,9 +1047,11 @@ paths:
                 return_url: {$ref: "#/components/schemas/ReturnURL"}
                 off_session: {$ref: "#/components/schemas/OffSession"}
                 error_on_requires_action: {type: boolean}
+                radar_options: {$ref: "#/components/schemas/RadarOptions"}
                 use_stripe_sdk: {type: boolean}
                 expand: {$ref: "#/components/schemas/ExpandPaymentIntent"}
             encoding:
+              radar_options: {style: deepObject, explode: true}
               payment_method_data: {style: deepObject, explode: true}
               expand: {style: deepObject, explode: true}
       responses:
@@ -2377,6 +2391,191 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         4XX: {$ref: "#/components/responses/Refused"}
 
+  /v1/reviews:
+    parameters: *headers
+    get:
+      operationId: listReviews
+      description: The open ones.
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/ReviewId"}}
+        - {name: ending_before, in: query, schema: {$ref: "#/components/schemas/ReviewId"}}
+        - $ref: "#/components/parameters/created"
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {type: array, items: {type: string, enum: [data.charge, data.payment_intent]}}
+      responses:
+        "200": {$ref: "#/components/responses/ReviewList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/reviews/{id}:
+    parameters: *headers
+    get:
+      operationId: getReview
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ReviewId"}}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {type: array, items: {type: string, enum: [charge, payment_intent]}}
+      responses:
+        "200": {$ref: "#/components/responses/Review"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/reviews/{id}/approve:
+    parameters: *headers
+    post:
+      operationId: approveReview
+      description: A review that is closed stays as it is.
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ReviewId"}}
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody:
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                expand: {type: array, items: {type: string, enum: [charge, payment_intent]}}
+            encoding:
+              expand: {style: deepObject, explode: true}
+      responses:
+        "200": {$ref: "#/components/responses/Review"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/radar/rules:
+    parameters: *headers
+    get:
+      operationId: listRules
+      responses:
+        "200": {$ref: "#/components/responses/RuleList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+    post:
+      operationId: createRule
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [rule]
+              properties:
+                rule: {$ref: "#/components/schemas/RuleText"}
+      responses:
+        "200": {$ref: "#/components/responses/Rule"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/radar/rules/replace:
+    parameters: *headers
+    post:
+      operationId: replaceRules
+      description: An empty text in the place of the array removes all rules.
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [rules]
+              properties:
+                rules: {type: array, maxItems: 200, items: {$ref: "#/components/schemas/RuleText"}}
+            encoding:
+              rules: {style: deepObject, explode: true}
+      responses:
+        "200": {$ref: "#/components/responses/RuleList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/radar/rules/test:
+    parameters: *headers
+    post:
+      operationId: testRule
+      description: Holds a rule against the charges of up to 1,000 payments, the newest first.
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [rule]
+              properties:
+                rule: {$ref: "#/components/schemas/RuleText"}
+                starting_after: {$ref: "#/components/schemas/PaymentIntentId"}
+      responses:
+        "200": {$ref: "#/components/responses/RuleTest"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/radar/rules/{id}:
+    parameters: *headers
+    delete:
+      operationId: deleteRule
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/RuleId"}}
+      responses:
+        "200": {$ref: "#/components/responses/DeletedRule"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
 components:
   securitySchemes:
     basic:
@@ -2741,6 +2940,42 @@ components:
       content:
         application/json:
           schema: {$ref: "#/components/schemas/DisputeList"}
+    Review:
+      description: Review.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Review"}
+    ReviewList:
+      description: Review list.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/ReviewList"}
+    Rule:
+      description: Rule.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Rule"}
+    RuleList:
+      description: All rules.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/RuleList"}
+    RuleTest:
+      description: Past charges that a rule matches.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/RuleTest"}
+    DeletedRule:
+      description: Deleted rule.
+      headers: *answerHeaders
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/DeletedRule"}
     FraudWarningList:
       description: Fraud warning list.
       headers: *answerHeaders
@@ -2832,6 +3067,8 @@ components:
     DisputeId: {type: string, pattern: '^dp_[0-9a-v]{3}[0-9A-Za-z]{15}$'}
     FileId: {type: string, pattern: '^file_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
     FraudWarningId: {type: string, pattern: '^issfr_[0-9a-v]{3}[0-9A-Za-z]{15}$'}
+    ReviewId: {type: string, pattern: '^prv_[0-9a-v]{3}[0-9A-Za-z]{15}$'}
+    RuleId: {type: string, pattern: '^rule_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
     PayoutId: {type: string, pattern: '^po_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
     PaymentIntentId: {type: string, pattern: '^pi_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
     PaymentMethodId: {type: string, pattern: '^pm_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
@@ -2891,7 +3128,7 @@ components:
       maxItems: 100
       items:
         type: string
-        pattern: '^(balance_transaction|customer|payment_intent|refunds)(\.[a-z_]+){0,3}$'
+        pattern: '^(balance_transaction|customer|outcome|payment_intent|refunds|review)(\.[a-z_]+){0,3}$'
     ExpandPaymentIntent:
       type: array
       maxItems: 100
@@ -3277,7 +3514,12 @@ components:
         failure_balance_transaction: {type: "null"}
         failure_code: {type: [string, "null"]}
         failure_message: {type: [string, "null"]}
-        fraud_details: {$ref: "#/components/schemas/Empty"}
+        fraud_details:
+          type: object
+          additionalProperties: false
+          properties:
+            stripe_report: {type: string, enum: [fraudulent]}
+            user_report: {type: string, enum: [safe, fraudulent]}
         livemode: {type: boolean}
         metadata: {$ref: "#/components/schemas/Metadata"}
         on_behalf_of: {type: "null"}
@@ -3301,9 +3543,16 @@ components:
                   reversed_after_approval
                 ]
             reason: {type: [string, "null"]}
-            risk_level: {type: string, enum: [not_assessed]}
+            risk_level: {type: string, enum: [not_assessed, unknown, normal, elevated, highest]}
+            risk_score: {type: integer, minimum: 0, maximum: 100}
+            rule:
+              anyOf:
+                - {$ref: "#/components/schemas/RuleId"}
+                - {$ref: "#/components/schemas/Rule"}
             seller_message: {type: string}
-            type: {type: string, enum: [authorized, issuer_declined, invalid]}
+            type:
+              type: string
+              enum: [authorized, manual_review, issuer_declined, blocked, invalid]
         paid: {type: boolean}
         payment_intent:
           anyOf:
@@ -3318,7 +3567,11 @@ components:
             card: {$ref: "#/components/schemas/ChargeCard"}
             type: {type: string, enum: [card]}
         presentment_details: {type: "null"}
-        radar_options: {$ref: "#/components/schemas/Empty"}
+        radar_options:
+          type: object
+          additionalProperties: false
+          properties:
+            session: {type: string}
         receipt_email: {type: [string, "null"]}
         receipt_number: {type: "null"}
         receipt_url: {type: "null"}
@@ -3328,7 +3581,7 @@ components:
         refunds:
           description: Only when expanded.
           $ref: "#/components/schemas/RefundList"
-        review: {type: "null"}
+        review: {$ref: "#/components/schemas/ReviewReference"}
         shipping:
           anyOf:
             - {$ref: "#/components/schemas/Shipping"}
@@ -3511,6 +3764,7 @@ components:
                 - {$ref: "#/components/schemas/Payout"}
                 - {$ref: "#/components/schemas/Dispute"}
                 - {$ref: "#/components/schemas/FraudWarning"}
+                - {$ref: "#/components/schemas/Review"}
                 - {$ref: "#/components/schemas/File"}
                 - {$ref: "#/components/schemas/Session"}
                 - {$ref: "#/components/schemas/PaymentLink"}
@@ -3544,7 +3798,8 @@ components:
               refund.created, refund.failed, refund.updated, setup_intent.canceled,
               setup_intent.created, setup_intent.requires_action, setup_intent.setup_failed,
               setup_intent.succeeded, webhook_endpoint.disabled, checkout.session.completed,
-              checkout.session.expired, payment_link.created, payment_link.updated
+              checkout.session.expired, payment_link.created, payment_link.updated, review.opened,
+              review.closed
             ]
 
     PaymentIntent:
@@ -3636,7 +3891,7 @@ components:
         presentment_details: {type: "null"}
         processing: {type: "null"}
         receipt_email: {type: [string, "null"]}
-        review: {type: "null"}
+        review: {$ref: "#/components/schemas/ReviewReference"}
         setup_future_usage: {type: [string, "null"], enum: [off_session, on_session, null]}
         shipping:
           anyOf:
@@ -4309,6 +4564,118 @@ components:
         has_more: {type: boolean}
         url: {type: string}
 
+    Review:
+      type: object
+      additionalProperties: false
+      required:
+        [
+          id, object, billing_zip, charge, closed_reason, created, ip_address, ip_address_location,
+          livemode, open, opened_reason, payment_intent, reason, session
+        ]
+      properties:
+        id: {$ref: "#/components/schemas/ReviewId"}
+        object: {type: string, enum: [review]}
+        billing_zip: {type: [string, "null"]}
+        charge:
+          anyOf:
+            - {$ref: "#/components/schemas/ChargeId"}
+            - {$ref: "#/components/schemas/Charge"}
+        closed_reason: {enum: [approved, canceled, disputed, refunded, refunded_as_fraud, null]}
+        created: {$ref: "#/components/schemas/Time"}
+        ip_address: {type: [string, "null"]}
+        ip_address_location: {type: "null"}
+        livemode: {type: boolean}
+        open: {type: boolean}
+        opened_reason: {type: string, enum: [rule]}
+        payment_intent:
+          anyOf:
+            - {$ref: "#/components/schemas/PaymentIntentId"}
+            - {$ref: "#/components/schemas/PaymentIntent"}
+        reason:
+          type: string
+          enum: [rule, approved, canceled, disputed, refunded, refunded_as_fraud]
+        session: {type: "null"}
+    ReviewReference:
+      anyOf:
+        - {type: "null"}
+        - {$ref: "#/components/schemas/ReviewId"}
+        - {$ref: "#/components/schemas/Review"}
+    ReviewList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: {$ref: "#/components/schemas/Review"}}
+        has_more: {type: boolean}
+        url: {type: string, enum: [/v1/reviews]}
+    RadarOptions:
+      type: object
+      additionalProperties: false
+      properties:
+        session:
+          description: The shop's name for the payer's browser.
+          type: string
+          minLength: 1
+          maxLength: 128
+        ip_address:
+          description: The payer's IPv4 or IPv6 address. An extension of this gateway.
+          type: string
+          minLength: 2
+          maxLength: 45
+    RuleText:
+      type: string
+      minLength: 1
+      maxLength: 2000
+      examples: ["Block if :amount_in_usd: > 1000"]
+    Rule:
+      type: object
+      additionalProperties: false
+      required: [id, object, action, predicate]
+      properties:
+        id: {$ref: "#/components/schemas/RuleId"}
+        object: {type: string, enum: [radar.rule]}
+        action: {type: string, enum: [allow, block, review, request_3ds]}
+        predicate: {type: string}
+    RuleList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: {$ref: "#/components/schemas/Rule"}}
+        has_more: {type: boolean}
+        url: {type: string, enum: [/v1/radar/rules]}
+    DeletedRule:
+      type: object
+      additionalProperties: false
+      required: [id, object, deleted]
+      properties:
+        id: {$ref: "#/components/schemas/RuleId"}
+        object: {type: string, enum: [radar.rule]}
+        deleted: {type: boolean, enum: [true]}
+    RuleTest:
+      type: object
+      additionalProperties: false
+      required: [object, examples, matched, next, tested]
+      properties:
+        object: {type: string, enum: [radar.rule_test]}
+        examples: {type: array, items: {$ref: "#/components/schemas/ChargeId"}}
+        matched: {$ref: "#/components/schemas/ChargeCounts"}
+        next:
+          description: The `starting_after` for older payments; null at the end.
+          type: [string, "null"]
+        tested: {$ref: "#/components/schemas/ChargeCounts"}
+    ChargeCounts:
+      type: object
+      additionalProperties: false
+      required: [blocked, declined, fraudulent, refunded, succeeded]
+      properties:
+        blocked: {type: integer, minimum: 0}
+        declined: {type: integer, minimum: 0}
+        fraudulent: {type: integer, minimum: 0}
+        refunded: {type: integer, minimum: 0}
+        succeeded: {type: integer, minimum: 0}
     FraudWarningList:
       type: object
       additionalProperties: false

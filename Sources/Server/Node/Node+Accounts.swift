@@ -183,7 +183,7 @@ extension MerchantRecord {
         case .account(let account): account.id.stem
         case .auditLine(let line): line.stem
         case .teamMember(let member): member.id.stem
-        case .customer, .method, .endpoint, .setupIntent, .money, .checkout: nil
+        case .customer, .method, .endpoint, .setupIntent, .money, .checkout, .rules: nil
         }
     }
 }

@@ -10,6 +10,7 @@ import {
   isNumber,
   longestNumber,
 } from "./card";
+import { watchRhythm } from "./rhythm";
 
 /** The server's answer to a form: the next page, or the reason to stay. */
 interface Step {
@@ -55,8 +56,9 @@ function reformat(input: HTMLInputElement, format: (text: string) => string): vo
   input.setSelectionRange(place, place);
 }
 
-async function send(form: HTMLFormElement): Promise<Step> {
+async function send(form: HTMLFormElement, rhythm: string): Promise<Step> {
   const body = new URLSearchParams([...new FormData(form)] as string[][]);
+  body.set("rhythm", rhythm);
   let step: Step = { message: form.dataset.offline };
   for (const pause of [0, ...PAUSES_MILLISECONDS]) {
     await new Promise((resolve) => setTimeout(resolve, pause));
@@ -83,6 +85,7 @@ function enhance(form: HTMLFormElement): void {
   const [alert, button] = [element("alert"), element<HTMLButtonElement>("pay")];
   const inputs = [email, number, expiry, code, name];
   const label = button.textContent;
+  const rhythm = watchRhythm(form);
   let isSending = false;
 
   function faultOf(input: HTMLInputElement): string | undefined {
@@ -135,7 +138,7 @@ function enhance(form: HTMLFormElement): void {
     if (wrong) return wrong.focus();
     alert.textContent = "";
     setSending(true);
-    const step = await send(form);
+    const step = await send(form, rhythm());
     if (step.next) {
       forgetCard();
       return location.assign(step.next);

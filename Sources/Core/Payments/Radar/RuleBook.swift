@@ -56,6 +56,8 @@ public struct RuleBook: Hashable, Sendable {
 
     /// The public API's limit. Every payment may be held against all of them.
     public static let countMax = 200
+    /// Of all predicates: each change commits the whole book.
+    public static let byteCountMax = 65_536
 
     public init(owner: MerchantMode, created: Timestamp) {
         self.owner = owner
@@ -79,7 +81,11 @@ public struct RuleBook: Hashable, Sendable {
                 next.rules.append(twin(of: rule) ?? rule)
             }
         }
-        return next.rules.count <= Self.countMax ? .success(next) : .failure(.rulesExhausted)
+        let byteCount = next.rules.reduce(0) { $0 + $1.predicate.utf8.count }
+        guard next.rules.count <= Self.countMax, byteCount <= Self.byteCountMax else {
+            return .failure(.rulesExhausted)
+        }
+        return .success(next)
     }
 
     /// The rule that says the same.

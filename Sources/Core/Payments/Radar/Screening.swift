@@ -49,31 +49,12 @@ public struct RiskDecision: Hashable, Sendable {
 
         public static let featuresMissing = Findings(rawValue: 1)
         public static let testCard = Findings(rawValue: 2)
-        /// Many cards, most of them declined, came from the address, the device or the customer.
-        public static let testingAtAddress = Findings(rawValue: 4)
-        public static let testingAtDevice = Findings(rawValue: 8)
-        public static let testingAtCustomer = Findings(rawValue: 16)
-        /// The expiry or the code of the card is being guessed.
-        public static let enumeration = Findings(rawValue: 32)
+        /// The attempt belongs to a run of card testing or enumeration.
+        public static let cardTesting = Findings(rawValue: 4)
         /// A rule asked for 3-D Secure.
-        public static let challengeWanted = Findings(rawValue: 64)
+        public static let challengeWanted = Findings(rawValue: 8)
         /// The cardholder was asked, and has passed if an attempt follows.
-        public static let challenged = Findings(rawValue: 128)
-
-        public static let cardTesting: Findings = [
-            .testingAtAddress, .testingAtDevice, .testingAtCustomer, .enumeration,
-        ]
-    }
-
-    /// A feature's share of the model's margin, in thousandths.
-    public struct Contribution: Hashable, Sendable {
-        public let feature: UInt8
-        public let thousandths: Int32
-
-        public init(feature: UInt8, thousandths: Int32) {
-            self.feature = feature
-            self.thousandths = thousandths
-        }
+        public static let challenged = Findings(rawValue: 16)
     }
 
     public var action = Action.allow
@@ -81,14 +62,12 @@ public struct RiskDecision: Hashable, Sendable {
     /// From 0 to 100; nil where nothing has scored.
     public var score: UInt8?
     public var findings: Findings = []
+    /// The accounts that are linked with the payer's, itself included; 0 where it is not known.
+    public var ringSize: UInt8 = 0
     /// The merchant's rule that chose the action, as it was written then.
     public var rule: StoredRule?
-    /// The first eight bytes of the model's SHA-256; nil without a model.
-    public var model: UInt64?
-    /// The input of model and rules, in the order of `Risk`.
-    public var features: [Int32] = []
-    /// The largest first.
-    public var contributions: [Contribution] = []
+    /// Features, reasons and the models' hashes, in the binary forms of `Risk`.
+    public var evidence: [UInt8] = []
 
     public init() {}
 }
@@ -150,15 +129,9 @@ extension RiskDecision: BinaryCodable {
         writer.write(level.rawValue)
         writer.writeScore(score)
         writer.writeVarint(UInt64(findings.rawValue))
+        writer.write(ringSize)
         writer.writeOptional(rule)
-        writer.write(model != nil)
-        if let model { writer.writeFixed(model) }
-        writer.writeVarint(UInt64(features.count))
-        for feature in features { writer.writeSigned(Int64(feature)) }
-        writer.writeArray(contributions) { writer, one in
-            writer.write(one.feature)
-            writer.writeSigned(Int64(one.thousandths))
-        }
+        writer.write(evidence)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -166,12 +139,9 @@ extension RiskDecision: BinaryCodable {
         level = try reader.readEnum()
         score = try reader.readScore()
         findings = Findings(rawValue: try reader.readInteger(UInt16.self))
+        ringSize = try reader.readByte()
         rule = try reader.readOptional()
-        model = try reader.readBool() ? try reader.readFixed(UInt64.self) : nil
-        features = try reader.readArray { (reader) throws(DecodingError) in try reader.readSmall() }
-        contributions = try reader.readArray { (reader) throws(DecodingError) in
-            Contribution(feature: try reader.readByte(), thousandths: try reader.readSmall())
-        }
+        evidence = try reader.readBytes()
     }
 }
 
@@ -188,13 +158,5 @@ extension ByteReader {
         let byte = try readByte()
         guard byte <= 101 else { throw .invalid(what: "score", offset: start) }
         return byte == 0 ? nil : byte - 1
-    }
-
-    fileprivate mutating func readSmall() throws(DecodingError) -> Int32 {
-        let start = offset
-        guard let value = Int32(exactly: try readSigned()) else {
-            throw .invalid(what: "feature", offset: start)
-        }
-        return value
     }
 }

@@ -143,7 +143,9 @@ actor Adopter: LoopActor {
                 }
             }
             for event in events {
-                try await shard.commit([event.carried])
+                var facts = [event.carried]
+                if case .erased(let rows) = event { facts += await shard.forgetting(rows) }
+                try await shard.commit(facts)
                 count += 1
             }
             index = max(index, segment.indexes.upperBound)

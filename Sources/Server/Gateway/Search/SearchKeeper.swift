@@ -64,7 +64,7 @@ actor SearchKeeper: LoopActor {
                 }
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
                 .delivered, .cardsResealed, .testClock, .stored, .balanceTold, .backup, .jumped,
-                .totalsKept, .auditPlaced:
+                .totalsKept, .auditPlaced, .radar:
                 continue
             }
         }

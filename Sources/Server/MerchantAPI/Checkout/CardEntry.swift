@@ -67,6 +67,9 @@ struct CardEntry {
 
     var name: String { text("form") }
 
+    /// The timing of typing and pointer; empty without the page's script.
+    var rhythm: String { text("rhythm") }
+
     /// The customer gives up the bank's question, to enter another card.
     var abandonsChallenge: Bool { fields.has("abandon") }
 

@@ -2,6 +2,7 @@ import Environment
 import Gateway
 import Payments
 import Primitives
+import Risk
 
 // The page on which customers pay.
 //
@@ -144,10 +145,19 @@ extension MerchantService {
         _ visit: PageVisit, _ view: CheckoutView
     ) async throws(PageProblem) {
         let (owner, request) = (session.owner, visit.request)
+        // In live mode a private address is that of a proxy, which all customers share.
+        let address = request.remoteAddress.flatMap { text in
+            PayerAddress(text).flatMap { $0.isPublic || !owner.isLive ? text : nil }
+        }
+        var limits = view.limits
+        if owner.isLive, address != nil, limits.addressDeclines == nil {
+            limits.addressDeclines = TrafficLimits.usualPayerDeclines
+        }
+        let robotScore = Rhythm(entry.rhythm)?.robotLikeness.map { UInt8(clamping: $0) }
         let caller = Caller(
             merchant: owner.merchant, isLive: owner.isLive, jurisdiction: "",
             name: view.merchantName, keyDigest: [], access: .only([]), shownKey: "",
-            limits: view.limits)
+            limits: limits)
         let context = ReadingContext(
             isLive: owner.isLive, merchantName: view.merchantName,
             now: gateway.agreedTime ?? loop.wallTime, clusterVersion: gateway.clusterVersion,
@@ -175,7 +185,9 @@ extension MerchantService {
         }
         let form = CheckoutForm(
             source, name: entry.name,
-            presence: Presence(declinesOnAction: redirect == nil, redirect: redirect))
+            presence: Presence(
+                declinesOnAction: redirect == nil, redirect: redirect,
+                screening: Screening(Payer(address: address, robotScore: robotScore))))
         switch await perform(.object(.checkout(.pay(form, sealed))), visit) {
         case .failure(.cardBlocked): throw .tooMany
         // A restore has lost a payment that looks like this one.

@@ -64,7 +64,7 @@ struct ConsoleRoute: Sendable {
         case (_, "refunds", _), (_, "charges", "capture"), (_, "payment_intents", "capture"),
             (_, "payment_intents", "cancel"):
             return .refund
-        case (_, "disputes", _), (_, "files", _): return .disputes
+        case (_, "disputes", _), (_, "files", _), (_, "reviews", _): return .disputes
         case (_, "customers", _), (_, "payment_methods", "detach"): return .customers
         case (_, "payouts", _): return .payouts
         default: return .develop

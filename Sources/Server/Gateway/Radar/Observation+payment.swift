@@ -1,0 +1,44 @@
+package import Payments
+import Primitives
+import Risk
+
+extension Observation {
+    /// The subjects of an attempt; one that was erased has no card.
+    init(_ attempt: Attempt, of payment: Payment) {
+        self.init(
+            payment, amount: attempt.amount, card: attempt.method.card,
+            attempt.presence.screening?.payer ?? Payer())
+    }
+
+    init(_ payment: Payment, amount: Int64, card: CardFacts, _ payer: Payer) {
+        self.init(
+            of: MerchantMode(merchant: payment.merchant, isLive: payment.isLive), card: card,
+            customer: payment.terms.details.customer)
+        self.amount = amount
+        currency = UInt32(payment.terms.amount.currency.number)
+        address = payer.address.flatMap { PayerAddress($0) }.map { digest(of: $0.network) }
+        device = payer.device.map { digest(of: $0.utf8) }
+        rhythm = payer.robotScore.map { Int($0) }
+    }
+
+    init(of owner: MerchantMode, card: CardFacts, customer: CustomerID?) {
+        self.init(amount: 0, expiry: UInt64(card.expiry.year * 12 + card.expiry.month))
+        merchant = digest(of: owner.merchant.stem.text.utf8) ^ (owner.isLive ? 1 : 0)
+        self.card = card.fingerprint.isEmpty ? nil : digest(of: card.fingerprint.utf8)
+        self.customer = customer.map { digest(of: $0.stem.text.utf8) }
+    }
+
+    /// FNV-1a, which goes on from the merchant's. It only names a profile among those of one merchant, in rows that are sealed.
+    private func digest(of bytes: some Sequence<UInt8>) -> UInt64 {
+        bytes.reduce(merchant ?? 0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+    }
+}
+
+extension Payment {
+    /// Whether the issuer, the cardholder or the merchant has called the charge fraud.
+    package var isReportedAsFraud: Bool {
+        fraudWarning != nil || terms.details.judgement.report == .fraudulent
+            || disputes.contains { $0.reason == .fraudulent }
+            || refunds.contains { $0.reason == .fraudulent }
+    }
+}

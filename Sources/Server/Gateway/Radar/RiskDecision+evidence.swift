@@ -1,0 +1,70 @@
+public import Payments
+import Primitives
+public import Risk
+
+extension RiskDecision {
+    mutating func keep(_ assessment: Assessment, _ run: CardTesting?) {
+        var writer = ByteWriter(capacity: 128)
+        writer.write(assessment)
+        writer.writeOptional(run)
+        evidence = writer.takeBytes()
+    }
+
+    /// The features, the models' hashes and margins, and the reasons.
+    public var assessment: Assessment? {
+        var reader = ByteReader(evidence)
+        return try? reader.read(Assessment.self)
+    }
+
+    /// The run of card testing that the attempt belongs to.
+    public var run: CardTesting? {
+        var reader = ByteReader(evidence)
+        guard (try? reader.read(Assessment.self)) != nil else { return nil }
+        return try? reader.readOptional()
+    }
+
+    /// The decision in lines for an operator, without personal data.
+    public var explanation: [String] {
+        let verdict =
+            switch action {
+            case .allow: "allowed"
+            case .review: "placed in review"
+            case .block: "blocked"
+            }
+        var lines = [
+            "risk: \(verdict)" + (rule.map { " with \($0.id) (\($0.action.name))" } ?? "")
+                + ", level \(level.name)" + (score.map { ", score \($0)" } ?? "")
+        ]
+        if let run { lines.append("card testing: \(run)") }
+        if ringSize >= RingFinder.ringSizeMin {
+            lines.append("ring: at least \(ringSize) accounts share cards, devices or addresses")
+        }
+        if findings.contains(.testCard) { lines.append("the test card sets the level") }
+        if findings.contains(.challenged) {
+            lines.append("3-D Secure was requested")
+        } else if findings.contains(.challengeWanted), action != .block {
+            lines.append("a rule requests 3-D Secure, but the cardholder cannot be asked")
+        }
+        return lines + (assessment.map(explanation) ?? [])
+    }
+
+    private func explanation(of assessment: Assessment) -> [String] {
+        var lines: [String] = []
+        if let champion = assessment.champion {
+            let reasons = assessment.reasons.map {
+                "\($0.feature.name) \($0.weight > 0 ? "+" : "")\(Double($0.weight) / 1000)"
+            }
+            lines.append(
+                "model \(champion.model) scored \(champion.score): "
+                    + reasons.joined(separator: ", "))
+        } else if findings.contains(.featuresMissing) {
+            lines.append("features missing, as the leader was still reading them: decided by rules")
+        } else {
+            lines.append("no model installed: decided by rules")
+        }
+        let known = Feature.allCases.compactMap { feature in
+            assessment.features[feature].map { "\(feature.name)=\($0)" }
+        }
+        return lines + ["features: " + known.joined(separator: " ")]
+    }
+}

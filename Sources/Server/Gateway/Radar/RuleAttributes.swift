@@ -1,0 +1,163 @@
+public import Payments
+import Primitives
+import Risk
+public import Rules
+
+/// The attributes of rules: Radar's names where the meaning is Radar's, and every feature of the
+/// models under its own name.
+public struct RuleAttributes: Vocabulary, Sendable {
+    fileprivate struct Entry: Sendable {
+        let name: String
+        let kind: Attribute.Kind
+        let read: @Sendable (ScreenedPayment) -> RuleValue?
+    }
+
+    public init() {}
+
+    public func attribute(named name: String) -> Attribute? {
+        Self.places[name].map { Attribute(id: $0, kind: Self.entries[$0].kind) }
+    }
+
+    /// Of the amounts only one.
+    public var names: [String] {
+        Self.entries.map(\.name).filter { !$0.hasPrefix("amount_in_") || $0 == "amount_in_usd" }
+    }
+
+    fileprivate static let entries: [Entry] =
+        ofRisk + ofPayment + ofAddresses + ofFeatures + amounts
+    private static let places: [String: Int] = Dictionary(
+        entries.enumerated().map { ($1.name, $0) }, uniquingKeysWith: { first, _ in first })
+
+    private static let ofRisk: [Entry] = [
+        number("risk_score") { $0.decision.score.map { Int64($0) } },
+        text("risk_level", .word(RiskDecision.Level.allCases.map(\.name))) {
+            $0.decision.level.name
+        },
+        number("ring_size") { $0.decision.ringSize == 0 ? nil : Int64($0.decision.ringSize) },
+        flag("is_card_testing") { $0.decision.findings.contains(.cardTesting) },
+        flag("is_3d_secure") { $0.decision.findings.contains(.challenged) },
+    ]
+
+    private static let ofPayment: [Entry] = [
+        text("currency", .word(Currency.all.map(\.code))) { $0.amount.currency.code },
+        text("card_brand", .word(CardBrand.allCases.map(\.ruleWord))) {
+            $0.method.card.brand.ruleWord
+        },
+        text("card_funding", .word(["credit", "debit", "prepaid", "unknown"])) {
+            $0.method.card.funding.name
+        },
+        text("card_fingerprint", .identifier) { $0.method.card.fingerprint },
+        text("cardholder_name") { $0.method.billing.name },
+        text("charge_description") { $0.terms.description },
+        text("customer", .identifier) { $0.terms.details.customer?.description },
+        text("email") { $0.email },
+        text("email_domain") { $0.email?.split(separator: "@").last.map(String.init) },
+        text("ip_address") { $0.presence.screening?.payer.address },
+        text("radar_session", .identifier) { $0.presence.screening?.payer.device },
+        flag("has_cvc") { $0.method.card.hasVerificationCode },
+        flag("is_checkout") { $0.terms.details.session != nil },
+        flag("is_off_session") { $0.presence.isOffSession },
+    ]
+
+    private static let ofAddresses: [Entry] =
+        address("billing") { $0.method.billing } + address("shipping") { $0.terms.details.shipping }
+
+    private static let radarNames: [(String, Feature)] = [
+        ("total_charges_per_card_number_hourly", .cardPaymentsHour),
+        ("total_charges_per_card_number_daily", .cardPaymentsDay),
+        ("total_charges_per_customer_daily", .customerPaymentsDay),
+        ("total_charges_per_ip_address_hourly", .addressPaymentsHour),
+        ("declined_charges_per_card_number_daily", .cardDeclinesDay),
+        ("declined_charges_per_customer_daily", .customerDeclinesDay),
+        ("declined_charges_per_ip_address_hourly", .addressDeclinesHour),
+        ("card_count_for_customer_daily", .customerCardsDay),
+        ("card_count_for_ip_address_daily", .addressCardsDay),
+    ]
+
+    /// The feature `amount` has no currency, and would mislead.
+    private static let ofFeatures: [Entry] =
+        (radarNames + Feature.allCases.filter { $0 != .amount }.map { ($0.name, $0) })
+        .map { name, feature in number(name) { $0.features[feature] } }
+
+    /// Nothing is converted: the amount of a payment in another currency is missing.
+    private static let amounts: [Entry] = Currency.all.map { currency in
+        let factor = (min(currency.apiExponent, 3)..<3).reduce(Int64(1)) { power, _ in power * 10 }
+        return Entry(name: "amount_in_\(currency.code)", kind: .number) {
+            $0.amount.currency == currency
+                ? .number(thousandths: $0.amount.minorUnits.multipliedOrSaturated(by: factor)) : nil
+        }
+    }
+
+    private static func address(
+        _ name: String, _ read: @escaping @Sendable (ScreenedPayment) -> BillingDetails?
+    ) -> [Entry] {
+        [
+            text("\(name)_address_line1") { read($0)?.line1 },
+            text("\(name)_address_line2") { read($0)?.line2 },
+            text("\(name)_address_postal_code") { read($0)?.postalCode },
+            text("\(name)_address_city") { read($0)?.city },
+            text("\(name)_address_state") { read($0)?.state },
+            text("\(name)_address_country") { read($0)?.country },
+        ]
+    }
+
+    private static func number(
+        _ name: String, _ read: @escaping @Sendable (ScreenedPayment) -> Int64?
+    ) -> Entry {
+        Entry(name: name, kind: .number) { read($0).map { .number(thousandths: $0 * 1000) } }
+    }
+
+    private static func flag(
+        _ name: String, _ read: @escaping @Sendable (ScreenedPayment) -> Bool
+    ) -> Entry {
+        Entry(name: name, kind: .flag) { .flag(read($0)) }
+    }
+
+    private static func text(
+        _ name: String, _ kind: Attribute.Kind = .text,
+        _ read: @escaping @Sendable (ScreenedPayment) -> String?
+    ) -> Entry {
+        Entry(name: name, kind: kind) { read($0).flatMap { $0.isEmpty ? nil : .text($0) } }
+    }
+}
+
+/// A confirmation as rules see it: the same when it is decided, and when a rule is tested on it.
+public struct ScreenedPayment: RuleFacts {
+    let terms: PaymentTerms
+    let amount: Money
+    let method: PaymentMethodSnapshot
+    let presence: Presence
+    let features: FeatureVector
+    var decision: RiskDecision
+
+    fileprivate var email: String? { method.billing.email ?? terms.receiptEmail }
+
+    public func value(of attribute: Attribute) -> RuleValue? {
+        RuleAttributes.entries[attribute.id].read(self)
+    }
+
+    public func metadata(_ key: String) -> String? { terms.metadata.first { $0.key == key }?.value }
+}
+
+extension ScreenedPayment {
+    /// A past attempt with the features and the score that it had then.
+    public init(_ attempt: Attempt, of payment: Payment) {
+        let decision = attempt.presence.screening?.decision ?? RiskDecision()
+        self.init(
+            terms: payment.terms,
+            amount: Money(minorUnits: attempt.amount, currency: payment.terms.amount.currency),
+            method: attempt.method, presence: attempt.presence,
+            features: decision.assessment?.features ?? FeatureVector(), decision: decision)
+    }
+}
+
+extension CardBrand {
+    fileprivate var ruleWord: String {
+        switch self {
+        case .mastercard: "mc"
+        case .discover: "dscvr"
+        case .unionpay: "cup"
+        case .unknown, .visa, .amex, .diners, .jcb: name
+        }
+    }
+}

@@ -1,0 +1,150 @@
+import Payments
+import Primitives
+
+extension JSONWriter {
+    /// The members of the `outcome` of a charge.
+    ///
+    /// - Parameters:
+    ///   - type: and `message`, as the attempt's state alone has them.
+    mutating func outcome(
+        of attempt: Attempt, _ decline: Decline?, type: String, message: String,
+        _ expansion: Expansion?
+    ) {
+        let risk = attempt.presence.screening?.decision ?? RiskDecision()
+        var (type, message, reason) = (type, message, decline?.reason.declineCode)
+        switch risk.action {
+        case .block:
+            (type, reason) = ("blocked", risk.rule == nil ? "highest_risk_level" : "rule")
+            message =
+                risk.rule != nil
+                ? "One of your rules blocked this payment."
+                : risk.findings.contains(.cardTesting)
+                    ? "This payment was blocked as a part of card testing."
+                    : "This payment was blocked as too risky."
+        case .review where attempt.hold != nil:
+            (type, reason) = ("manual_review", risk.rule == nil ? "elevated_risk_level" : "rule")
+            message =
+                risk.rule == nil
+                ? "This payment has an elevated risk, and was placed in your review queue."
+                : "One of your rules placed this payment in your review queue."
+        case .allow where attempt.hold != nil && risk.rule?.action == .allow: reason = "rule"
+        case .allow, .review: break
+        }
+        member("reason", reason)
+        member("risk_level", risk.level.name)
+        if let score = risk.score { member("risk_score", Int64(score)) }
+        if let rule = risk.rule {
+            reference("rule", rule.id.description, expansion?["rule"]) { writer, _ in
+                writer.rule(rule)
+            }
+        }
+        member("seller_message", message)
+        member("type", type)
+    }
+
+    mutating func fraudDetails(_ attempt: Attempt, of payment: Payment) {
+        object("fraud_details") { writer in
+            if attempt.isBlocked, attempt.presence.screening?.decision?.rule == nil {
+                writer.member("stripe_report", "fraudulent")
+            }
+            guard attempt.number == payment.attempts.count - 1 else { return }
+            switch payment.terms.details.judgement.report {
+            case .safe?: writer.member("user_report", "safe")
+            case .fraudulent?: writer.member("user_report", "fraudulent")
+            case .withdrawn?, nil: break
+            }
+        }
+    }
+
+    mutating func radarOptions(_ attempt: Attempt) {
+        object("radar_options") { writer in
+            guard let device = attempt.presence.screening?.payer.device else { return }
+            writer.member("session", device)
+        }
+    }
+
+    /// The member `review` of a payment, or of one of its charges.
+    mutating func review(of payment: Payment, charge: Int? = nil, _ expansion: Expansion) {
+        guard let found = payment.review, found.attempt == charge ?? found.attempt else {
+            return null("review")
+        }
+        reference("review", payment.reviewID(found), expansion["review"]) {
+            $0.review(found, of: payment, $1)
+        }
+    }
+
+    /// The members of a `review`.
+    mutating func review(_ review: Review, of payment: Payment, _ expansion: Expansion) {
+        let attempt = payment.attempts[review.attempt]
+        member("id", payment.reviewID(review))
+        member("object", "review")
+        member("billing_zip", attempt.method.billing.postalCode)
+        reference("charge", payment.chargeID(attempt), expansion["charge"]) {
+            $0.charge(attempt, of: payment, $1)
+        }
+        member("closed_reason", review.closing?.rawValue)
+        member("created", review.opened.seconds)
+        member("ip_address", attempt.presence.screening?.payer.address)
+        null("ip_address_location")
+        member("livemode", payment.isLive)
+        member("open", review.closing == nil)
+        member("opened_reason", "rule")
+        reference("payment_intent", payment.id.description, expansion["payment_intent"]) {
+            $0.payment(payment, $1)
+        }
+        member("reason", review.closing?.rawValue ?? "rule")
+        null("session")
+    }
+
+    /// The members of a `radar.rule`.
+    mutating func rule(_ rule: StoredRule) {
+        member("id", rule.id.description)
+        member("object", "radar.rule")
+        member("action", rule.action.name)
+        member("predicate", rule.predicate)
+    }
+}
+
+extension Answer {
+    init(rules: [StoredRule]) {
+        self.init(list: rules, url: "/v1/radar/rules", hasMore: false) { $0.rule($1) }
+    }
+
+    /// The answer to a change that has led to `book`.
+    init(_ change: RuleChange, _ book: RuleBook) {
+        switch change {
+        case .add(let rule): self.init { $0.rule(book.twin(of: rule) ?? rule) }
+        case .remove(let id): self.init { $0.deleted(id.description, "radar.rule") }
+        case .replace: self.init(rules: book.rules)
+        }
+    }
+}
+
+extension Payment {
+    fileprivate func reviewID(_ review: Review) -> String {
+        PartID(payment: id, number: review.attempt).text(prefix: PartID.reviewPrefix)
+    }
+}
+
+extension PartID {
+    static let reviewPrefix = "prv_"
+}
+
+extension APIError {
+    static func noSuchReview(_ text: String) -> APIError {
+        .noSuch("review", text, param: "id", status: 404)
+    }
+
+    init(_ refusal: RuleRefusal) {
+        switch refusal {
+        case .noSuchRule:
+            self.init(
+                status: 404, kind: .invalidRequest, code: "resource_missing",
+                message: "No such rule.", param: "id")
+        case .rulesExhausted:
+            self = .invalid(
+                "You can have \(RuleBook.countMax) rules with \(RuleBook.byteCountMax) bytes "
+                    + "together. Remove one, or join several with `in`.")
+        }
+    }
+}
