@@ -12,9 +12,15 @@ final class BenchProcess: Sendable {
     private let rest = Mutex<[UInt8]>([])
     private let status: Mutex<Int32?> = Mutex(nil)
 
-    /// - Parameter program: a path; `arguments` begin with the program's name.
+    /// `POSIX_SPAWN_SETSID`, which glibc shows to GNU sources only.
+    private static let newSession: Int32 = 0x80
+
+    /// - Parameters:
+    ///   - program: a path; `arguments` begin with the program's name.
+    ///   - hasOwnSession: as each node of a demo has. Linux shares the processors between sessions
+    ///     first (`sched(7)`, autogroup), so rivals in one session would get less of them.
     init(
-        _ program: String, _ arguments: [String], log: String? = nil
+        _ program: String, _ arguments: [String], log: String? = nil, hasOwnSession: Bool = false
     ) throws(CommandFailure) {
         guard let toChild = Self.makePipe(), let fromChild = Self.makePipe() else {
             throw Self.failure(program, errno)
@@ -35,7 +41,8 @@ final class BenchProcess: Sendable {
         var signals = sigset_t()
         sigemptyset(&signals)
         posix_spawnattr_setsigmask(&attributes, &signals)
-        posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK))
+        posix_spawnattr_setflags(
+            &attributes, Int16(POSIX_SPAWN_SETSIGMASK | (hasOwnSession ? Self.newSession : 0)))
         var pid: pid_t = 0
         let code = withCStrings(arguments) { arguments in
             posix_spawn(&pid, program, &actions, &attributes, arguments, environ)
@@ -57,19 +64,24 @@ final class BenchProcess: Sendable {
     /// Starts another's program so that it ends with the calling thread, also when this process is
     /// killed; that takes util-linux's `setpriv`.
     ///
-    /// - Parameter user: the ids that it runs under, if not ours.
+    /// - Parameters:
+    ///   - user: the ids that it runs under, if not ours.
+    ///   - end: the signal that ends it then, SIGKILL or SIGQUIT.
     static func tied(
         _ program: String, _ arguments: [String], as user: (uid: uid_t, gid: gid_t)? = nil,
-        log: String
+        end: Int32 = SIGKILL, log: String
     ) throws(CommandFailure) -> BenchProcess {
         guard let setpriv = find("setpriv") else {
             guard user == nil else { throw failure("setpriv", ENOENT) }
-            return try BenchProcess(program, [program] + arguments, log: log)
+            return try BenchProcess(program, [program] + arguments, log: log, hasOwnSession: true)
         }
         let ids: [String] =
             user.map { ["--reuid", "\($0.uid)", "--regid", "\($0.gid)", "--clear-groups"] } ?? []
         return try BenchProcess(
-            setpriv, ["setpriv", "--pdeathsig", "KILL"] + ids + [program] + arguments, log: log)
+            setpriv,
+            ["setpriv", "--pdeathsig", end == SIGQUIT ? "QUIT" : "KILL"] + ids + [program]
+                + arguments, log: log,
+            hasOwnSession: true)
     }
 
     deinit {

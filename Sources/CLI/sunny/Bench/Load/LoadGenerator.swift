@@ -95,7 +95,10 @@ private final class Load: @unchecked Sendable {
     }
 
     /// A connection that could not be made counts as a failed request.
-    func refused() { result.fail() }
+    func refused() {
+        result.fail()
+        if result.firstFailure == nil { result.firstFailure = "no connection" }
+    }
 
     func start() {
         isRunning = true
@@ -117,6 +120,15 @@ private final class Load: @unchecked Sendable {
         if isExpected { result.record(now - due) } else { result.fail() }
         idle.append(connection)
         send(at: now)
+    }
+
+    /// Keeps the status line and the start of the body, as far as they are printable.
+    func noteFailure(_ answer: ByteBufferView) {
+        guard result.firstFailure == nil else { return }
+        let body: ByteBufferView = answer.drop { $0 != UInt8(ascii: "{") }
+        let bytes: [UInt8] = Array(answer.prefix { $0 != 13 }.prefix(60)) + [32] + body.prefix(200)
+        result.firstFailure = bytes.split { !(33...126).contains($0) }
+            .map { String(decoding: $0, as: UTF8.self) }.joined(separator: " ")
     }
 
     func broke(_ connection: LoadConnection, wasBusy: Bool) {
@@ -256,7 +268,14 @@ private final class LoadConnection: ChannelInboundHandler, @unchecked Sendable {
         received.writeImmutableBuffer(unwrapInboundIn(data))
         guard let due else { return }
         outgoing.clear()
+        let start: Int = received.readerIndex
         let isExpected: Bool? = client.readAnswer(from: &received, reply: &outgoing)
+        if isExpected == false {
+            let end: Int = received.readerIndex
+            received.moveReaderIndex(to: start)
+            load.noteFailure(received.readableBytesView)
+            received.moveReaderIndex(to: end)
+        }
         if outgoing.readableBytes > 0 {
             context.writeAndFlush(wrapOutboundOut(outgoing), promise: nil)
         }

@@ -6,6 +6,8 @@ struct LoadResult: Sendable {
     /// Requests that got the expected answer.
     private(set) var doneCount: Int = 0
     private(set) var failureCount: Int = 0
+    /// The first answer that was not the expected one, for a person.
+    var firstFailure: String?
     var seconds: Double = 0
     /// In microseconds, to three significant digits.
     private var latencies: Histogram<UInt64> = Histogram(highestTrackableValue: Self.latencyMax)

@@ -36,9 +36,14 @@ extension PaymentsBench {
         let cluster: SunnyCluster = gateway.cluster
         let subject: Subject = try steady(gateway)
         var (whole, dead): ([LoadResult], [LoadResult]) = ([], [])
+        var gaps: [Double] = []
         for round in rounds {
             whole.append(turn(subject, round).result)
             cluster.kill(cluster.acquirerIDs[0])
+            // Payments that still go to the dead one are not the others'; they get their own row.
+            let gap: LoadResult = LoadGenerator.run(subject.traffic, for: .seconds(1))
+            gaps.append(Double(gap.failureCount) / Double(gap.failureCount + gap.doneCount) * 100)
+            ProcessUse(cluster.pids).waitUntilQuiet()
             dead.append(turn(subject, "one acquirer dead, \(round)").result)
             try cluster.startAcquirer(0)
             try cluster.waitForLinks()
@@ -46,6 +51,7 @@ extension PaymentsBench {
         report.add(
             "acquirer", .latency("p99 at \(Self.rate(of: subject)), one acquirer dead", dead),
             beside: .latency("none dead", whole), goal: .most(1.05))
+        report.add("acquirer.failed", Figure("  failed in the second after its death", "%", gaps))
     }
 
     func measureBadInput() throws {

@@ -10,10 +10,10 @@ extension PaymentsBench {
     func measureRamp() throws {
         for size in options.nodes.values.sorted() {
             let subject: Subject = try subject(try gateway(nodeCount: size))
-            try ramp(subject, named: "payments, \(subject.name)", peak: try warm(subject))
+            ramp(subject, named: "payments, \(subject.name)", peak: try warm(subject))
         }
         guard let etcd = try etcdSubjects()?.gateway else { return }
-        try ramp(etcd, named: "puts, \(etcd.name)", peak: try warm(etcd))
+        ramp(etcd, named: "puts, \(etcd.name)", peak: try warm(etcd))
     }
 
     func measureMix() throws {
@@ -21,14 +21,14 @@ extension PaymentsBench {
         for size in options.nodes.values.sorted() {
             let subject: Subject = try subject(try gateway(nodeCount: size), options.mix)
             try warm(subject)
-            let results: [LoadResult] = rounds.map { turn(subject, $0).result }
-            let peak: Figure = .rate("requests of the mix, \(subject.name)", results)
+            let closed: LoadResult = turn(subject, "closed loop").result
+            let peak: Figure = .rate("requests of the mix, \(subject.name), one round", [closed])
             report.add("mix.nodes_\(size)", peak)
-            try ramp(subject, named: "mix, \(subject.name)", peak: peak.median)
+            ramp(subject, named: "mix, \(subject.name)", peak: peak.median)
         }
     }
 
-    private func ramp(_ subject: Subject, named name: String, peak: Double) throws {
+    private func ramp(_ subject: Subject, named name: String, peak: Double) {
         let rates: [Double] =
             options.rates?.values.sorted().map(Double.init)
             ?? Self.rampShares.map { max(1, ($0 * peak).rounded()) }
@@ -72,7 +72,8 @@ extension PaymentsBench {
         let process: BenchProcess = try cleanup.uninterrupted {
             let secure: [String] = server == nil ? [] : ["--credentials", folder + "/server"]
             let process: BenchProcess = try BenchProcess(
-                "/proc/self/exe", ["sunny", "bench", "echo"] + secure, log: folder + "/echo.log")
+                "/proc/self/exe", ["sunny", "bench", "echo"] + secure, log: folder + "/echo.log",
+                hasOwnSession: true)
             cleanup.add { process.kill() }
             return process
         }

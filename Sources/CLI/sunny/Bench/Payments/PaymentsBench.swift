@@ -146,7 +146,7 @@ final class PaymentsBench {
         return try SunnyCluster(
             options.binary.map(Files.absolute) ?? "/proc/self/exe", nodeCount: nodeCount,
             shardCount: shardCount, usesHsm: report.setup.vault != "software",
-            in: "\(folder)/cluster-\(clusterCount)", cleanup)
+            in: "\(folder)/cluster-\(clusterCount)", keepsFiles: options.place.dir != nil, cleanup)
     }
 
     /// The shared cluster of this size, warm.
@@ -234,7 +234,9 @@ final class PaymentsBench {
             subject.traffic, for: .seconds(min(1, options.seconds)))
         guard result.doneCount > 0 else {
             throw CommandFailure(
-                .unavailable, "no request to \(subject.name) got the expected answer",
+                .unavailable,
+                "no request to \(subject.name) got the expected answer"
+                    + (result.firstFailure.map { " (\($0))" } ?? ""),
                 remedy: "run with --dir, which keeps the logs")
         }
         ProcessUse(subject.pids()).waitUntilQuiet()
@@ -254,6 +256,7 @@ final class PaymentsBench {
                 + "p50 \(BenchReport.number(result.milliseconds(at: 50))) ms, "
                 + "p99 \(BenchReport.number(result.milliseconds(at: 99))) ms"
                 + (result.failureCount > 0 ? ", \(result.failureCount) failed" : ""))
+        if let failure = result.firstFailure { tell("the first failure: \(failure)") }
         return Turn(
             result: result, seconds: zip(use.seconds, before).map { $0 - $1 },
             generatorSeconds: own)

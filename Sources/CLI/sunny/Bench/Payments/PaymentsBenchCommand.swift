@@ -127,8 +127,12 @@ struct PaymentsBenchCommand: ParsableCommand {
             )
         }
         // Before the measurements, which a wrong path would waste.
+        let isPlotNew: Bool = !Files.exists(plot)
         let plotFile: Int32? = parts.contains(.ramp) || parts.contains(.mix) ? try openPlot() : nil
         try BenchCleanup.around { cleanup in
+            if plotFile != nil, isPlotNew {
+                cleanup.add { if Files.read(plot)?.isEmpty == true { unlink(plot) } }
+            }
             var report: BenchReport = try PaymentsBench(self, cleanup).run()
             if let plotFile {
                 _ = ftruncate(plotFile, 0)

@@ -62,19 +62,34 @@ final class PostgresPair {
 
     deinit {
         for server in servers { server.kill(by: SIGQUIT) }
+        // Gigabytes, whose writing would disturb later loads. The log stays.
+        Files.remove(folder)
     }
 
-    /// Transactions a second, without the time of connecting.
+    /// Transactions a second, after the seconds in which pgbench connects and prepares its
+    /// statements, client by client: they would spoil a short run.
     func transactions(clientCount: Int, seconds: Double) throws -> Double {
-        let time: String = "\(Int(seconds.rounded(.up)))"
-        let output: String = try run(
+        let start: Int = (clientCount + 31) / 32
+        let time: Int = start + Int(seconds.rounded(.up))
+        let offset: Int = Files.read(log)?.count ?? 0
+        try run(
             "pgbench",
-            client + ["-n", "-M", "prepared", "-c", "\(clientCount)", "-T", time, "postgres"])
-        let line: Substring? = output.split(separator: "\n").last { $0.hasPrefix("tps = ") }
-        guard let rate = line.flatMap({ Double($0.dropFirst(6).prefix { $0 != " " }) }) else {
-            throw failure("pgbench")
-        }
-        return rate
+            client + ["-n", "-M", "prepared", "-c", "\(clientCount)", "-T", "\(time)", "-P", "1"]
+                + ["postgres"])
+        // Lines such as `progress: 2.0 s, 1232.9 tps, lat …`.
+        let all: [(end: Double, rate: Double)] =
+            String(decoding: Files.read(log)?.dropFirst(offset) ?? [], as: UTF8.self)
+            .split(separator: "\n").compactMap { line in
+                let words: [Substring] = line.split(separator: " ")
+                guard words.count > 3, words[0] == "progress:", let end = Double(words[1]),
+                    let rate = Double(words[3])
+                else { return nil }
+                return (end, rate)
+            }
+        // pgbench may end just before its last line.
+        guard let last = all.last else { throw failure("pgbench") }
+        let rates: [Double] = all.filter { $0.end > Double(start) + 0.5 }.map(\.rate)
+        return rates.isEmpty ? last.rate : rates.reduce(0, +) / Double(rates.count)
     }
 
     /// The port only names a socket's file.
@@ -89,7 +104,7 @@ final class PostgresPair {
     private func start(_ name: String, _ arguments: [String], end: Int32) throws -> BenchProcess {
         try cleanup.uninterrupted {
             let process: BenchProcess = try BenchProcess.tied(
-                "\(programs)/\(name)", arguments, as: user, log: log)
+                "\(programs)/\(name)", arguments, as: user, end: end, log: log)
             cleanup.add { process.kill(by: end) }
             return process
         }

@@ -32,6 +32,7 @@ final class SunnyCluster {
 
     let folder: DemoFolder
     private let program: String
+    private let keepsFiles: Bool
     private let cleanup: BenchCleanup
     private var launcher: DemoLauncher
     private var settings: DemoSettings
@@ -45,11 +46,12 @@ final class SunnyCluster {
     /// Starts everything, and returns when payments are taken.
     init(
         _ program: String, nodeCount: Int, shardCount: Int?, usesHsm: Bool, in path: String,
-        _ cleanup: BenchCleanup
+        keepsFiles: Bool, _ cleanup: BenchCleanup
     ) throws {
         let folder: DemoFolder = DemoFolder(path: path)
         self.folder = folder
         self.program = program
+        self.keepsFiles = keepsFiles
         self.cleanup = cleanup
         launcher = DemoLauncher(folder: folder, isSupervised: true, shardCount: shardCount)
         settings = try DemoSettings.make(
@@ -80,7 +82,10 @@ final class SunnyCluster {
         try waitForLinks()
     }
 
-    deinit { running.killAll() }
+    deinit {
+        running.killAll()
+        if !keepsFiles { Files.remove(folder.path) }
+    }
 
     // MARK: Processes
 
