@@ -65,9 +65,9 @@ final class PaymentsBench {
     }
 
     func run() -> BenchReport {
-        if _isDebugAssertConfiguration() {
-            report.notes.append("This is a debug build: its generator and its echo are slow.")
-        }
+        #if DEBUG
+        report.notes.append("This is a debug build: its generator and its echo are slow.")
+        #endif
         for part in options.parts {
             self.part = part.rawValue
             stopServers(unusedBy: part)
