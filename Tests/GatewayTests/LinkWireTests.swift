@@ -111,6 +111,16 @@ import Testing
 
     // MARK: Tests
 
+    @Test("a status has the kinds that their breakers reject, in bits that were unused")
+    func shutKinds() throws {
+        let status = LinkStatus(
+            name: "a", isLive: false, session: .up, breaker: .closed, mayAdmit: true,
+            standing: .open, epoch: 0, inFlightCount: 0, shutKinds: [.hold, .recurring])
+        #expect(status.encoded == [1, 97, 0, 1, 0, 0b10101, 0, 0, 0])
+        var reader = ByteReader(status.encoded)
+        #expect(try reader.read(LinkStatus.self) == status)
+    }
+
     @Test("the bytes of version 1 stay as they are")
     func golden() throws {
         let lines =

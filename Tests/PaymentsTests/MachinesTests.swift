@@ -114,52 +114,35 @@ struct SetupIntentTests {
 struct RetryPolicyTests {
     private let now = Fixture.start
 
-    private func verdict(
-        _ code: String, _ brand: CardBrand = .visa, advice: String? = nil, tries: [Int64] = [],
-        amount: Int64 = 100
-    ) -> RetryVerdict {
-        RetryPolicy.verdict(
-            on: Decline(responseCode: code), brand: brand,
-            advice: advice.flatMap { AdviceCode(code: $0) }, amount: amount,
-            history: tries.map {
-                PastAttempt(at: now.advanced(byMilliseconds: -$0 * 3_600_000), amount: 100)
-            }, at: now)
+    private func allows(
+        _ brand: CardBrand = .visa, hoursAgo: [Int64], code: String = "51", amount: Int64 = 100
+    ) -> Bool {
+        let declines = hoursAgo.map {
+            PastDecline(
+                at: now.advanced(byMilliseconds: -$0 * 3_600_000), amount: 100, responseCode: code)
+        }
+        return RetryPolicy.allowsAttempt(brand, amount: amount, after: declines, at: now)
     }
 
-    @Test("are forbidden for ever by the issuer, whatever else is said")
+    @Test("are forbidden by the issuer, or until the data are corrected")
     func never() {
         for code in ["04", "14", "41", "43", "R0", "R1", "R3"] {
-            #expect(verdict(code, advice: "02") == .forbidden(.issuer))
+            #expect(!RetryPolicy.allowsRetry(after: code))
+            #expect(!allows(hoursAgo: [100], code: code))
         }
-        #expect(verdict("51", .mastercard, advice: "03") == .forbidden(.issuer))
-        #expect(verdict("51", .mastercard, advice: "21") == .forbidden(.issuer))
-    }
-
-    @Test("wait as long as the scheme says")
-    func waiting() {
-        let day = now.advanced(byMilliseconds: 86_400_000)
-        #expect(verdict("51") == .allowed(notBefore: day))
-        #expect(verdict("51", .mastercard, advice: "25") == .allowed(notBefore: day))
-        #expect(
-            verdict("05", .mastercard, advice: "30")
-                == .allowed(notBefore: now.advanced(byMilliseconds: 240 * 3_600_000)))
-        #expect(verdict("54") == .needsChange)
-        #expect(verdict("05", advice: "01") == .needsChange)
-        #expect(verdict("05") == .forbidden(.noAdvice))
+        #expect(!RetryPolicy.allowsRetry(after: "54") && allows(hoursAgo: [1], code: "54"))
+        #expect(RetryPolicy.allowsRetry(after: "91") && RetryPolicy.allowsRetry(after: "05"))
     }
 
     @Test("end at the scheme's limits, within their windows")
     func limits() {
         let twenty = [Int64](repeating: 24, count: 20)
-        #expect(verdict("51", tries: twenty) == .forbidden(.schemeLimit))
-        #expect(verdict("51", tries: Array(twenty.dropLast())) != .forbidden(.schemeLimit))
-        #expect(
-            verdict("51", tries: twenty.map { $0 + 30 * 24 }) != .forbidden(.schemeLimit))
+        #expect(!allows(hoursAgo: twenty))
+        #expect(allows(hoursAgo: Array(twenty.dropLast())))
+        #expect(allows(hoursAgo: twenty.map { $0 + 30 * 24 }))
         let ten = [Int64](repeating: 1, count: 10)
-        #expect(verdict("51", .mastercard, tries: ten) == .forbidden(.schemeLimit))
-        #expect(
-            verdict("51", .mastercard, tries: ten, amount: 99) != .forbidden(.schemeLimit))
-        let thirtyFive = [Int64](repeating: 48, count: 35)
-        #expect(verdict("51", .mastercard, tries: thirtyFive) == .forbidden(.schemeLimit))
+        #expect(!allows(.mastercard, hoursAgo: ten))
+        #expect(allows(.mastercard, hoursAgo: ten, amount: 99))
+        #expect(!allows(.mastercard, hoursAgo: [Int64](repeating: 48, count: 35)))
     }
 }

@@ -2,26 +2,24 @@ import Primitives
 import Resilience
 import Testing
 
-private let keys = ["eur", "usd", "jpy"].map {
-    LinkKey(acquirer: "north", region: "eu", method: "card", currency: $0)!
-}
+private typealias Family = BreakerFamily<String>
+
+private let keys = ["sale", "hold", "recurring"]
 
 @Suite("The breakers of an acquirer")
 struct BreakerFamilyTests {
     private let now = MonotonicInstant(milliseconds: 0)
 
-    private func family(childCountMax: Int = 2) throws -> BreakerFamily {
-        try #require(
-            BreakerFamily(
-                parent: try BreakerPolicy(
-                    window: .calls(10), callCountMin: 10, openDurationMin: .seconds(9)),
-                child: try BreakerPolicy(window: .calls(2), callCountMin: 2, probeCountMax: 1),
-                childCountMax: childCountMax, at: now))
+    private func family() throws -> Family {
+        Family(
+            parent: try BreakerPolicy(
+                window: .calls(10), callCountMin: 10, openDurationMin: .seconds(9)),
+            child: try BreakerPolicy(window: .calls(2), callCountMin: 2, probeCountMax: 1), at: now)
     }
 
     private func call(
-        _ family: inout BreakerFamily, _ key: LinkKey, _ outcome: CallOutcome
-    ) -> [BreakerFamily.Move] {
+        _ family: inout Family, _ key: String?, _ outcome: CallOutcome
+    ) -> [Family.Move] {
         switch family.admit(key, at: now, chance: 0).admission {
         case .allowed(let permit): family.record(permit, outcome, at: now, chance: .max)
         case .rejected: []
@@ -42,10 +40,9 @@ struct BreakerFamilyTests {
             return
         }
         #expect(family.parent.stateName == .closed)
-        // The third combination has no breaker of its own; the parent sees its calls all the same.
-        for _ in 0..<3 { #expect(call(&family, keys[2], .unknown) == []) }
-        #expect(family.child(keys[2]) == nil)
-        let moves = call(&family, keys[2], .success)
+        // The parent sees calls without a key too.
+        for _ in 0..<3 { #expect(call(&family, nil, .unknown) == []) }
+        let moves = call(&family, nil, .success)
         #expect(moves.map(\.key) == [nil])
         #expect(moves.map(\.transition.cause) == [.tripped(.failureRate(percent: 50))])
         guard
@@ -61,24 +58,25 @@ struct BreakerFamilyTests {
     func placeGivenBack() throws {
         var family = try family()
         for _ in 0..<2 { _ = call(&family, keys[0], .failure) }
-        let order = CircuitBreaker.Order(.open, by: day)
-        #expect(family.hold(order, nil, at: now)?.transition.to == .forcedOpen)
-        #expect(family.hold(order, keys[1], at: now) == nil, "no such child")
+        for _ in 0..<8 { _ = call(&family, nil, .failure) }
         let later = MonotonicInstant(milliseconds: 1000)
         let (admission, moves) = family.admit(keys[0], at: later, chance: 0)
-        #expect(admission == .rejected(.forcedOpen(retryAfter: nil), byParent: true))
+        guard case .rejected(.open, byParent: true) = admission else {
+            Issue.record("an open parent admits")
+            return
+        }
         #expect(moves.map(\.transition.to) == [.halfOpen])
         #expect(family.child(keys[0])?.probeCount(at: later) == 0)
         #expect(family.child(keys[0])?.nextInstant == nil)
-        #expect(family.release(nil, by: night, at: later)?.key == nil)
-        guard case .allowed(let permit) = family.admit(keys[0], at: later, chance: 0).admission
+        let end = MonotonicInstant(milliseconds: 61_000)
+        guard case .allowed(let permit) = family.admit(keys[0], at: end, chance: 0).admission
         else {
             Issue.record("a probe is rejected")
             return
         }
         #expect(permit.isProbe)
-        family.cancel(permit, at: later)
-        #expect(family.child(keys[0])?.probeCount(at: later) == 0)
+        family.cancel(permit, at: end)
+        #expect(family.child(keys[0])?.probeCount(at: end) == 0)
     }
 
     @Test("does what two models one above the other do, in 50,000 strings of events")
@@ -86,11 +84,10 @@ struct BreakerFamilyTests {
         runStrings("breaker family", count: 50_000, firstSeed: 9_000_000) { seed, random in
             let (above, below) = (try randomPolicy(&random), try randomPolicy(&random))
             var time: Int64 = 0
-            var family = BreakerFamily(
-                parent: above, child: below, at: MonotonicInstant(nanoseconds: 0))!
+            var family = Family(parent: above, child: below, at: MonotonicInstant(nanoseconds: 0))
             var parent = NaiveBreaker(policy: above, at: 0)
-            var children: [LinkKey: NaiveBreaker] = [:]
-            var open: [(permit: BreakerFamily.Permit, key: LinkKey, child: Int, parent: Int)] = []
+            var children: [String: NaiveBreaker] = [:]
+            var open: [(permit: Family.Permit, key: String, child: Int, parent: Int)] = []
             let count = Int.random(in: 20...60, using: &random)
             for event in 0..<count {
                 time += Int64.random(in: 0...8_000_000, using: &random)

@@ -91,8 +91,8 @@ extension Redirect: BinaryCodable {
 
 extension Presence: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        // Bit 1 says that the redirect follows at the end: the first form has none. Bit 2 says so of
-        // the screening.
+        // Bit 1 says that the redirect follows at the end: the first form has none. Bit 2 says so
+        // of the screening.
         let more: UInt8 = (redirect == nil ? 0 : 2) | (screening == nil ? 0 : 4)
         writer.write((isOffSession ? 1 : 0) | more)
         writer.write(declinesOnAction)
@@ -296,8 +296,10 @@ extension Attempt: BinaryCodable {
         writer.writeSigned(amount)
         writer.write(method)
         // The default scale is not written: older forms have none.
-        writer.write(capture.rawValue | (scale == .same ? 0 : Self.scaleFlag))
+        let routeFlag: UInt8 = start.route == nil ? 0 : Self.routeFlag
+        writer.write(capture.rawValue | (scale == .same ? 0 : Self.scaleFlag) | routeFlag)
         if scale != .same { writer.write(scale) }
+        if let route = start.route { writer.write(route) }
         writer.write(presence)
         writer.write(created)
         writer.write(state)
@@ -305,6 +307,8 @@ extension Attempt: BinaryCodable {
 
     /// Flag in the byte of the capture method: a scale follows.
     private static let scaleFlag: UInt8 = 0x80
+    /// The same for a route.
+    private static let routeFlag: UInt8 = 0x40
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let number = try reader.readIndex()
@@ -313,15 +317,18 @@ extension Attempt: BinaryCodable {
         let method = try reader.read(PaymentMethodSnapshot.self)
         let captureStart = reader.offset
         let flags = try reader.readByte()
-        guard let capture = CaptureMethod(rawValue: flags & ~Self.scaleFlag) else {
+        guard let capture = CaptureMethod(rawValue: flags & ~(Self.scaleFlag | Self.routeFlag))
+        else {
             throw .invalid(what: "enumeration", offset: captureStart)
         }
         var scale = AcquirerScale.same
         if flags & Self.scaleFlag != 0 { scale = try reader.readOtherScale() }
+        var route: Route?
+        if flags & Self.routeFlag != 0 { route = try reader.read(Route.self) }
         let presence = try reader.read(Presence.self)
         let start = AttemptStarted(
             number: number, trace: trace, method: method, presence: presence,
-            at: try reader.read(), scale: scale)
+            at: try reader.read(), scale: scale, route: route)
         self.init(start, amount: amount, capture: capture, state: try reader.read())
     }
 }

@@ -59,7 +59,7 @@ extension AttemptStarted {
     fileprivate var erased: AttemptStarted {
         AttemptStarted(
             number: number, trace: trace, method: method.erased, presence: presence.erased, at: at,
-            scale: scale)
+            scale: scale, route: route)
     }
 }
 

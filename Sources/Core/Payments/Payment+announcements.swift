@@ -8,6 +8,7 @@
 //   approved, held                 charge.succeeded, payment_intent.amount_capturable_updated
 //   hold raised                    charge.updated, payment_intent.amount_capturable_updated
 //   failed, or reversed            charge.failed, payment_intent.payment_failed
+//   the same, with a fallback      charge.failed
 //   captured                       charge.captured, and one of payment_intent.succeeded and
 //                                  payment_intent.amount_capturable_updated
 //   rest of the hold released      payment_intent.succeeded
@@ -60,7 +61,7 @@ extension Payment {
         case .declined(.authorization(let number), _, _), .notSent(.authorization(let number), _):
             // The cardholder is asked instead.
             if case .actionRequired? = next { return [] }
-            return failure(of: number)
+            return failure(of: number, next: next)
         case .captured(let capture):
             let isOver = if case .succeeded = status { true } else { false }
             return [
@@ -84,7 +85,7 @@ extension Payment {
             .refundUpdated(let number, _):
             return end(ofRefund: number)
         case .effectAcknowledged(let number, _, _), .effectRefused(let number, _, _):
-            return announcements(ofEffect: number, before: before)
+            return announcements(ofEffect: number, before: before, next: next)
         case .disputeOpened(let dispute, _):
             return [Announcement(.disputeCreated, dispute.number)]
                 + (dispute.status.holdsMoney ? [Announcement(.fundsWithdrawn, dispute.number)] : [])
@@ -103,8 +104,12 @@ extension Payment {
         }
     }
 
-    private func failure(of attempt: Int) -> [Announcement] {
-        [Announcement(.chargeFailed, attempt), Announcement(.paymentFailed)]
+    private func failure(of attempt: Int, next: PaymentEvent? = nil) -> [Announcement] {
+        // The payment has not failed while another acquirer is asked.
+        if case .attemptStarted(let start)? = next, start.isFallback {
+            return [Announcement(.chargeFailed, attempt)]
+        }
+        return [Announcement(.chargeFailed, attempt), Announcement(.paymentFailed)]
     }
 
     private func end(ofRefund number: Int) -> [Announcement] {
@@ -115,14 +120,16 @@ extension Payment {
         ]
     }
 
-    private func announcements(ofEffect number: Int, before: PaymentStatus?) -> [Announcement] {
+    private func announcements(
+        ofEffect number: Int, before: PaymentStatus?, next: PaymentEvent?
+    ) -> [Announcement] {
         switch effects[number].kind {
         case .reversal(.authorization(let attempt)):
             // The reversal of an unknown outcome ends the attempt; others change nothing.
             guard case .processing(attempt)? = before,
                 case .requiresPaymentMethod = status
             else { return [] }
-            return failure(of: attempt)
+            return failure(of: attempt, next: next)
         case .reversal(.increment), .partialReversal: return []
         case .capture(let attempt, _, _): return [Announcement(.chargeUpdated, attempt)]
         case .refund(let refund): return end(ofRefund: refund)

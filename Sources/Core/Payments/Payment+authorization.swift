@@ -131,7 +131,7 @@ extension Payment {
         }
     }
 
-    private func start(
+    func start(
         _ method: PaymentMethodSnapshot, _ presence: Presence, _ link: String,
         _ context: DecisionContext, _ traces: inout TraceAllocator
     ) -> Result<PaymentEvent, Refusal> {
@@ -147,7 +147,8 @@ extension Payment {
             .attemptStarted(
                 AttemptStarted(
                     number: attempts.count, trace: traces.allocate(link: link, at: context.now),
-                    method: method, presence: presence, at: context.now, scale: scale)))
+                    method: method, presence: presence, at: context.now, scale: scale,
+                    route: context.route)))
     }
 
     private func challenge(

@@ -66,6 +66,7 @@ public import Primitives
 //  any                    dispute's metadata         disputeUpdated           unchanged
 //  any                    late approval              lateApproval             unchanged
 //
+// A fallback starts an attempt in the entry that ends the last (`Payment+fallback.swift`).
 // An acquirer's files add `cleared` events (`Payment+clearing.swift`).
 //
 // Every other pair is a `Refusal`, or has no event, and nothing changes. `StateTableTests` holds

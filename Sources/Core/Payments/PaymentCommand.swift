@@ -164,6 +164,8 @@ public struct DecisionContext: Sendable {
     public let now: Timestamp
     /// The link for a new attempt; nil when no link can take one.
     public let link: String?
+    /// The reasons for that link.
+    public let route: Route?
     public let fees: FeeSchedule
     /// The options that this link grants to holds.
     public let offer: HoldOptions
@@ -178,8 +180,9 @@ public struct DecisionContext: Sendable {
     public init(
         now: Timestamp, link: String?, fees: FeeSchedule, offer: HoldOptions = .none,
         refundMaximum: Int64? = nil, currencies: AcquirerCurrencies = .standard,
-        allowsSecondForms: Bool = true
+        allowsSecondForms: Bool = true, route: Route? = nil
     ) {
+        self.route = route
         self.currencies = currencies
         self.allowsSecondForms = allowsSecondForms
         self.now = now

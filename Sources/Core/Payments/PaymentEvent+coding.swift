@@ -6,6 +6,11 @@ extension PaymentEvent: BinaryCodable {
         case .created(let facts):
             writer.write(UInt8(0))
             writer.write(facts)
+        case .attemptStarted(let start) where start.route != nil:
+            writer.write(UInt8(28))
+            writer.write(start.scale)
+            if let route = start.route { writer.write(route) }
+            writer.write(start)
         case .attemptStarted(let start) where start.scale == .same:
             writer.write(UInt8(1))
             writer.write(start)
@@ -180,13 +185,17 @@ extension PaymentEvent: BinaryCodable {
             self = .refundUpdated(number: try reader.readIndex(), try reader.readMetadata())
         case 26: self = .disputeUpdated(number: try reader.readIndex(), try reader.readMetadata())
         case 27: self = .cleared(try reader.read())
+        case 28:
+            let scale: AcquirerScale = try reader.read()
+            let route: Route = try reader.read()
+            self = .attemptStarted(try AttemptStarted(from: &reader, scale: scale, route: route))
         default: throw .invalid(what: "payment event", offset: start)
         }
     }
 }
 
 extension AttemptStarted: BinaryCodable {
-    /// Everything but the scale.
+    /// Everything but the scale and the route.
     public func encode(to writer: inout ByteWriter) {
         writer.writeIndex(number)
         writer.write(trace)
@@ -200,11 +209,11 @@ extension AttemptStarted: BinaryCodable {
     }
 
     fileprivate convenience init(
-        from reader: inout ByteReader, scale: AcquirerScale
+        from reader: inout ByteReader, scale: AcquirerScale, route: Route? = nil
     ) throws(DecodingError) {
         self.init(
             number: try reader.readIndex(), trace: try reader.read(), method: try reader.read(),
-            presence: try reader.read(), at: try reader.read(), scale: scale)
+            presence: try reader.read(), at: try reader.read(), scale: scale, route: route)
     }
 }
 

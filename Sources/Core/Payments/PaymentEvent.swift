@@ -74,10 +74,13 @@ public final class AttemptStarted: Hashable, Sendable {
     public let at: Timestamp
     /// The units of the attempt's messages, and of all later ones.
     public let scale: AcquirerScale
+    /// Nil where there was nothing to decide.
+    public let route: Route?
 
     public init(
         number: Int, trace: AcquirerTrace, method: PaymentMethodSnapshot,
-        presence: Presence = Presence(), at: Timestamp, scale: AcquirerScale = .same
+        presence: Presence = Presence(), at: Timestamp, scale: AcquirerScale = .same,
+        route: Route? = nil
     ) {
         self.number = number
         self.trace = trace
@@ -85,13 +88,14 @@ public final class AttemptStarted: Hashable, Sendable {
         self.presence = presence
         self.at = at
         self.scale = scale
+        self.route = route
     }
 
     public static func == (left: AttemptStarted, right: AttemptStarted) -> Bool {
         left === right
             || (left.number == right.number && left.trace == right.trace
                 && left.method == right.method && left.presence == right.presence
-                && left.at == right.at && left.scale == right.scale)
+                && left.at == right.at && left.scale == right.scale && left.route == right.route)
     }
 
     public func hash(into hasher: inout Hasher) {

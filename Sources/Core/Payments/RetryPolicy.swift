@@ -1,37 +1,6 @@
 public import Primitives
 
-// Decides whether and when a declined payment may be retried, by the schemes' rules: breaking them
-// costs fees.
-
-/// A scheme's advice on retries besides the response code (Mastercard's merchant advice code, DE
-/// 48.84).
-public enum AdviceCode: Hashable, Sendable {
-    /// 03 and 21: never retry with this card.
-    case doNotRetry
-    /// 02: the same request may succeed later.
-    case tryLater
-    /// 01: not before the card's data were updated.
-    case updateCard
-    /// 24 to 30: not before so many hours.
-    case retryAfter(hours: Int)
-
-    /// Reads the two digits; nil for a code without advice on retries.
-    public init?(code: some StringProtocol) {
-        switch code {
-        case "03", "21": self = .doNotRetry
-        case "02": self = .tryLater
-        case "01": self = .updateCard
-        case "24": self = .retryAfter(hours: 1)
-        case "25": self = .retryAfter(hours: 24)
-        case "26": self = .retryAfter(hours: 48)
-        case "27": self = .retryAfter(hours: 96)
-        case "28": self = .retryAfter(hours: 144)
-        case "29": self = .retryAfter(hours: 192)
-        case "30": self = .retryAfter(hours: 240)
-        default: return nil
-        }
-    }
-}
+// The schemes' rules for retries of a declined payment: breaking them costs fees.
 
 /// Visa's classes of declines (Core Rules, table 7-2).
 public enum DeclineCategory: UInt8, Hashable, Sendable {
@@ -59,31 +28,16 @@ public enum DeclineCategory: UInt8, Hashable, Sendable {
     }
 }
 
-/// An earlier attempt with the same card and merchant.
-public struct PastAttempt: Hashable, Sendable {
+/// An earlier decline of the same card at the same merchant.
+public struct PastDecline: Hashable, Sendable {
     public let at: Timestamp
     public let amount: Int64
+    public let category: DeclineCategory
 
-    public init(at: Timestamp, amount: Int64) {
+    public init(at: Timestamp, amount: Int64, responseCode: String) {
         self.at = at
         self.amount = amount
-    }
-}
-
-public enum RetryVerdict: Hashable, Sendable {
-    /// The same request may be sent again, not before this moment.
-    case allowed(notBefore: Timestamp)
-    /// Not before the caller changed something: other card data, or an authentication.
-    case needsChange
-    case forbidden(Cause)
-
-    public enum Cause: UInt8, Hashable, Sendable {
-        /// The issuer or the scheme forbids it.
-        case issuer = 0
-        /// The scheme's limit is reached.
-        case schemeLimit
-        /// There is no sign that a retry would help.
-        case noAdvice
+        category = DeclineCategory(responseCode: responseCode)
     }
 }
 
@@ -93,52 +47,35 @@ public enum RetryPolicy {
     /// Mastercard: attempts with the same amount in a day, and in 30 days.
     public static let mastercardDayCountMax = 10
     public static let mastercardMonthCountMax = 35
+    /// The time for which a decline counts, in milliseconds.
+    public static let period: Int64 = 30 * day
 
-    static let hour: Int64 = 3_600_000
-    static let day: Int64 = 24 * hour
+    private static let day: Int64 = 86_400_000
 
-    /// Whether the declined request may be retried. `history` has the attempts of the last 30 days,
-    /// including this one; older ones do not count.
-    public static func verdict(
-        on decline: Decline, brand: CardBrand, advice: AdviceCode?, amount: Int64,
-        history: [PastAttempt], at now: Timestamp
-    ) -> RetryVerdict {
-        let category = DeclineCategory(responseCode: decline.responseCode)
-        if category == .never || advice == .doNotRetry { return .forbidden(.issuer) }
-        guard !isExhausted(brand, amount: amount, history, at: now) else {
-            return .forbidden(.schemeLimit)
-        }
-        switch advice {
-        case .doNotRetry: return .forbidden(.issuer)
-        case .updateCard: return .needsChange
-        case .retryAfter(let hours):
-            return .allowed(notBefore: now.advanced(byMilliseconds: Int64(hours) * hour))
-        case .tryLater: return .allowed(notBefore: now.advanced(byMilliseconds: hour))
-        case nil: break
-        }
-        switch category {
-        case .never: return .forbidden(.issuer)
-        case .dataQuality: return .needsChange
-        case .later: return .allowed(notBefore: now.advanced(byMilliseconds: day))
-        case .generic: return .forbidden(.noAdvice)
+    /// Whether the unchanged request may follow a decline with this code.
+    public static func allowsRetry(after responseCode: String) -> Bool {
+        switch DeclineCategory(responseCode: responseCode) {
+        case .never, .dataQuality: false
+        // Without a code no acquirer has declined.
+        case .later, .generic: !responseCode.isEmpty
         }
     }
 
-    private static func isExhausted(
-        _ brand: CardBrand, amount: Int64, _ history: [PastAttempt], at now: Timestamp
+    /// Whether the scheme allows one more attempt with a card after its declines.
+    public static func allowsAttempt(
+        _ brand: CardBrand, amount: Int64, after declines: [PastDecline], at now: Timestamp
     ) -> Bool {
-        func count(within milliseconds: Int64, where matches: (PastAttempt) -> Bool) -> Int {
-            history.count {
-                now < $0.at.advanced(byMilliseconds: milliseconds) && matches($0)
-            }
+        func count(within milliseconds: Int64, where matches: (PastDecline) -> Bool) -> Int {
+            declines.count { now < $0.at.advanced(byMilliseconds: milliseconds) && matches($0) }
         }
+        guard count(within: period, where: { $0.category == .never }) == 0 else { return false }
         switch brand {
         case .mastercard:
-            return count(within: day) { $0.amount == amount } >= mastercardDayCountMax
-                || count(within: 30 * day) { $0.amount == amount } >= mastercardMonthCountMax
+            return count(within: day) { $0.amount == amount } < mastercardDayCountMax
+                && count(within: period) { $0.amount == amount } < mastercardMonthCountMax
         case .visa, .amex, .discover, .diners, .jcb, .unionpay, .unknown:
             // The other schemes publish no lower bound: Visa's is kept for all.
-            return count(within: 30 * day) { _ in true } >= visaCountMax
+            return count(within: period) { _ in true } < visaCountMax
         }
     }
 }

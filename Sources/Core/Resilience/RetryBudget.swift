@@ -4,7 +4,7 @@ public import Primitives
 /// that a quiet caller may retry at all (Finagle's `RetryBudget`).
 ///
 /// A number of tries per call multiplies the load of a failing link; a budget adds at most its
-/// share. For calls that may be repeated: reads, advices, connections, never an attempt.
+/// share. It limits the fallbacks to other acquirers.
 public struct RetryBudget: Sendable {
     private struct Use: AdditiveArithmetic, Sendable {
         var calls = 0

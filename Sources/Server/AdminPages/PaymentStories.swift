@@ -17,6 +17,9 @@ package struct PaymentStory: Codable, Sendable {
         /// With milliseconds.
         package let at: String
         package let what: String
+        /// The reasons of a decision, in lines.
+        package var details: [String]?
+        package var route: RouteStory?
     }
 
     package let id: String
@@ -91,11 +94,19 @@ extension PaymentStory {
         let events = recorded.events
         isCut = if case .created? = events.first { false } else { true }
         var last = payment.created
-        steps = events.flatMap { event in
+        steps = events.flatMap { event -> [Step] in
             last = event.time ?? last
             let milliseconds = String(1000 + last.milliseconds % 1000).dropFirst()
             let text = CivilText.text(last).replacing(" UTC", with: ".\(milliseconds)")
-            return (event.riskLines + [event.words(in: payment)]).map { Step(at: text, what: $0) }
+            var step = Step(at: text, what: event.words(in: payment))
+            if case .attemptStarted(let start) = event, !start.isBlocked, let route = start.route {
+                let currency = payment.terms.amount.currency
+                step.details = route.lines(chosen: start.trace.link, currency: currency)
+                step.route = RouteStory(route)
+                // A fallback has the screening of the attempt before.
+                if start.isFallback { return [step] }
+            }
+            return event.riskLines.map { Step(at: text, what: $0) } + [step]
         }
     }
 }

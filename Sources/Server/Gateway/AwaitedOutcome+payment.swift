@@ -47,12 +47,7 @@ extension AwaitedOutcome {
     func reference(in payment: Payment) -> OutcomeReference? {
         switch self {
         case .attempt(_, let number):
-            switch payment.attempts[number].state {
-            case .pending, .reversing: nil
-            case .authorized, .captured, .voided: .payment
-            case .declined where payment.waitsForCardholder(after: number): .payment
-            case .declined, .notSent, .reversed: .declined(attempt: number)
-            }
+            payment.outcome(ofAttempt: payment.lastFallback(after: number))
         case .increment(_, let attempt, let number):
             switch payment.attempts[attempt].hold?.increments[number].state {
             case .pending, .reversing: nil
@@ -117,6 +112,15 @@ extension Payment {
             }
         }
         return found
+    }
+
+    fileprivate func outcome(ofAttempt number: Int) -> OutcomeReference? {
+        switch attempts[number].state {
+        case .pending, .reversing: nil
+        case .authorized, .captured, .voided: .payment
+        case .declined where waitsForCardholder(after: number): .payment
+        case .declined, .notSent, .reversed: .declined(attempt: number)
+        }
     }
 
     /// True when the issuer declined the attempt to have the cardholder authenticate, who is asked

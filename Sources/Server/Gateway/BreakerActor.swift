@@ -1,9 +1,10 @@
 import Environment
+import Payments
 import Primitives
 import Resilience
 
-/// The circuit breaker of a link, for new attempts. Messages that follow an authorization go to its
-/// acquirer whatever the breaker's state.
+/// The circuit breakers of a link, for new attempts: one for the link, and one for each kind.
+/// Messages that follow an authorization go to its acquirer whatever their state.
 actor BreakerActor: LoopActor {
     nonisolated let loop: any NodeLoop
     nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -14,34 +15,43 @@ actor BreakerActor: LoopActor {
     private let random: any RandomSource
     private let metrics: GatewayMetrics
     private let onNotice: @Sendable (GatewayNotice) -> Void
-    private var breaker: CircuitBreaker
+    private var breakers: BreakerFamily<PaymentKind>
 
     init(
         link: String, loop: any NodeLoop, random: any RandomSource, metrics: GatewayMetrics,
-        onNotice: @escaping @Sendable (GatewayNotice) -> Void, breaker: CircuitBreaker
+        onNotice: @escaping @Sendable (GatewayNotice) -> Void
     ) {
         self.link = link
         self.loop = loop
         self.random = random
         self.metrics = metrics
         self.onNotice = onNotice
-        self.breaker = breaker
+        breakers = BreakerFamily(parent: .link, child: .kind, at: loop.now)
     }
 
     /// The permission for an attempt, with the token that records its outcome.
     struct Permit: Sendable {
-        let token: CircuitBreaker.Token?
+        let token: BreakerFamily<PaymentKind>.Permit?
         var isAllowed: Bool { token != nil }
     }
 
     /// False while the breaker admits nothing: no payment is started on this link then.
-    var mayAdmit: Bool { breaker.mayAdmit(at: loop.now) }
+    var mayAdmit: Bool { breakers.parent.mayAdmit(at: loop.now) }
 
-    var stateName: CircuitBreaker.StateName { breaker.stateName }
+    var stateName: CircuitBreaker.StateName { breakers.parent.stateName }
 
-    func admit() -> Permit {
-        let (admission, transition) = breaker.admit(at: loop.now, chance: random.next())
-        tell(transition)
+    var shutKinds: [PaymentKind] {
+        guard breakers.hasChildren else { return [] }
+        return PaymentKind.allCases.filter { kind in
+            guard let child = breakers.child(kind), child.stateName != .closed else { return false }
+            return !child.mayAdmit(at: loop.now)
+        }
+    }
+
+    /// Without a kind only the link's breaker decides.
+    func admit(_ kind: PaymentKind?) -> Permit {
+        let (admission, moves) = breakers.admit(kind, at: loop.now, chance: random.next())
+        tell(moves)
         switch admission {
         case .allowed(let token): return Permit(token: token)
         case .rejected: return Permit(token: nil)
@@ -56,17 +66,18 @@ actor BreakerActor: LoopActor {
         case .answered: outcome = .success
         case .notSent(.refused): outcome = .failure
         case .notSent(.impossible), .notSent(.elsewhere), .notSent(.tooEarly):
-            return breaker.cancel(token, at: loop.now)
+            return breakers.cancel(token, at: loop.now)
         case .unanswered: outcome = .unknown
         }
-        let transition = breaker.record(token, outcome, at: loop.now, chance: random.next())
-        tell(transition)
+        tell(breakers.record(token, outcome, at: loop.now, chance: random.next()))
     }
 
-    private func tell(_ transition: CircuitBreaker.Transition?) {
-        guard let transition else { return }
-        metrics.breakerMoved(link: link, transition)
-        onNotice(.breakerMoved(link: link, to: transition.to))
+    private func tell(_ moves: [BreakerFamily<PaymentKind>.Move]) {
+        for move in moves {
+            let name = move.key.map { "\(link)/\($0.name)" } ?? link
+            metrics.breakerMoved(link: name, move.transition)
+            onNotice(.breakerMoved(link: name, to: move.transition.to))
+        }
     }
 }
 
@@ -78,6 +89,18 @@ extension BreakerPolicy {
             return try BreakerPolicy(openDurationMax: .seconds(20))
         } catch {
             preconditionFailure("the link's breaker policy is out of range: \(error)")
+        }
+    }()
+
+    /// A kind's breaker needs half the evidence, so that it opens before its failures open the
+    /// link's.
+    static let kind: BreakerPolicy = {
+        do throws(BreakerPolicy.Fault) {
+            return try BreakerPolicy(
+                window: .calls(50), callCountMin: 10, consecutiveFailureCount: 5,
+                openDurationMax: .seconds(20))
+        } catch {
+            preconditionFailure("a kind's breaker policy is out of range: \(error)")
         }
     }()
 }

@@ -10,6 +10,8 @@ public enum GatewayNotice: Hashable, Sendable {
     /// It cannot be reached, or rejects the sign-on; the link is retried.
     case linkCannotConnect(link: String, region: String, reason: String)
     case breakerMoved(link: String, to: CircuitBreaker.StateName)
+    /// A link declines more than usual, or has stopped to; without a segment, in all of them.
+    case approvalsChanged(link: String, region: String, segment: String?, isDegraded: Bool)
     /// An authorization with an unknown outcome, or a late approval, is being reversed.
     case reversalBegun(PaymentID, link: String)
     /// The acquirer has accepted the reversal, or rejected it with this code.

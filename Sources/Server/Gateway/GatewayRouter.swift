@@ -50,8 +50,9 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
         let box = ShardBox()
         let directory = LinkDirectory(loop: loop, ownRegion: region, home: home) {
             LinkParts(
-                options: links, cards: cards, loop: loop, network: network, random: random,
-                metrics: metrics, onOwned: onLinksOwned, onNotice: onNotice,
+                options: links, routing: options.routing, cards: cards, loop: loop,
+                network: network, random: random, metrics: metrics,
+                onOwned: onLinksOwned, onNotice: onNotice,
                 onLateApproval: { box.approvedLate($0) },
                 onUnmatchedApproval: { box.approvedLate($0) })
         }

@@ -120,6 +120,11 @@ package actor LinkDirectory: LoopActor {
         return found
     }
 
+    /// What this node has learned about the links, sorted by region; empty without a policy.
+    package func routingStatuses() -> [RoutingStatus] {
+        regions.compactMap { $0.onLoop { $0.routingStatus } }.sorted { $0.region < $1.region }
+    }
+
     /// Changes the standing of a region's link.
     package func change(_ command: LinkCommand, of region: String) async -> LinkChangeOutcome {
         guard let links = regions.first(where: { $0.region == region }) else {

@@ -50,6 +50,15 @@ enum LinkMessages {
         return message
     }
 
+    /// The kind of an attempt by its message; nil for the verification of a card.
+    static func kind(of attempt: Message) -> PaymentKind? {
+        guard attempt.trimmedText(.conditionCode) != verificationCode else { return nil }
+        let presence = attempt[.additionalData] ?? []
+        if presence.starts(with: "42".utf8) { return .authenticated }
+        if presence.starts(with: "4701M".utf8) { return .recurring }
+        return attempt.type == .authorizationRequest ? .hold : .sale
+    }
+
     /// Adds the acquirer's id to DE 32, and to DE 90 for the original message, which had the same.
     static func put(acquirerID: UInt64, into message: inout Message) {
         message.set(.acquiringInstitution, text: "\(acquirerID)")

@@ -1,8 +1,10 @@
 import Cluster
 import Environment
 import ISO8583
+import Payments
 import Primitives
 import Resilience
+import Routing
 import Vault
 
 // Owns a region's links for one term of the link shard: created when this node starts to serve the
@@ -33,6 +35,8 @@ actor LinkOwner: LoopActor {
     private let metrics: GatewayMetrics
     private let sealing: OwnerSealing
     private let lease: LinkLease
+    /// Whether each kind of attempt has a breaker: with a policy, once all nodes read its state.
+    private let watchesKinds: @Sendable () -> Bool
     /// Notified when a draining link has nothing in flight any more.
     private let onEmptied: @Sendable (String, UInt64) -> Void
     private let onOwned: @Sendable (String, Term?) -> Void
@@ -62,6 +66,9 @@ actor LinkOwner: LoopActor {
         onOwned = parts.onOwned
         let lease = LinkLease(host: host, term: term)
         self.lease = lease
+        watchesKinds = { [hasPolicy = parts.routing != nil] in
+            hasPolicy && host.clusterVersion >= .seventh
+        }
         let fence = LinkFence(group: host.group, term: term)
         links = parts.options.map { options in
             Link(
@@ -71,8 +78,7 @@ actor LinkOwner: LoopActor {
                     onNotice: parts.onNotice, mayWrite: { lease.isHeld }),
                 breaker: BreakerActor(
                     link: options.name, loop: parts.loop, random: parts.random,
-                    metrics: parts.metrics, onNotice: parts.onNotice,
-                    breaker: CircuitBreaker(policy: .link, at: parts.loop.now)))
+                    metrics: parts.metrics, onNotice: parts.onNotice))
         }
     }
 
@@ -139,7 +145,8 @@ actor LinkOwner: LoopActor {
                 session: link.actor.onLoop { $0.sessionState },
                 breaker: link.breaker.onLoop { $0.stateName },
                 mayAdmit: link.breaker.onLoop { $0.mayAdmit }, standing: record.standing,
-                epoch: record.epoch, inFlightCount: link.actor.onLoop { $0.inFlightCount })
+                epoch: record.epoch, inFlightCount: link.actor.onLoop { $0.inFlightCount },
+                shutKinds: link.breaker.onLoop { $0.shutKinds })
         }
     }
 
@@ -218,7 +225,8 @@ actor LinkOwner: LoopActor {
         guard takesAttempts || request.followsAuthorization,
             await link.actor.sessionState == .up
         else { return .notSent(.refused) }
-        let permit = await link.breaker.admit()
+        let isAttempt = watchesKinds() && !request.followsAuthorization
+        let permit = await link.breaker.admit(isAttempt ? LinkMessages.kind(of: bare) : nil)
         guard permit.isAllowed else { return .notSent(.refused) }
         let reply = await write(
             bare, request.card, code: request.code, subject: request.subject, link, sendBy: sendBy)
@@ -269,6 +277,7 @@ final class LinkLease: @unchecked Sendable {
 struct LinkParts: Sendable {
     /// In order of preference.
     let options: [LinkOptions]
+    let routing: RoutingSettings?
     let cards: any CardOpener
     let loop: any NodeLoop
     let network: any Network

@@ -1,3 +1,4 @@
+public import Payments
 public import Primitives
 public import Resilience
 
@@ -23,11 +24,16 @@ public struct LinkStatus: Hashable, Sendable {
     public let epoch: UInt64
     /// Messages in flight.
     public let inFlightCount: Int
+    /// The kinds of attempt that their own breakers reject, in the order of `allCases`. From
+    /// version 7 of the cluster on.
+    public let shutKinds: [PaymentKind]
 
     package init(
         name: String, isLive: Bool, session: Session, breaker: CircuitBreaker.StateName,
-        mayAdmit: Bool, standing: LinkStanding, epoch: UInt64, inFlightCount: Int
+        mayAdmit: Bool, standing: LinkStanding, epoch: UInt64, inFlightCount: Int,
+        shutKinds: [PaymentKind] = []
     ) {
+        self.shutKinds = shutKinds
         self.name = name
         self.isLive = isLive
         self.session = session
@@ -107,7 +113,8 @@ extension LinkStatus {
         guard record.epoch > epoch else { return self }
         return LinkStatus(
             name: name, isLive: isLive, session: session, breaker: breaker, mayAdmit: mayAdmit,
-            standing: record.standing, epoch: record.epoch, inFlightCount: inFlightCount)
+            standing: record.standing, epoch: record.epoch, inFlightCount: inFlightCount,
+            shutKinds: shutKinds)
     }
 
     /// Nil for a link that takes payments. The breaker does not count: it opens and closes by

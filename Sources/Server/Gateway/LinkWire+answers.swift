@@ -80,7 +80,8 @@ extension LinkStatus: BinaryCodable {
         writer.write(isLive)
         writer.write(session.rawValue)
         writer.write(breaker.tag)
-        writer.write(mayAdmit)
+        // Bit 0 is the first form; the higher ones are the kinds.
+        writer.write(shutKinds.reduce(UInt8(mayAdmit ? 1 : 0)) { $0 | 2 << $1.rawValue })
         writer.write(standing.rawValue)
         writer.writeVarint(epoch)
         writer.writeVarint(UInt64(inFlightCount))
@@ -95,8 +96,10 @@ extension LinkStatus: BinaryCodable {
         else { throw .invalid(what: "link", offset: start) }
         self.session = session
         self.breaker = breaker
-        mayAdmit = try reader.readBool()
-        guard let standing = LinkStanding(rawValue: try reader.readByte()) else {
+        let flags = try reader.readByte()
+        mayAdmit = flags & 1 != 0
+        shutKinds = PaymentKind.allCases.filter { flags & 2 << $0.rawValue != 0 }
+        guard flags < 32, let standing = LinkStanding(rawValue: try reader.readByte()) else {
             throw .invalid(what: "link", offset: start)
         }
         self.standing = standing

@@ -3,6 +3,7 @@ package import Environment
 import ISO8583
 package import Primitives
 import Resilience
+import Routing
 import Vault
 
 // A region's links to acquirers, as any node reaches them: they belong to the region's link shard.
@@ -48,6 +49,8 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
     var known: Known?
     /// Operators' decisions, by this node's replica: newer than the owner's last report.
     private var register = LinkRegister()
+    /// Nil without a policy.
+    var routing: RegionRouting?
     var leaderGuess = LeaderGuess()
     var isRefreshing = false
     var refreshWaiters: [Resumption<Void>] = []
@@ -72,6 +75,7 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
         self.node = node
         self.parts = parts
         loop = parts.loop
+        routing = parts.routing.map { RegionRouting($0, links: parts.options, at: parts.loop.now) }
     }
 
     package nonisolated var group: GroupID { host.group }

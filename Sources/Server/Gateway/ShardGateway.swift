@@ -2,6 +2,7 @@ import Cluster
 import Environment
 public import Payments
 import Primitives
+public import Routing
 import StateStore
 import Telemetry
 import Vault
@@ -27,6 +28,8 @@ public struct GatewayOptions: Sendable {
     public var balanceLimits = BalanceLimits()
     /// The acquirers and banks that exchange files.
     public var sources: [ClearingSource] = []
+    /// Nil for the first usable link, without fallbacks.
+    public var routing: RoutingSettings?
 
     public init() {}
 
@@ -51,7 +54,7 @@ actor ShardGateway: LoopActor {
     nonisolated let metrics: GatewayMetrics
     nonisolated let onNotice: @Sendable (GatewayNotice) -> Void
     nonisolated let term: Term
-    private var traces: TraceAllocator
+    var traces: TraceAllocator
     /// The stamps of the term's entries (`ShardGateway+stamps`).
     var stamps: StampClock
     /// The term is over: nothing more is proposed or sent.
@@ -232,12 +235,13 @@ actor ShardGateway: LoopActor {
     func decide(
         _ payment: Payment, _ command: PaymentCommand, fees: FeeSchedule, refundMaximum: Int64?
     ) -> Result<[PaymentEvent], Refusal> {
-        let link = usableLink(isLive: payment.isLive)
+        let (link, route) = route(command, of: payment)
         let currencies = link.flatMap { links?.options(of: $0)?.currencies }
         let context = DecisionContext(
             now: now(isLive: payment.isLive), link: link, fees: fees,
             offer: options.offer(isLive: payment.isLive), refundMaximum: refundMaximum,
-            currencies: currencies ?? .standard, allowsSecondForms: host.clusterVersion >= .second)
+            currencies: currencies ?? .standard, allowsSecondForms: host.clusterVersion >= .second,
+            route: route)
         return payment.decide(command, in: context, traces: &traces)
     }
 
@@ -246,7 +250,7 @@ actor ShardGateway: LoopActor {
         _ intent: SetupIntent, _ command: SetupCommand
     ) -> Result<[SetupEvent], Refusal> {
         let context = DecisionContext(
-            now: nextStamp(), link: usableLink(isLive: intent.facts.isLive), fees: options.fees)
+            now: nextStamp(), link: link(for: command, of: intent), fees: options.fees)
         return intent.decide(command, in: context, traces: &traces)
     }
 
@@ -359,7 +363,7 @@ actor ShardGateway: LoopActor {
         return await propose([.keyCompleted(key, .refused(refusal), payment: payment)])
     }
 
-    private func usableLink(isLive: Bool) -> String? {
+    func usableLink(isLive: Bool) -> String? {
         guard case .link(let name)? = links?.choice(isLive: isLive) else { return nil }
         return name
     }

@@ -119,11 +119,22 @@ extension TransactionActor {
                 LinkOrder.Request(
                     subject: LinkSubject(payment: id, request: request), card: SealedCard(method),
                     code: code, followsAuthorization: increment != nil)))
+        let isRouted = shard.options.routing != nil && increment == nil
+        let begun = loop.now
+        if isRouted { links.onLoop { $0.began(attempt, of: payment) } }
         let reply = await send(order, over: links, sendBy: sendBy)
         if case .notSent = reply { return .notSent(request) }
-        if code != nil { await shard.dropVerificationCode(method.id) }
-        return outcome(
+        if code != nil, fallbackDeadline != nil {
+            keptCode = method.id
+        } else if code != nil {
+            await shard.dropVerificationCode(method.id)
+        }
+        let result = outcome(
             of: reply, request, payment, sendBy: sendBy, sentVerificationCode: code != nil)
+        if isRouted {
+            links.onLoop { $0.ended(attempt, of: payment, with: result, after: loop.now - begun) }
+        }
+        return result
     }
 
     private func outcome(

@@ -12,7 +12,7 @@ import Telemetry
 //
 // The mailbox is held from the decision to the commit, and never while waiting for an acquirer:
 // every decision is made on the newest committed state. The commit that brings the outcome of a
-// pending command completes its idempotency record in the same entry.
+// pending command completes its idempotency record in the same entry, or starts a fallback.
 
 /// Runs one payment's commands, its attempt and its outbox. Lives on the shard's leader while it is
 /// needed.
@@ -38,6 +38,9 @@ actor TransactionActor: LoopActor {
     /// Effects that may have been sent before: they are sent as repeats.
     var sentEffects: Set<Int> = []
 
+    /// The card whose verification code was sent, and is kept for a fallback.
+    var keptCode: PaymentMethodID?
+
     /// A command whose outcome is still unknown.
     private struct PendingCommand {
         let id: UInt64
@@ -46,6 +49,8 @@ actor TransactionActor: LoopActor {
         /// False for a command that a new leader found in the log: its caller is gone.
         let hasCaller: Bool
         let timer: any LoopTimer
+        /// The end of its patience.
+        let deadline: MonotonicInstant
         /// The caller, once it waits.
         var reply: Resumption<CommandReply>?
     }
@@ -224,6 +229,9 @@ actor TransactionActor: LoopActor {
 
     private func finish(_ pending: PendingCommand, _ reply: CommandReply) {
         pending.timer.cancel()
+        if case .attempt = pending.awaited, let method = keptCode.take() {
+            shard.onLoop { $0.dropVerificationCode(method) }
+        }
         if let waiting = pending.reply {
             waiting.resume(returning: reply)
         } else if pending.hasCaller {
@@ -260,7 +268,8 @@ actor TransactionActor: LoopActor {
         }
         pendingCommands.append(
             PendingCommand(
-                id: commandID, awaited: awaited, key: key, hasCaller: hasCaller, timer: timer))
+                id: commandID, awaited: awaited, key: key, hasCaller: hasCaller, timer: timer,
+                deadline: loop.now + patience))
         return commandID
     }
 
@@ -306,6 +315,15 @@ actor TransactionActor: LoopActor {
         }
         var after = payment
         for event in events { after.mustEvolve(event) }
+        var begun: (request: AcquirerRequest, window: SendWindow)?
+        if !events.isEmpty, let deadline = fallbackDeadline {
+            let window = SendWindow(loop.now + shard.options.sendWithin, deadline)
+            if let start = shard.onLoop({ $0.decideFallback(of: after) }) {
+                begun = (.authorization(attempt: after.attempts.count), window)
+                events.append(start)
+                after.mustEvolve(start)
+            }
+        }
         let resolved = pendingCommands.filter { $0.awaited.reference(in: after) != nil }
         var facts: [ShardEvent] = []
         if !events.isEmpty {
@@ -335,7 +353,7 @@ actor TransactionActor: LoopActor {
         pendingCommands.removeAll { resolvedIDs.contains($0.id) }
         if isCommitted {
             tellReversals(events, after)
-            startWork(after)
+            startWork(after, begun: begun)
         }
         for pending in finished {
             guard isCommitted, let reference = pending.awaited.reference(in: after) else {
@@ -344,6 +362,17 @@ actor TransactionActor: LoopActor {
             }
             finish(pending, .outcome(reference.outcome(of: after), replayOf: nil))
         }
+    }
+
+    /// The deadline of the caller that waits for an attempt, if there is time for a fallback. A
+    /// caller that was told `processing`, or is gone, gets the outcome of the attempt it knows.
+    var fallbackDeadline: MonotonicInstant? {
+        guard shard.options.routing != nil, orderedFault == nil else { return nil }
+        for pending in pendingCommands where pending.hasCaller {
+            guard case .attempt = pending.awaited else { continue }
+            return pending.deadline - loop.now > .seconds(1) ? pending.deadline : nil
+        }
+        return nil
     }
 
     /// Takes up work that was open in the log at the start of the term: a request without a result

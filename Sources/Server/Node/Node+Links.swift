@@ -7,6 +7,11 @@ extension Node {
         await links.statuses()
     }
 
+    /// What this node has learned about them.
+    package func routingStatuses() async -> [RoutingStatus] {
+        await links.routingStatuses()
+    }
+
     /// Changes the standing of a link, in one region or in all that have links; their owners
     /// decide. In the order of the regions' names.
     public func change(

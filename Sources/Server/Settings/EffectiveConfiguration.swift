@@ -139,6 +139,7 @@ extension NodeFile {
         }
         for case (let key, let tree?) in [
             ("backup", backup?.tree), ("monitoring", monitoring?.tree), ("traces", traces?.tree),
+            ("routing", node.gateway.routing.map(RoutingPart.tree)),
             ("console", passkeyDomain.map { ["passkey_domain": .text($0)] }),
         ] { pairs.append(ConfigurationTree.Pair(key: key, value: tree)) }
         return .mapping(pairs)

@@ -6,6 +6,7 @@ import MerchantAPI
 public import Node
 public import NodeTLS
 public import Payments
+import Routing
 import Topology
 public import Vault
 
@@ -89,6 +90,12 @@ public struct NodeFile: Sendable {
     /// The cluster as the file has it, and this node in it.
     public var plan: ClusterPlan { configuration.plan }
 
+    static let keys = [
+        "cluster", "environment", "node", "listen", "insecure_listen", "vault", "links",
+        "merchants", "fees", "test_mode", "webhooks", "operators", "banks", "backup",
+        "monitoring", "traces", "console", "routing",
+    ]
+
     enum Mode: String, CaseIterable {
         case test, live
     }
@@ -97,13 +104,7 @@ public struct NodeFile: Sendable {
     ///
     /// - Throws: `CommandFailure` of `badConfiguration`, which names the line.
     public init(path: String, text: String) throws(CommandFailure) {
-        let root = try ConfigurationSection(
-            file: path, text: text,
-            keys: [
-                "cluster", "environment", "node", "listen", "insecure_listen", "vault", "links",
-                "merchants", "fees", "test_mode", "webhooks", "operators", "banks", "backup",
-                "monitoring", "traces", "console",
-            ])
+        let root = try ConfigurationSection(file: path, text: text, keys: Self.keys)
         let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
         let node = try root.section(
             "node", keys: ["name", "region", "jurisdiction", "data_directory", "shards"])
@@ -284,6 +285,11 @@ public struct NodeFile: Sendable {
             shardCount: try readShardCount(node, plan),
             links: try LinkPart.read(root), merchants: merchants)
         configuration.gateway.sources = try LinkPart.sources(root, folder: folder)
+        if root.has("routing") {
+            var routing = try RoutingPart.read(root, links: configuration.links.map(\.name))
+            routing.jurisdiction = configuration.jurisdiction
+            configuration.gateway.routing = routing
+        }
         if root.has("fees") {
             let fees = try root.section("fees", keys: ["basis_points", "fixed_minor_units"])
             configuration.gateway.fees = FeeSchedule(

@@ -202,6 +202,7 @@ public struct NodeFileTemplate: Sendable {
         let banks = hasFolders ? "\nbanks:\n  - {name: bank, mode: test, folder: bank.files}" : ""
         return """
             # Acquirers, in the order in which they are preferred; the same on every node.
+            # With a part routing a policy chooses among them: see docs/routing.md.
             links:
             \(links)\(banks)
 

@@ -31,6 +31,11 @@ struct DemoStartCommand: ParsableCommand {
     @Option(help: "How many acquirers, 1 to 8. [default: 2]")
     var acquirers: Int?
 
+    @Option(
+        help: "A file with a part `routing`: the policy that chooses among the acquirers.",
+        completion: .file())
+    var routing: String?
+
     @Flag(help: "Keep the keys of a new demo in a file, and not in SoftHSM2.")
     var softwareVault = false
 
@@ -67,6 +72,7 @@ struct DemoStartCommand: ParsableCommand {
         guard let supervisor = try FileLock(folder.supervisorLock) else { throw running(folder) }
         try refuseRunning(folder)
         var settings = try settings(folder)
+        if let routing { try keep(routing, for: settings, in: folder) }
         settings.passkeyDomain = "localhost"
         let demo: DemoFile
         do {
@@ -106,6 +112,19 @@ struct DemoStartCommand: ParsableCommand {
         let folder = DemoFolder(path: path)
         try Files.makeFolder(folder.logs)
         return folder
+    }
+
+    /// The nodes' files get the policy at each start.
+    private func keep(
+        _ path: String, for settings: DemoSettings, in folder: DemoFolder
+    ) throws(CommandFailure) {
+        do throws(CommandFailure) {
+            let policy = try RoutingFile.read(path, links: settings.acquirers.map(\.id))
+            try Files.write(RoutingPart.text(policy), to: "\(folder.path)/routing.yaml")
+        } catch {
+            if settings.isTemporary { Files.remove(folder.path) }
+            throw error
+        }
     }
 
     private func running(_ folder: DemoFolder) -> CommandFailure {

@@ -57,6 +57,7 @@ extension NodeProcess {
         case "metrics": Array((metrics.exposition() + (await presentMetrics())).utf8)
         case "activity": node.service.activity.page(name)
         case "cluster": JSON.line(await ClusterPage(served))
+        case "routing": JSON.line(await RoutingPage.Member(node, file.configuration))
         case "logs": Int(argument).map { JSON.line(LineLog.page(from: $0)) }
         case "traces":
             JSON.line(TraceStory.all(of: argument, in: tracer, node: file.configuration.name))

@@ -27,6 +27,13 @@ extension NodeService {
                     else { return nil }
                     return { await lines.next() }
                 },
+                "/admin/attempts": { [node = process.node, configuration = file.configuration] in
+                    let found = await node.paymentLines {
+                        RoutedAttempt.lines(of: $0, configuration)
+                    }
+                    guard let lines = found else { return nil }
+                    return { await lines.next() }
+                },
                 "/admin/payouts": { [node = process.node] in
                     guard let lines = await node.payoutLines({ JSON.line(PayoutRecord($0)) }) else {
                         return nil
@@ -114,6 +121,7 @@ extension NodeService {
                                 request.parameters, request.body, on: process.node)
                         }
                     }),
+                "routing": .init(page: { _ in JSON.line(await RoutingPage(process.node)) }),
                 "plan": .init(page: { JSON.line(await PlanPage(process.node, $0)) }),
                 "peer": .init(page: {
                     await process.node.pages.page($0["page"] ?? "", of: $0["node"] ?? "")

@@ -99,6 +99,13 @@ final class NoticeLog: Sendable {
                     "link": "\(link)", "region": "\(region)", "reason": "\(reason)",
                     "not_logged": "\(heldBack)",
                 ])
+        case .approvalsChanged(let link, let region, let segment, let isDegraded):
+            logger.log(
+                level: isDegraded ? .warning : .info,
+                isDegraded ? "acquirer degraded" : "acquirer recovered",
+                metadata: [
+                    "link": "\(link)", "region": "\(region)", "segment": "\(segment ?? "all")",
+                ])
         case .breakerMoved(let link, let state):
             let metadata: Logger.Metadata = ["link": "\(link)", "state": "\(state)"]
             if state == .open {

@@ -101,9 +101,10 @@ struct PaymentsExplainCommand: ParsableCommand {
               sunny payments explain --amount 1099 --dir /tmp/shop
               sunny payments explain --metadata order=17 --admin 127.0.0.1:8081
 
-            With its messages to the acquirer, and times of the cluster. A charge or a refund \
-            names its payment too, and so does the id of a request that changed it in the last 30 \
-            days. Searches go through all payments of the node, and show the 20 newest.
+            With its messages to the acquirer, the reasons for that acquirer, and times of the \
+            cluster. A charge or a refund names its payment too, and so does the id of a request \
+            that changed it in the last 30 days. Searches go through all payments of the node, and \
+            show the 20 newest.
             """)
 
     @Argument(help: "A payment, charge, refund or request: pi_…, ch_…, re_…, req_…")
@@ -142,7 +143,10 @@ struct PaymentsExplainCommand: ParsableCommand {
 
     private static func text(_ payment: PaymentStory) -> String {
         var table = TextTable("AT (UTC)", "WHAT")
-        for step in payment.steps { table.add(step.at, step.what) }
+        for step in payment.steps {
+            table.add(step.at, step.what)
+            for line in step.details ?? [] { table.add("", "  " + line) }
+        }
         let cut = payment.isCut ? "\nEarlier steps are not known any more." : ""
         return """
             \(payment.id)  \(payment.amount) \(payment.currency)  \(payment.status)  \

@@ -1,0 +1,66 @@
+import Primitives
+
+// A fallback: the gateway's own next attempt, at another acquirer, within the caller's request.
+//
+//   the last attempt                     fallback
+//   -----------------------------------  -----------------------------------------------
+//   declined                             if the schemes allow a retry of the same request
+//   certainly not sent                   yes, unless the gateway blocked it
+//   reversed, and that is acknowledged   yes
+//   anything else                        no: money may be held
+
+extension Payment {
+    /// Why another acquirer may be asked now without a risk to money; nil when none may.
+    public var fallbackCause: Route.FallbackCause? {
+        guard case .requiresPaymentMethod(.attempt(let number)?) = status,
+            number == attempts.count - 1, attempts.count < PartID.countMax, !hasUnfinishedWork
+        else { return nil }
+        switch attempts[number].state {
+        case .declined(let decline):
+            return RetryPolicy.allowsRetry(after: decline.responseCode) ? .declined : nil
+        case .notSent:
+            return attempts[number].isBlocked ? nil : .notSent
+        case .reversed:
+            // A refused reversal also ends an attempt, and may have left the money held.
+            let kind = Effect.Kind.reversal(.authorization(attempt: number))
+            let isReleased = effects.allSatisfy { effect in
+                if case .acknowledged = effect.state { true } else { effect.kind != kind }
+            }
+            return isReleased ? .reversed : nil
+        case .pending, .authorized, .captured, .reversing, .voided:
+            return nil
+        }
+    }
+
+    /// Starts a fallback at the context's link, with the card and presence of the last attempt;
+    /// nil when there may be none. It belongs in the entry that ends that attempt.
+    public func decideFallback(
+        in context: DecisionContext, traces: inout TraceAllocator
+    ) -> PaymentEvent? {
+        guard let cause = fallbackCause, context.route?.fallback == cause, let link = context.link,
+            let last = attempts.last, !latestLinks.contains(link)
+        else { return nil }
+        return try? start(last.method, last.presence, link, context, &traces).get()
+    }
+
+    /// The links of the caller's latest attempt and of its fallbacks, the newest first.
+    public var latestLinks: [String] {
+        var links: [String] = []
+        for number in attempts.indices.reversed() {
+            links.append(attempts[number].link)
+            if !attempts[number].start.isFallback { break }
+        }
+        return links
+    }
+
+    /// The last fallback that followed an attempt, or else the attempt itself.
+    public func lastFallback(after attempt: Int) -> Int {
+        var number = attempt
+        while number + 1 < attempts.count, attempts[number + 1].start.isFallback { number += 1 }
+        return number
+    }
+}
+
+extension AttemptStarted {
+    public var isFallback: Bool { route?.fallback != nil }
+}

@@ -1,0 +1,162 @@
+public import Primitives
+
+/// The kinds of attempt that an acquirer may treat differently.
+public enum PaymentKind: UInt8, Sendable, CaseIterable {
+    /// 0200.
+    case sale = 0
+    /// 0100.
+    case hold
+    /// Either message, with a proof of 3-D Secure.
+    case authenticated
+    /// Either message, begun by the merchant with a stored card.
+    case recurring
+
+    public init(_ capture: CaptureMethod, _ presence: Presence) {
+        if presence.authentication != nil {
+            self = .authenticated
+        } else if presence.credential?.initiator == .merchant {
+            self = .recurring
+        } else {
+            self = capture == .manual ? .hold : .sale
+        }
+    }
+
+    public var name: String {
+        switch self {
+        case .sale: "sale"
+        case .hold: "hold"
+        case .authenticated: "authenticated"
+        case .recurring: "recurring"
+        }
+    }
+}
+
+/// Why an attempt went to its link: the leader's decision, committed as a fact. From version 7 of
+/// the cluster on.
+public struct Route: Hashable, Sendable {
+    /// Why the chosen link was chosen.
+    public enum Reason: UInt8, Sendable, CaseIterable {
+        /// No other link could take it.
+        case only = 0
+        case order, weight, best, cheapest, fastest
+        /// To keep the figures of a link current.
+        case exploration
+        /// To find out whether a degraded link has recovered.
+        case probe
+    }
+
+    /// Whether a link could take the attempt.
+    public enum Standing: UInt8, Sendable, CaseIterable {
+        case usable = 0
+        /// Usable, but it declines more than usual.
+        case degraded
+        case down, breakerOpen, drained
+        /// The rule does not name it.
+        case excluded
+        /// An earlier attempt of the same request went there.
+        case tried
+        /// Its acquirer cannot express the amount.
+        case unfit
+
+        public var isUsable: Bool { self == .usable || self == .degraded }
+    }
+
+    /// The end of the attempt that a fallback follows.
+    public enum FallbackCause: UInt8, Sendable, CaseIterable {
+        case declined = 0
+        case notSent, reversed
+    }
+
+    /// A link of the payment's mode, as the leader saw it.
+    public struct Candidate: Hashable, Sendable {
+        public let link: String
+        public var standing: Standing
+        /// The estimated chance of an approval, of `Route.whole`.
+        public var approval: UInt16 = 0
+        /// The acquirer's price, in minor units.
+        public var cost: Int64 = 0
+        /// The usual time of an answer; 0 before the first.
+        public var milliseconds: UInt16 = 0
+        /// Its chance to be chosen, of `Route.whole`: replays weigh outcomes by it.
+        public var share: UInt16 = 0
+        /// The same under the shadow policy.
+        public var shadowShare: UInt16 = 0
+
+        public init(link: String, standing: Standing) {
+            self.link = link
+            self.standing = standing
+        }
+    }
+
+    /// Certainty, in hundredths of a per cent.
+    public static let whole: UInt16 = 10_000
+    /// More acquirers than a gateway has contracts with; each costs about 20 bytes an attempt.
+    public static let candidateCountMax = 16
+
+    public let policy: String
+    public let rule: String?
+    public let reason: Reason
+    public let candidates: [Candidate]
+    /// The name of the policy that ran in the shadow.
+    public let shadow: String?
+    /// Nil for an attempt that the caller asked for.
+    public var fallback: FallbackCause?
+
+    public init(
+        policy: String, rule: String?, reason: Reason, candidates: [Candidate],
+        shadow: String? = nil, fallback: FallbackCause? = nil
+    ) {
+        self.policy = policy
+        self.rule = rule
+        self.reason = reason
+        self.candidates = candidates
+        self.shadow = shadow
+        self.fallback = fallback
+    }
+}
+
+extension Route: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.write(policy)
+        writer.writeOptional(rule)
+        writer.write(reason.rawValue)
+        writer.writeArray(candidates)
+        writer.writeOptional(shadow)
+        writer.writeOptionalEnum(fallback)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        policy = try reader.readString()
+        rule = try reader.readOptionalString()
+        reason = try reader.readEnum()
+        candidates = try reader.readArray()
+        shadow = try reader.readOptionalString()
+        fallback = try reader.readOptionalEnum()
+        guard candidates.count <= Self.candidateCountMax else {
+            throw .invalid(what: "route", offset: start)
+        }
+    }
+}
+
+extension Route.Candidate: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.write(link)
+        writer.write(standing.rawValue)
+        writer.writeVarint(UInt64(approval))
+        writer.writeSigned(cost)
+        writer.writeVarint(UInt64(milliseconds))
+        writer.writeVarint(UInt64(share))
+        writer.writeVarint(UInt64(shadowShare))
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        link = try reader.readString()
+        standing = try reader.readEnum()
+        approval = try reader.readInteger(UInt16.self)
+        cost = try reader.readAmount()
+        milliseconds = try reader.readInteger(UInt16.self)
+        share = try reader.readInteger(UInt16.self)
+        shadowShare = try reader.readInteger(UInt16.self)
+    }
+}

@@ -1,0 +1,133 @@
+import Environment
+import Payments
+import Primitives
+import Resilience
+import Routing
+
+// Gives the router the state of the links, and the outcomes of attempts.
+
+extension RegionLinks {
+    /// The link for an attempt by the node's policy; nil when no permitted link can take it.
+    ///
+    /// - Parameter tried: the links that the same request has asked.
+    func route(
+        _ payment: Payment, _ method: PaymentMethodSnapshot, _ kind: PaymentKind,
+        tried: [String] = []
+    ) -> (link: String, route: Route)? {
+        guard let settings = parts.routing,
+            var standings = standings(isLive: payment.isLive, kind)
+        else { return nil }
+        let amount = payment.terms.amount
+        let fitting = standings
+        for (place, link) in parts.options.enumerated() where standings[place] != nil {
+            if tried.contains(link.name) {
+                standings[place] = .tried
+            } else if standings[place] == .usable,
+                (try? link.currencies.scale(of: amount.currency).units(of: amount.minorUnits))
+                    == nil
+            {
+                standings[place] = .unfit
+            }
+        }
+        let request = RoutingRequest(payment, method, kind, jurisdiction: settings.jurisdiction)
+        let (policy, chance) = (settings.policy(of: payment.id), parts.random.next())
+        let found = routing?.router.route(
+            request, by: policy, among: standings, at: loop.now, chance: chance)
+        guard found == nil, tried.isEmpty else { return found }
+        // An amount that no acquirer can express is the caller's mistake: the decision names it.
+        return routing?.router.route(
+            request, by: policy, among: fitting, at: loop.now, chance: chance)
+    }
+
+    /// The link for the verification of a card.
+    func route(_ method: PaymentMethodSnapshot, of merchant: MerchantID, isLive: Bool) -> String? {
+        standings(isLive: isLive, nil).flatMap {
+            routing?.router.link(toVerify: method, of: merchant, among: $0)
+        }
+    }
+
+    /// One for each link of this node's file; nil while the links' state is unknown.
+    private func standings(isLive: Bool, _ kind: PaymentKind?) -> [Route.Standing?]? {
+        guard let statuses, LinkChoice(statuses, isLive: isLive) != .unknown else { return nil }
+        return parts.options.map { link in
+            guard link.isLive == isLive else { return nil }
+            return statuses.first { $0.name == link.name }?.routeStanding(for: kind) ?? .down
+        }
+    }
+
+    /// The route of a fallback from the payment's last attempt; nil when there is to be none.
+    func fallback(of payment: Payment, at now: Timestamp) -> (link: String, route: Route)? {
+        guard let policy = parts.routing?.policy(of: payment.id), let cause = payment.fallbackCause,
+            let last = payment.attempts.last
+        else { return nil }
+        let tried = payment.latestLinks
+        guard tried.count <= policy.fallbackCountMax,
+            cause != .declined || policy.fallbackCodes.contains(last.failure?.responseCode ?? ""),
+            var found = route(
+                payment, last.method, PaymentKind(last.capture, last.presence), tried: tried)
+        else { return nil }
+        // A message that was not sent counts neither for the schemes nor as load.
+        guard
+            cause == .notSent
+                || routing?.declines.allowsAttempt(last.method.card, amount: last.amount, at: now)
+                    == true && routing?.budget.take(at: loop.now) == true
+        else {
+            routing?.withheldCount += 1
+            return nil
+        }
+        routing?.fallbackCount += 1
+        found.route.fallback = cause
+        return found
+    }
+
+    private func segment(_ attempt: Attempt, of payment: Payment) -> Segment {
+        let kind = PaymentKind(attempt.capture, attempt.presence)
+        return Segment(RoutingRequest(payment, attempt.method, kind, jurisdiction: ""))
+    }
+
+    func began(_ attempt: Attempt, of payment: Payment) {
+        guard !attempt.start.isFallback else { return }
+        let segment = segment(attempt, of: payment)
+        routing?.router.began(segment, link: attempt.trace.link, at: loop.now)
+        routing?.budget.recordCall(at: loop.now)
+    }
+
+    func ended(
+        _ attempt: Attempt, of payment: Payment, with result: PaymentCommand, after time: Duration
+    ) {
+        let outcome: Router.Outcome
+        switch result {
+        case .answered(_, .approved):
+            outcome = .approved
+            routing?.declines.approved(attempt.method.card)
+        case .answered(_, .declined(let decline)):
+            outcome = .declined(responseCode: decline.responseCode)
+            routing?.declines.declined(
+                attempt.method.card,
+                PastDecline(
+                    at: attempt.created, amount: attempt.amount, responseCode: decline.responseCode)
+            )
+        case .unanswered: outcome = .unanswered
+        default: return
+        }
+        let segment = segment(attempt, of: payment)
+        guard !attempt.start.isFallback,
+            let change = routing?.router.record(
+                outcome, of: segment, link: attempt.trace.link, after: time, at: loop.now)
+        else { return }
+        if routing?.changes.count == RegionRouting.changeCountMax { routing?.changes.removeFirst() }
+        routing?.changes.append((loop.wallTime, change))
+        parts.onNotice(
+            .approvalsChanged(
+                link: change.link, region: region, segment: change.segment?.description,
+                isDegraded: change.isDegraded))
+    }
+
+    var routingStatus: RoutingStatus? {
+        routing.map {
+            RoutingStatus(
+                region: region, links: $0.router.health, changes: $0.changes,
+                fallbackCount: $0.fallbackCount, withheldCount: $0.withheldCount)
+        }
+    }
+}

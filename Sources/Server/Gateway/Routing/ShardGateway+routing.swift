@@ -1,0 +1,50 @@
+import Cluster
+import Environment
+import Payments
+import Primitives
+import Routing
+
+// The link of a new attempt: by the policy, or without one the first that is usable.
+
+extension ShardGateway {
+    /// The link for a command that may start an attempt, and the reasons that are stored with it.
+    func route(_ command: PaymentCommand, of payment: Payment) -> (link: String?, route: Route?) {
+        guard options.routing != nil else { return (usableLink(isLive: payment.isLive), nil) }
+        let method: PaymentMethodSnapshot?
+        let kind: PaymentKind
+        switch (command, payment.status) {
+        case (.confirm(let given, let presence, _), _):
+            (method, kind) = (given ?? payment.method, PaymentKind(payment.terms.capture, presence))
+        case (.authenticated, .requiresAction(let challenge)):
+            (method, kind) = (challenge.method, .authenticated)
+        default: return (nil, nil)
+        }
+        guard let method, let found = links?.onLoop({ $0.route(payment, method, kind) }) else {
+            return (nil, nil)
+        }
+        let isDecision = found.route.candidates.count > 1 || found.route.rule != nil
+        return (found.link, isDecision && host.clusterVersion >= .seventh ? found.route : nil)
+    }
+
+    /// The same for a setup intent.
+    func link(for command: SetupCommand, of intent: SetupIntent) -> String? {
+        let facts = intent.facts
+        guard options.routing != nil else { return usableLink(isLive: facts.isLive) }
+        var method = intent.method
+        if case .confirm(let given?, _, _) = command { method = given }
+        if case .requiresAction(let challenge) = intent.status { method = challenge.method }
+        guard let method else { return nil }
+        return links?.onLoop { $0.route(method, of: facts.merchant, isLive: facts.isLive) }
+    }
+
+    /// The start of a fallback from the payment's last attempt; nil when there is to be none.
+    func decideFallback(of payment: Payment) -> PaymentEvent? {
+        guard host.clusterVersion >= .seventh, canOpenCards, let links else { return nil }
+        let now = now(isLive: payment.isLive)
+        guard let found = links.onLoop({ $0.fallback(of: payment, at: now) }) else { return nil }
+        let context = DecisionContext(
+            now: now, link: found.link, fees: options.fees,
+            currencies: links.options(of: found.link)?.currencies ?? .standard, route: found.route)
+        return payment.decideFallback(in: context, traces: &traces)
+    }
+}

@@ -1,0 +1,104 @@
+import Payments
+import Primitives
+import Testing
+
+private let first = AcquirerRequest.authorization(attempt: 0)
+private let now = Timestamp(milliseconds: 1_700_000_000_000)
+
+/// A payment whose first attempt went to the link a.
+private struct Paying {
+    var payment = Payment(
+        PaymentCreated(
+            id: PaymentID("pi_0a1ABCDEFGHabcdef")!, merchant: merchant, isLive: false, at: now,
+            terms: PaymentTerms(
+                amount: request().amount, capture: .automatic, description: nil, receiptEmail: nil,
+                statementDescriptor: nil, statementDescriptorSuffix: nil, metadata: [],
+                holdOptions: .none), clientSecret: "secret", method: card()))
+    var traces = TraceAllocator(shard: 1, next: 0)
+    var last: PaymentEvent?
+
+    init(_ commands: PaymentCommand...) throws {
+        for command in [.confirm(method: nil)] + commands { try run(command) }
+    }
+
+    mutating func run(_ command: PaymentCommand) throws {
+        for event in try payment.decide(command, in: context("a", nil), traces: &traces).get() {
+            try payment.evolve(event)
+            last = event
+        }
+    }
+
+    func context(_ link: String, _ route: Route?) -> DecisionContext {
+        DecisionContext(
+            now: now, link: link, fees: FeeSchedule(basisPoints: 0, fixedMinorUnits: 0),
+            route: route)
+    }
+
+    mutating func fallback(to link: String = "b") -> PaymentEvent? {
+        var candidate = Route.Candidate(link: "b", standing: .degraded)
+        (candidate.approval, candidate.cost, candidate.share) = (9000, 45, 10_000)
+        let route = Route(
+            policy: "p", rule: "r", reason: .only, candidates: [candidate], shadow: "s",
+            fallback: payment.fallbackCause ?? .declined)
+        return payment.decideFallback(in: context(link, route), traces: &traces)
+    }
+}
+
+private func declined(_ code: String) -> PaymentCommand {
+    .answered(first, .declined(Decline(responseCode: code)))
+}
+
+@Suite("Fallbacks")
+struct FallbackTests {
+    private let lost = PaymentCommand.unanswered(first, .timedOut)
+
+    @Test("follow a decline that may be retried, no message, or an acknowledged reversal")
+    func allowed() throws {
+        let cases: [(Paying, Route.FallbackCause)] = [
+            (try Paying(declined("91")), .declined), (try Paying(.notSent(first)), .notSent),
+            (try Paying(lost, .effectAcknowledged(number: 0)), .reversed),
+        ]
+        for (var paying, cause) in cases {
+            #expect(paying.payment.fallbackCause == cause)
+            #expect(paying.fallback(to: "a") == nil)
+            let found = paying.fallback()
+            let start = try #require(found)
+            let told = paying.payment.announcements(
+                of: paying.last!, before: .processing(attempt: 0), next: start)
+            #expect(told == [Announcement(.chargeFailed, 0)])
+            try paying.payment.evolve(start)
+            #expect(paying.payment.status == .processing(attempt: 1))
+            #expect(paying.payment.lastFallback(after: 0) == 1)
+            #expect(paying.payment.latestLinks == ["b", "a"])
+        }
+    }
+
+    @Test("never start while money may be held, or against the issuer's word")
+    func forbidden() throws {
+        for var paying in [
+            try Paying(), try Paying(lost),
+            try Paying(.answered(first, .approved(code: "A", .pass))),
+            try Paying(lost, .effectRefused(number: 0, responseCode: "12")),
+            try Paying(lost, .approvedLate(first), .effectAcknowledged(number: 0)),
+            try Paying(declined("91"), .approvedLate(first)),
+            try Paying(declined("91"), .cancel(reason: nil)), try Paying(declined("43")),
+            try Paying(declined("54")), try Paying(declined("1A")), try Paying(declined("")),
+        ] { #expect(paying.fallback() == nil, "\(paying.payment.status)") }
+    }
+
+    @Test("a route survives storage and erasure, and its bytes are pinned")
+    func bytes() throws {
+        var paying = try Paying(declined("96"))
+        let found = paying.fallback()
+        let event = try #require(found)
+        try paying.payment.evolve(event)
+        let route: [UInt8] = [
+            1, 112, 1, 1, 114, 0, 1, 1, 98, 1, 0xa8, 0x46, 90, 0, 0x90, 0x4e, 0, 1, 1, 115, 1, 0,
+        ]
+        #expect(event.encoded.starts(with: [28, 0] + route))
+        var reader = ByteReader(event.encoded + paying.payment.encoded)
+        #expect(try reader.read(PaymentEvent.self) == event)
+        #expect(try reader.read(Payment.self) == paying.payment)
+        #expect(paying.payment.erased.attempts[1].start.route?.encoded == route)
+    }
+}
