@@ -99,6 +99,10 @@ links:
     address: 10.0.9.2:8583
     mode: test
 
+# Without this part the first usable link takes every payment. docs/routing.md has its keys.
+# routing:
+#   strategy: best
+
 # The same on every node: `sunny cluster status` warns where they differ, and accounts follow these
 # settings only while they agree.
 merchants:
