@@ -40,6 +40,7 @@ extension ShardGateway {
             kept.append(.totalsKept)
         }
         kept += events
+        if let rows = radar.profiles?.takeRows(), !rows.isEmpty { kept.append(.radar(rows)) }
         if stamps.isCorrected { kept.append(.clockCorrected) }
         return ShardEntry(stamp: stamp, events: kept)
     }

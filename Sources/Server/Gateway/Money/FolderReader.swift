@@ -51,12 +51,14 @@ actor FolderReader: LoopActor {
     func start() {
         _ = Task {
             while !isStopped {
-                // Tests wait for their disputes and days.
-                if await !self.readNext() {
-                    await loop.sleep(for: .milliseconds(source.isLive ? 5000 : 100))
-                }
+                if await !self.readNext() { await loop.sleep(for: pause) }
             }
         }
+    }
+
+    /// Tests wait for their disputes and days; but each look asks about every shard.
+    private var pause: Duration {
+        .milliseconds(source.isLive ? 5000 : max(100, 5 * shards.count))
     }
 
     func stop() { isStopped = true }
