@@ -90,9 +90,11 @@ public struct PartID: Hashable, Sendable {
 }
 
 extension IdentifierStem {
-    package init?(prefix: String, _ text: some StringProtocol) {
-        guard text.hasPrefix(prefix) else { return nil }
-        self.init(text.dropFirst(prefix.count))
+    @_specialize(where Text == String)
+    package init?<Text: StringProtocol>(prefix: String, _ text: Text) {
+        let bytes = Array(text.utf8)
+        guard bytes.starts(with: prefix.utf8) else { return nil }
+        self.init(utf8: bytes.dropFirst(prefix.utf8.count))
     }
 }
 

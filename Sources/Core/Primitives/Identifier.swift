@@ -73,7 +73,8 @@ public struct IdentifierStem: Hashable, Comparable, Sendable {
     }
 
     /// Reads a stem from its bytes; nil when they are not those of one.
-    public init?(utf8 bytes: some Sequence<UInt8>) {
+    @_specialize(where Text == ArraySlice<UInt8>)
+    public init?<Text: Sequence<UInt8>>(utf8 bytes: Text) {
         var count = 0
         for byte in bytes {
             guard count < Self.characterCount, Base62.value(of: byte) != nil,

@@ -12,13 +12,16 @@ package struct PeriodCounter<Key: Hashable & Sendable>: Sendable {
         self.period = period
     }
 
+    @_specialize(where Key == Int)
+    @_specialize(where Key == String)
     package func count(of key: Key, at now: MonotonicInstant) -> Int {
         guard let (count, since) = counts[key], now - since < period else { return 0 }
         return count
     }
 
+    @_specialize(where Key == Int)
     package mutating func add(_ key: Key, at now: MonotonicInstant) {
-        if counts[key] == nil, counts.count >= Self.keyCountMax {
+        if counts.count >= Self.keyCountMax, counts[key] == nil {
             let period = period
             counts = counts.filter { now - $0.value.since < period }
             guard counts.count < Self.keyCountMax else { return }

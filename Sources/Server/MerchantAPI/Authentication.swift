@@ -91,10 +91,10 @@ enum Authentication {
 
     /// The key of `Bearer <key>` or `Basic <base64 of key:>`.
     private static func credentials(in authorization: String) -> [UInt8]? {
-        let words = authorization.utf8.split(separator: UInt8(ascii: " "), maxSplits: 1)
+        let words = Array(authorization.utf8).split(separator: UInt8(ascii: " "), maxSplits: 1)
         guard words.count == 2 else { return nil }
         let credentials = Array(words[1]).trimmingBlanks
-        switch Substring(words[0]).lowercased() {
+        switch String(decoding: words[0], as: UTF8.self).lowercased() {
         case "bearer":
             return credentials
         case "basic":

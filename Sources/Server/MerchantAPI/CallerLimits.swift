@@ -13,7 +13,7 @@ struct CallerLimits: Sendable {
     /// do not lock out others behind the same address.
     private var wrongKeys = PeriodCounter<String>(period: .seconds(60))
     private var declines = PeriodCounter<Place>(period: .seconds(3600))
-    private var requests = PeriodCounter<[UInt8]>(period: .seconds(1))
+    private var requests = PeriodCounter<Int>(period: .seconds(1))
 
     /// More than a program with an old key sends before a person sees it.
     static let wrongKeyCountMax = 300
@@ -30,7 +30,9 @@ struct CallerLimits: Sendable {
     /// Counts a request with a valid key.
     mutating func take(_ caller: Caller, at now: MonotonicInstant) throws(APIError) {
         // A merchant's whole team counts as one key.
-        let key = caller.keyDigest ?? Array(caller.merchant.description.utf8)
+        let key =
+            caller.keyDigest?.prefix(8).reduce(0) { $0 << 8 | Int($1) }
+            ?? caller.merchant.hashValue
         guard requests.count(of: key, at: now) < caller.limits.keyRequestMax else {
             throw .tooManyRequests(caller.limits.keyRequestMax)
         }

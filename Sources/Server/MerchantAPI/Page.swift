@@ -17,6 +17,7 @@ enum Page {
     /// Nil for the address of another thing.
     init?(_ request: APIRequest) {
         let path = request.path
+        guard !path.utf8.starts(with: "/v1/".utf8) else { return nil }
         if path == "/openapi.yaml", request.method != "POST" {
             self = .description
             return

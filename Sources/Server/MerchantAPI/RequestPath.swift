@@ -12,7 +12,8 @@ enum RequestPath {
             throw malformed
         }
         var segments: [String] = []
-        for part in path.utf8.dropFirst().split(
+        segments.reserveCapacity(4)
+        for part in Array(path.utf8).dropFirst().split(
             separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
         {
             guard let decoded = FormDecoder.percentDecoded(part, plusIsBlank: false),
