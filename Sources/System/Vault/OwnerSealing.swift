@@ -10,10 +10,9 @@ import Synchronization
 //   in a series  the same with a number (8 bytes) behind the key; from version 7 of the cluster on
 //
 // X25519 of a key pair that the sender draws, HKDF-SHA256, AES-256-GCM. A code alone has a key of
-// its own, and the nonce zero. The codes of a series share one agreement, which costs a tenth of a
-// payment, and their numbers are their nonces. Chance is passed in, which the HPKE of swift-crypto does not
-// allow and a run that is to be replayed needs. Who has the owner's key pair is said by the
-// channel between the nodes.
+// its own, and the nonce zero. The codes of a series share one agreement, and their numbers are
+// their nonces. Chance is passed in, which the HPKE of swift-crypto does not allow and a run that
+// is to be replayed needs. Who has the owner's key pair is said by the channel between the nodes.
 
 /// Opens data that was sealed to it. Its key ends with it, and is never printed.
 public struct OwnerSealing: Sendable, CustomStringConvertible, CustomReflectable {
