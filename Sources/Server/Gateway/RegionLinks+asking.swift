@@ -65,6 +65,10 @@ extension RegionLinks {
                 self.known = nil
                 return nil
             }
+            if case .notSent(.refused) = reply, parts.options.count > 1, !isRefreshing {
+                // The link may be down: later attempts should not go by a report of a second ago.
+                _ = Task { await refresh() }
+            }
             parts.metrics.linkAsked(region, "done")
             return reply
         case .moved, .unreachable:
