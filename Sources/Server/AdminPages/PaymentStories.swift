@@ -94,7 +94,7 @@ extension PaymentStory {
         let events = recorded.events
         isCut = if case .created? = events.first { false } else { true }
         var last = payment.created
-        steps = events.flatMap { event -> [Step] in
+        steps = events.map { event in
             last = event.time ?? last
             let milliseconds = String(1000 + last.milliseconds % 1000).dropFirst()
             let text = CivilText.text(last).replacing(" UTC", with: ".\(milliseconds)")
@@ -104,9 +104,11 @@ extension PaymentStory {
                 step.details = route.lines(chosen: start.trace.link, currency: currency)
                 step.route = RouteStory(route)
                 // A fallback has the screening of the attempt before.
-                if start.isFallback { return [step] }
+                if start.isFallback { return step }
             }
-            return event.riskLines.map { Step(at: text, what: $0) } + [step]
+            let details = event.riskLines + (step.details ?? [])
+            step.details = details.isEmpty ? nil : details
+            return step
         }
     }
 }
