@@ -1,5 +1,6 @@
 import Payments
 import Primitives
+import Routing
 import Testing
 
 private let first = AcquirerRequest.authorization(attempt: 0)

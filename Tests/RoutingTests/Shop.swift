@@ -1,3 +1,5 @@
+// Glibc brings the square root that replays need.
+import Glibc
 import Payments
 import Primitives
 import Routing
