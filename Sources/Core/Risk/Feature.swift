@@ -7,14 +7,14 @@ public enum Feature: UInt8, CaseIterable, Hashable, Sendable {
     case cardAgeHours, cardIdleMinutes, cardPaymentsHour, cardPaymentsDay, cardPaymentsMonth
     case cardDeclinesDay, cardExpiriesDay, cardAmountPercent, cardAmountDistance
     case cardRecentPercent, cardOutliers, cardOutlierHours
-    case cardFrauds, cardFirstFraudHours, cardLastFraudHours
+    case cardFrauds, cardUnusualFrauds, cardFirstFraudHours, cardLastFraudHours
     case customerAgeHours, customerPaymentsDay, customerCardsDay, customerDeclinesDay
     case customerAmountPercent, customerFrauds
     case addressPaymentsHour, addressCardsDay, addressDeclinesHour, addressFrauds
     case deviceAgeHours, devicePaymentsDay, deviceCardsDay, deviceDeclinesHour, deviceFrauds
     case merchantPaymentsMonth, merchantAmountPercent, merchantDeclinesHour
     case merchantFrauds, merchantFraudPercent, merchantFirstFraudHours, merchantLastFraudHours
-    case merchantLeastFraudAmount
+    case merchantUsualFrauds, merchantPaymentsSinceReport
 
     public static let count: Int = allCases.count
 
@@ -95,6 +95,7 @@ public struct FeatureVector: Sendable {
         self[.cardOutliers] = card.spending.outlierCount
         self[.cardOutlierHours] = card.lastOutlierAt.map { (card.age - $0) / 3600 }
         self[.cardFrauds] = card.fraudCount
+        self[.cardUnusualFrauds] = card.frauds.map { $0.count - $0.usualCount } ?? 0
         self[.cardFirstFraudHours] = card.frauds.map { (card.age - $0.firstAt) / 3600 }
         self[.cardLastFraudHours] = card.frauds.map { (card.age - $0.lastAt) / 3600 }
     }
@@ -112,7 +113,8 @@ public struct FeatureVector: Sendable {
         self[.merchantFraudPercent] = frauds.count * 10_000 / max(expected, 100)
         self[.merchantFirstFraudHours] = (merchant.age - frauds.firstAt) / 3600
         self[.merchantLastFraudHours] = (merchant.age - frauds.lastAt) / 3600
-        self[.merchantLeastFraudAmount] = frauds.leastAmount
+        self[.merchantUsualFrauds] = frauds.usualCount
+        self[.merchantPaymentsSinceReport] = merchant.paymentCount - frauds.reportedAtCount
     }
 }
 

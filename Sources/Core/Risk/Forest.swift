@@ -71,13 +71,18 @@ public struct Forest: Hashable, Sendable {
     /// its splits on the way (Saabas). With `bias` they add up to the margin.
     public func contributions(to features: FeatureVector) -> [Double] {
         var parts = [Double](repeating: 0, count: Feature.count)
+        var sum = baseMargin
         for root in roots {
-            var node = nodes[Int(root)]
+            var (node, last) = (nodes[Int(root)], 0)
             while node.left != 0 {
                 let next = child(of: node, features)
-                parts[Int(node.feature.rawValue)] += Double(next.value) - Double(node.value)
+                last = Int(node.feature.rawValue)
+                parts[last] += Double(next.value) - Double(node.value)
                 node = next
             }
+            // The last split also takes the rounding of the margin's sum.
+            parts[last] += Double(sum + node.value) - Double(sum) - Double(node.value)
+            sum += node.value
         }
         return parts
     }

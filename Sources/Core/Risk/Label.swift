@@ -6,9 +6,9 @@ public struct Label: Hashable, Sendable {
     public enum Source: UInt8, CaseIterable, Hashable, Sendable {
         /// The merchant refunded the payment as fraudulent.
         case refund
-        /// The merchant closed a review.
+        /// The merchant approved a review, or reported the payment as safe or fraudulent.
         case review
-        /// The cardholder disputed the payment as fraudulent.
+        /// The cardholder disputed the payment as fraudulent, or the issuer warned of fraud.
         case dispute
     }
 
@@ -24,27 +24,22 @@ public struct Label: Hashable, Sendable {
     }
 }
 
-/// A scored attempt with the reports on it: the material of learning.
+/// An approved payment with the reports on it: the material of learning. It names no person.
+/// Blocked and declined attempts are never disputed, so silence says nothing about them.
 public struct PastDecision: Hashable, Sendable {
-    public let payment: String
     public let merchant: String
+    public let isLive: Bool
     public let at: Timestamp
-    public let observation: Observation
     public let assessment: Assessment
-    /// Only then can silence mean that it was good: other attempts are never disputed.
-    public let wasApproved: Bool
     public var labels: [Label]
 
     public init(
-        payment: String, merchant: String, at: Timestamp, observation: Observation,
-        assessment: Assessment, wasApproved: Bool, labels: [Label]
+        merchant: String, isLive: Bool, at: Timestamp, assessment: Assessment, labels: [Label]
     ) {
-        self.payment = payment
         self.merchant = merchant
+        self.isLive = isLive
         self.at = at
-        self.observation = observation
         self.assessment = assessment
-        self.wasApproved = wasApproved
         self.labels = labels
     }
 }
@@ -67,17 +62,15 @@ extension Label: BinaryCodable {
 
 extension PastDecision: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(payment, merchant, at, observation)
-        writer.fields(assessment, wasApproved, labels)
+        writer.fields(merchant, isLive, at)
+        writer.fields(assessment, labels)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        payment = try reader.field()
         merchant = try reader.field()
+        isLive = try reader.field()
         at = try reader.field()
-        observation = try reader.field()
         assessment = try reader.field()
-        wasApproved = try reader.field()
         labels = try reader.field()
     }
 }

@@ -111,9 +111,10 @@ public struct Profile: Hashable, Sendable {
         if let partner = seen.partner(of: subject) { suspect(partner) }
     }
 
-    mutating func reportFraud(of amount: Int64, secondsAgo: Int64) {
+    mutating func reportFraud(isUsual: Bool, secondsAgo: Int64) {
         let paidAt = age - min(max(secondsAgo, 0), Self.stepMax)
-        frauds = FraudStreak(after: frauds, paidAt: paidAt, amount: amount)
+        frauds = FraudStreak(
+            after: frauds, paidAt: paidAt, isUsual: isUsual, paymentCount: paymentCount)
     }
 
     private static func mark(of partner: UInt64) -> UInt32 {
@@ -129,34 +130,6 @@ public struct Profile: Hashable, Sendable {
         guard let place = place(of: partner), partners[place] & 1 == 0 else { return }
         partners[place] |= 1
         run.addSuspect()
-    }
-}
-
-/// Payments reported as fraud with less than a month between them.
-struct FraudStreak: Hashable, Sendable {
-    let count: Int64
-    /// The times of the payments, not of their reports.
-    let firstAt: Int64
-    let lastAt: Int64
-    let leastAmount: Int64
-
-    init(after earlier: FraudStreak?, paidAt: Int64, amount: Int64) {
-        let kept = earlier.flatMap { paidAt - $0.lastAt < SlidingCount.month ? $0 : nil }
-        count = min((kept?.count ?? 0) + 1, 1 << 20)
-        firstAt = min(kept?.firstAt ?? paidAt, paidAt)
-        lastAt = max(kept?.lastAt ?? paidAt, paidAt)
-        leastAmount = min(kept?.leastAmount ?? 1 << 40, max(amount, 0))
-    }
-}
-
-extension FraudStreak: BinaryCodable {
-    func encode(to writer: inout ByteWriter) { writer.fields(count, firstAt, lastAt, leastAmount) }
-
-    init(from reader: inout ByteReader) throws(DecodingError) {
-        count = try reader.readBounded(1 << 20)
-        firstAt = try reader.readBounded()
-        lastAt = try reader.readBounded()
-        leastAmount = try reader.readBounded()
     }
 }
 

@@ -65,8 +65,10 @@ public struct Profiles: Hashable, Sendable {
 
     /// Counts a report that the attempt was fraud: once for a payment.
     public mutating func reportFraud(paidAt: Timestamp) {
-        let (amount, secondsAgo) = (observation.amount, now.seconds - paidAt.seconds)
-        change { profile, _ in profile.reportFraud(of: amount, secondsAgo: secondsAgo) }
+        let secondsAgo = now.seconds - paidAt.seconds
+        let distance = card?.spending.distance(of: observation.amount, in: observation.currency)
+        let isUsual = distance ?? 0 < 250
+        change { profile, _ in profile.reportFraud(isUsual: isUsual, secondsAgo: secondsAgo) }
     }
 
     /// A tiny amount, unless the merchant is known to sell for such amounts.

@@ -1,6 +1,6 @@
 /// A forest with the scale of its scores.
 public struct RiskModel: Hashable, Sendable {
-    /// The first 64 bits of the SHA-256 of its file's signed part.
+    /// The first 64 bits of the SHA-256 of its file's `signedText`.
     public let id: ModelID
     public let forest: Forest
     public let scale: ScoreScale
@@ -32,9 +32,9 @@ public struct ModelID: Hashable, Sendable, CustomStringConvertible {
 
 /// Turns margins into scores from 0 to 99 that mean the same under every model.
 public struct ScoreScale: Hashable, Sendable {
-    /// One in a hundred good payments of the training had a higher margin.
+    /// At most one in a hundred good payments of the training had a higher margin.
     public let elevatedMargin: Float
-    /// One in a thousand had.
+    /// At most one in a thousand had.
     public let highestMargin: Float
 
     /// The score of `elevatedMargin`.
@@ -48,6 +48,18 @@ public struct ScoreScale: Hashable, Sendable {
         else { return nil }
         self.elevatedMargin = elevatedMargin
         self.highestMargin = highestMargin
+    }
+
+    /// The scale on which good payments with these margins are rarely elevated.
+    init(goodMargins: [Float]) {
+        let sorted = goodMargins.sorted()
+        func above(_ perMille: Int) -> Float {
+            // Strictly above: many good payments may share one margin.
+            (sorted.isEmpty ? 0 : sorted[sorted.count * perMille / 1000]) + 0.125
+        }
+        // Where the examples were easy to tell apart, odds of 1 in 150 and 1 in 8 are the least.
+        elevatedMargin = max(above(990), -5)
+        highestMargin = max(above(999), elevatedMargin + 0.5, -2)
     }
 
     public func score(of margin: Float) -> Int {
