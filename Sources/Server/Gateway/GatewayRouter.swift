@@ -277,7 +277,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     // MARK: Deadlines
 
     /// The result of `work`, or `late` after the deadline; the work then continues alone.
-    private func within<Reply: Sendable>(
+    func within<Reply: Sendable>(
         _ deadline: MonotonicInstant, else late: Reply,
         _ work: @escaping @Sendable () async -> Reply
     ) async -> Reply {

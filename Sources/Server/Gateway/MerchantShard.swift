@@ -272,6 +272,10 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         await askLeader(ask.message, deadline: deadline) { await answerHere(ask) }
     }
 
+    func ask(_ ask: ModelAsk, deadline: MonotonicInstant) async -> ShardModels? {
+        await askLeader(ask.message, deadline: deadline) { await answerHere(ask) }
+    }
+
     private func askLeader<Answer: BinaryCodable & Sendable>(
         _ message: @autoclosure () -> [UInt8], deadline: MonotonicInstant, here: () async -> Answer?
     ) async -> Answer? {
@@ -292,6 +296,12 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         // The asker has seen the version.
         host.prove(.fifth)
         return await gateway.treasury?.answer(ask)
+    }
+
+    private func answerHere(_ ask: ModelAsk) async -> ShardModels? {
+        guard let gateway = await current(), await host.readBarrier() else { return nil }
+        host.prove(.seventh)
+        return await gateway.answer(ask)
     }
 
     private func answerHere(_ ask: BackupAsk) async -> BackupAnswer? {
@@ -380,6 +390,10 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
                 ?? .moved(to: host.leaderToTell)
         }
         if let ask = BackupAsk(message: payload) {
+            return await answerHere(ask).map { .answer($0.encoded) }
+                ?? .moved(to: host.leaderToTell)
+        }
+        if let ask = ModelAsk(message: payload) {
             return await answerHere(ask).map { .answer($0.encoded) }
                 ?? .moved(to: host.leaderToTell)
         }

@@ -74,6 +74,8 @@ actor ShardGateway: LoopActor {
     private nonisolated let webhooks: WebhookParts?
     nonisolated let searches: SearchKeeper
     var radar = Radar()
+    /// True while a change of the models is being committed.
+    var isChangingModels = false
     /// Declines by merchant and card.
     private var declines = PeriodCounter<String>(period: .seconds(3600))
     /// Faults that merchants of test mode have ordered.
@@ -142,6 +144,7 @@ actor ShardGateway: LoopActor {
         }
         if await replica.isOfThirdVersion { host.prove(.third) }
         await beginStamps(after: stored)
+        await loadModels()
         if let restoration = await replica.restoration() {
             host.prove(.sixth)
             (isClosed, openedAt) = (true, restoration.openedAt)

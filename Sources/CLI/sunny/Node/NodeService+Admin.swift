@@ -34,6 +34,7 @@ extension NodeService {
                     guard let lines = found else { return nil }
                     return { await lines.next() }
                 },
+                "/admin/decisions": { await RiskPage.decisions(of: process.node) },
                 "/admin/payouts": { [node = process.node] in
                     guard let lines = await node.payoutLines({ JSON.line(PayoutRecord($0)) }) else {
                         return nil
@@ -136,6 +137,16 @@ extension NodeService {
                         Array((JSON.text($0) + "\n").utf8)
                     }
                 }),
+                "risk": .init(
+                    page: { _ in JSON.line(await RiskPage(process.node)) },
+                    change: { request in
+                        await desk.change(AdminChange(request), .business) {
+                            await ModelDesk(
+                                node: process.node, cluster: file.clusterName,
+                                authorities: file.operators.authorities
+                            ).perform(request.name, request.parameters, request.body)
+                        }
+                    }),
                 "team": .init(
                     page: { await TeamPage(process.node, $0).map(JSON.line) },
                     change: { request in

@@ -56,7 +56,7 @@ struct OperatorFolder {
     }
 
     /// The key is in memory only meanwhile.
-    private func use<Value>(
+    func use<Value>(
         _ body: (NodeCredentials) throws(CredentialError) -> Value
     ) throws(CommandFailure) -> Value {
         do throws(CredentialError) {

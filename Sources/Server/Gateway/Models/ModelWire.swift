@@ -1,0 +1,54 @@
+package import Primitives
+package import Risk
+
+/// A question to a shard's leader about its models, with a change to make first. It may be
+/// repeated. From version 7 of the cluster on.
+package struct ModelAsk: Hashable, Sendable {
+    let change: ModelChange?
+
+    /// Sets the message apart from the other asks of a merchant shard.
+    private static let mark: UInt8 = 0xC7
+
+    package init(_ change: ModelChange?) { self.change = change }
+
+    var message: [UInt8] {
+        var writer = ByteWriter()
+        writer.write(Self.mark)
+        writer.fields(change)
+        return writer.takeBytes()
+    }
+
+    /// Nil for other messages.
+    init?(message: [UInt8]) {
+        guard message.first == Self.mark else { return nil }
+        var reader = ByteReader(message.dropFirst())
+        do throws(DecodingError) {
+            change = try reader.field()
+            try reader.finish()
+        } catch {
+            return nil
+        }
+    }
+}
+
+/// A shard's models, after the change of the ask.
+package struct ShardModels: Hashable, Sendable {
+    package let champion: ModelCard?
+    package let challenger: ModelCard?
+    package let previous: ModelCard?
+    /// The test clock's lead in milliseconds, by which test payments mature.
+    package let testLead: Int64
+}
+
+extension ShardModels: BinaryCodable {
+    package func encode(to writer: inout ByteWriter) {
+        writer.fields(champion, challenger, previous, testLead)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodingError) {
+        champion = try reader.field()
+        challenger = try reader.field()
+        previous = try reader.field()
+        testLead = try reader.field()
+    }
+}

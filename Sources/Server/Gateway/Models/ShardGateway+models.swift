@@ -1,0 +1,70 @@
+import Cluster
+import Environment
+import Primitives
+package import Risk
+import StateStore
+
+// Each shard keeps its own copy of the models in one row, so that a payment asks no other shard,
+// and a new leader finds them in its state.
+
+extension AggregateKind {
+    fileprivate static let models = AggregateKind(rawValue: 55)
+}
+
+extension ShardGateway {
+    private static let shelfID = "models"
+
+    /// At the start of a term, before the first payment.
+    func loadModels() async { radar.scorers = await shelf().scorers }
+
+    /// Nil when the term ends before the change is committed.
+    func answer(_ ask: ModelAsk) async -> ShardModels? {
+        // The row is written whole, so changes take turns.
+        while isChangingModels { await loop.sleep(for: .milliseconds(5)) }
+        isChangingModels = true
+        defer { isChangingModels = false }
+        let old = await shelf()
+        var new = old
+        if let change = ask.change, !isClosed { new.apply(change) }
+        if new != old {
+            let row = RadarRow(kind: .models, id: Self.shelfID, created: 0, bytes: new.encoded)
+            guard await proposeCertainly([.radar([row])]) else { return nil }
+            radar.scorers = new.scorers
+        }
+        return ShardModels(
+            champion: new.champion?.card, challenger: new.challenger?.card,
+            previous: new.previous?.card, testLead: testLead)
+    }
+
+    /// Empty also where this release cannot read the models: payments then go by rules.
+    private func shelf() async -> ModelShelf {
+        let row = await replica.radarRow(.models, Self.shelfID)
+        return row.flatMap { try? ModelShelf(encoded: $0.bytes) } ?? ModelShelf()
+    }
+}
+
+extension GatewayRouter {
+    /// The time for an election, and less than an operator's command waits.
+    private static let modelTimeout = Duration.seconds(10)
+
+    /// The answer of each shard's leader, or nil. All are asked at once: a silent one does not
+    /// hold up a rollback of the others.
+    package func askAll(_ change: ModelChange?) async -> [ShardModels?] {
+        let (ask, deadline) = (ModelAsk(change), loop.now + Self.modelTimeout)
+        let tasks = shards.map { shard in
+            Task { await within(deadline, else: nil) { await shard.ask(ask, deadline: deadline) } }
+        }
+        var answers: [ShardModels?] = []
+        for task in tasks { answers.append(await task.value) }
+        return answers
+    }
+
+    /// The decisions about the approved payments of this node's shards as lines, in portions.
+    package nonisolated func decisionPortions(
+        _ line: @escaping @Sendable (PastDecision) -> [UInt8]
+    ) -> PaymentPortions {
+        PaymentPortions(shards.filter { $0.host.isReplica }.map(\.replica), .payment, loop: loop) {
+            if case .payment(let recorded) = $0 { PastDecision(recorded).map(line) } else { nil }
+        }
+    }
+}
