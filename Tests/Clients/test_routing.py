@@ -14,6 +14,7 @@ from support.cards import card
 from support.cluster import Cluster
 from support.demo import Demo, run
 from support.journal import AcquirerJournal
+from support.load import Load, expectation
 from support.waiting import eventually
 
 FIRST, SECOND = "acquirer-1", "acquirer-2"
@@ -213,6 +214,33 @@ def test_a_crash_during_a_fallback_reverses_it(shop: Demo) -> None:
     )
     assert pay(shop, key="crash", amount=amount).status == "requires_payment_method"
     assert states(shop, amount) == [["declined"], ["reversed"]]
+
+
+@pytest.fixture
+def ordered(tmp_path: Path) -> Iterator[Demo]:
+    yield from started(Cluster(tmp_path / "demo"), "routing: {strategy: ordered}\n")
+
+
+def test_fallbacks_move_money_once_while_each_node_is_killed(ordered: Cluster) -> None:
+    control(ordered, FIRST, "decline 91")
+    load = Load(ordered)
+    try:
+        for name in ordered.names:
+            load.await_answers(150)
+            ordered.kill(name)
+            ordered.restart_all(name)
+        load.await_answers(50)
+    finally:
+        load.stop()
+    ordered.assert_reconciled()
+    paid = 0
+    for payment in load.payments:
+        rows = ordered.movements(payment.amount)
+        assert len([row for row in rows if row["state"] != "declined"]) <= 1
+        captured = sum(row["captured_amount"] for row in rows)
+        assert captured == expectation(payment).captured, payment.id
+        paid += captured > 0
+    assert paid >= 10
 
 
 def test_a_rule_binds_fallbacks_and_verifications_too(shop: Demo) -> None:
