@@ -18,8 +18,10 @@ from support.money import Merchant, operate
 from support.waiting import eventually
 
 TEST_CARDS = Path(__file__).parents[2] / "Sources/Core/Payments/TestCards.swift"
-# The ends of the tokens of 24 different cards.
-COUNTRIES = "ar br ca cl co cr ec mx pa py pe uy ae at be bg hr cy cz dk ee fi fr de".split()
+# 24 different cards: the ends of their tokens, and their numbers.
+COUNTRIES, NUMBERS = zip(
+    *re.findall(r'\("([a-z]{2})", "(\d{16})"\)', TEST_CARDS.read_text())[1:25], strict=True
+)
 
 
 @pytest.fixture
@@ -161,7 +163,7 @@ def test_a_rule_asks_the_cardholder(shop):
 
 
 def test_a_rule_is_tested_on_the_features_of_the_past(shop):
-    first, second, third = (attempt(shop, 1000) for _ in range(3))
+    _, second, third = (attempt(shop, 1000) for _ in range(3))
     attempt(shop, 1000, "chargeDeclined")
     report = {"fraud_details": {"user_report": "fraudulent"}}
     assert shop.v1.charges.update(third.id, report).fraud_details.user_report == "fraudulent"
@@ -202,8 +204,7 @@ def test_wrong_rules_and_options_are_rejected_with_their_place(shop, tmp_path):
 
 def test_card_testing_at_the_payment_page_dies_at_its_twentieth_card(shop):
     link = shop.v1.payment_links.create({"line_items": [checkout.line(101)]})
-    numbers = re.findall(r'\("[a-z]{2}", "(\d{16})"\)', TEST_CARDS.read_text())[:22]
-    for number in numbers:
+    for number in NUMBERS[:22]:
         checkout.send_form(link.url, number)
     charges = shop.v1.charges.list({"limit": 100}).data[::-1]
     assert [it.outcome.type for it in charges] == ["authorized"] * 19 + ["blocked"] * 3
@@ -282,24 +283,25 @@ def cluster(tmp_path: Path) -> Iterator[Cluster]:
 
 
 def test_a_run_of_declined_cards_dies_at_its_twentieth_under_a_new_leader(cluster):
-    def outcome(base: str, country: str, payer: str = "203.0.113.5") -> str:
+    def outcome(base: str, country: str, payer: str = "203.0.113.5") -> Any:
         v1 = cluster.client_at(base, 5).v1
         sale = {"amount": 2500, "currency": "usd", "payment_method": f"pm_card_{country}"}
         with pytest.raises(stripe.CardError) as caught:
             v1.payment_intents.create(
                 {**sale, "confirm": True, "radar_options": {"ip_address": payer}}
             )
-        return v1.charges.retrieve(caught.value.error.charge).outcome.type
+        return v1.charges.retrieve(caught.value.error.charge).outcome
 
     eventually(lambda: cluster.get("/v1/radar/rules").status == 200)
     operate(cluster, "rules", "add", "Block if :ip_address: = '203.0.113.6'")
     leader = cluster.leader()
     cluster.control("decline 51")
-    found = [outcome(cluster.base, country) for country in COUNTRIES[:19]]
+    found = [outcome(cluster.base, country).type for country in COUNTRIES[:19]]
     assert found == ["issuer_declined"] * 19
     cluster.kill(leader)
-    base = next(address(node["http"]) for node in cluster.nodes if node["name"] != leader)
-    # The first payment of a term may go without its features.
-    assert outcome(base, "us", "203.0.113.6") == "blocked"
-    assert [outcome(base, country) for country in COUNTRIES[19:]] == ["blocked"] * 5
+    base = address(cluster.node_called(next(it for it in cluster.names if it != leader))["http"])
+    assert outcome(base, "us", "203.0.113.6").type == "blocked"
+    # The first payments of a term may go without their features.
+    eventually(lambda: outcome(base, "us", "203.0.113.6").risk_level != "unknown")
+    assert [outcome(base, country).type for country in COUNTRIES[19:]] == ["blocked"] * 5
     cluster.restart_all(leader)

@@ -28,7 +28,8 @@ extension Observation {
         self.customer = customer.map { digest(of: $0.stem.text.utf8) }
     }
 
-    /// FNV-1a, which goes on from the merchant's. It only names a profile among those of one merchant, in rows that are sealed.
+    /// FNV-1a, which goes on from the merchant's. It only names a profile among those of one
+    /// merchant, in rows that are sealed.
     private func digest(of bytes: some Sequence<UInt8>) -> UInt64 {
         bytes.reduce(merchant ?? 0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
     }
