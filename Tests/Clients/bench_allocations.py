@@ -2,7 +2,7 @@
 
     make bench-allocations
 
-All processes count, the acquirer too. A source is the innermost caller outside the standard library.
+All processes count, the acquirer too. A source is the innermost caller beyond the standard library.
 """
 
 import bisect

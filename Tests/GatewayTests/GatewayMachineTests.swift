@@ -92,7 +92,8 @@ import Testing
             let facts: [ShardEvent] = [
                 .eventsKept, .testClock(lead: 0), .totalsKept,
                 .payment(
-                    PaymentScope(after), base: 0, events: [.created(Samples.creation(id))] + events),
+                    PaymentScope(after), base: 0,
+                    events: [.created(Samples.creation(id))] + events),
             ]
             let before = CAllocationsOfThread()
             _ = try apply(facts)

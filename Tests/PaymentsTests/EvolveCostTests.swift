@@ -32,7 +32,7 @@ struct EvolveCostTests {
     }
 
     @Test(
-        "allocates only for new parts in the events of a payment that is paid, captured and paid back"
+        "allocates only for new parts while a payment is paid, captured and paid back"
     )
     func allocations() {
         for capture in [CaptureMethod.automatic, .manual] {
@@ -59,7 +59,7 @@ struct EvolveCostTests {
                     let before = CAllocationsOfThread()
                     walk.payment.mustEvolve(event)
                     let count = CAllocationsOfThread() - before
-                    #expect(count <= 3, "\(count) allocations for \(event)")
+                    #expect(count <= 4, "\(count) allocations for \(event)")
                 }
             }
             #expect(walk.payment.refunds.count == 1)

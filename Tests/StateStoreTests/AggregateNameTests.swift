@@ -3,7 +3,7 @@ import StateStore
 import Testing
 
 @Suite struct AggregateNameTests {
-    @Test("is its text, however it was put together, and is ordered by its bytes", arguments: 1...20)
+    @Test("is its text, however it was made, and is ordered by its bytes", arguments: 1...20)
     func model(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         // Long common beginnings, NULs, and lengths around what fits inline.
@@ -25,8 +25,8 @@ import Testing
             #expect(writer.bytes == plain.bytes)
             for other in texts {
                 #expect((name == AggregateName(other)) == text.utf8.elementsEqual(other.utf8))
-                #expect(
-                    (name < AggregateName(other)) == text.utf8.lexicographicallyPrecedes(other.utf8))
+                let precedes = text.utf8.lexicographicallyPrecedes(other.utf8)
+                #expect((name < AggregateName(other)) == precedes)
             }
         }
     }

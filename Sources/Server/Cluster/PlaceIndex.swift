@@ -1,3 +1,5 @@
+import Primitives
+
 /// Finds the place of a key by its hash: open addressing with linear probing.
 ///
 /// A dictionary would hold each key a second time, and miss the processor's cache for most
