@@ -47,8 +47,8 @@ def started(demo: Demo, policy: str) -> Iterator[Demo]:
 
 @pytest.fixture
 def learning(tmp_path: Path) -> Iterator[Demo]:
-    """Three nodes with the default policy."""
-    yield from started(Cluster(tmp_path / "demo"), "routing: {strategy: best}\n")
+    """The default policy on one node: a shard that moved would have to learn anew."""
+    yield from started(Demo(tmp_path / "demo", acquirers=2), "routing: {strategy: best}\n")
 
 
 @pytest.fixture(scope="module")
@@ -117,9 +117,6 @@ def test_an_acquirer_that_declines_loses_its_traffic_and_gets_it_back(learning: 
         payments = [pay(learning) for _ in range(count)]
         return sum(bool(states(learning, payment.amount)[0]) for payment in payments)
 
-    # A new leader would have to learn anew.
-    for flag in ("rebalancing", "leader_preference"):
-        tell(learning, "cluster", "flags", "set", flag, "off")
     assert at_first(60) >= 40
     control(learning, FIRST, "decline 05")
     begun = time.monotonic()
