@@ -120,7 +120,7 @@ package actor LinkDirectory: LoopActor {
         return found
     }
 
-    /// What this node has learned about the links, sorted by region; empty without a policy.
+    /// This node's learned figures of the links, sorted by region; empty without a policy.
     package func routingStatuses() -> [RoutingStatus] {
         regions.compactMap { $0.onLoop { $0.routingStatus } }.sorted { $0.region < $1.region }
     }

@@ -7,7 +7,7 @@ extension Node {
         await links.statuses()
     }
 
-    /// What this node has learned about them.
+    /// This node's learned figures of the links.
     package func routingStatuses() async -> [RoutingStatus] {
         await links.routingStatuses()
     }

@@ -3,7 +3,7 @@ package import Primitives
 import Resilience
 package import Routing
 
-/// What one node has learned about a region's links, for operators.
+/// One node's learned figures of a region's links, for operators.
 package struct RoutingStatus: Sendable {
     package let region: String
     package let links: [LinkHealth]

@@ -99,7 +99,7 @@ struct BenchReport: Encodable {
     var setup: Setup
     var rows: [Row] = []
     var curves: [Curve] = []
-    /// What was left out, and what a reader of the rows has to know.
+    /// Omitted parts, and caveats of the rows.
     var notes: [String] = []
     /// The parts that ended with an error.
     var failedParts: [String] = []

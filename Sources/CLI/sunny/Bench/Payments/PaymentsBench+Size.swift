@@ -3,7 +3,7 @@ import Node
 import Primitives
 import Settings
 
-/// What stored payments and idle shards cost.
+/// The cost of stored payments and of idle shards.
 extension PaymentsBench {
     static let shardCountWanted: Int = 10_000
 
