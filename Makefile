@@ -165,7 +165,7 @@ fuzz: ## Mutate messages, FUZZ times for each handler.
 
 # The first release and the last one, built from this repository's history.
 RELEASE := 65bbff1
-LAST_RELEASE := 55a62a6d
+LAST_RELEASE := 8853c88
 RELEASES := $(abspath $(SUNNY_SCRATCH))/releases
 
 $(RELEASES)/%/sunny:

@@ -19,6 +19,7 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let fifth = ClusterVersion(rawValue: 5)
     public static let sixth = ClusterVersion(rawValue: 6)
     public static let seventh = ClusterVersion(rawValue: 7)
+    public static let eighth = ClusterVersion(rawValue: 8)
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }
@@ -45,7 +46,7 @@ public struct SupportedVersions: Hashable, Sendable {
     }
 
     /// Those of this program.
-    public static let current = SupportedVersions(oldest: .first, newest: .seventh)
+    public static let current = SupportedVersions(oldest: .first, newest: .eighth)
     /// Those of release 65bbff1.
     public static let ofFirstRelease = SupportedVersions(oldest: .first, newest: .first)
 
