@@ -11,6 +11,11 @@ public struct Money: Hashable, Sendable {
         self.currency = currency
     }
 
+    /// The part that can be paid: whole krónur and shillings, tens of fils.
+    public var roundedDown: Money {
+        Money(minorUnits: minorUnits - minorUnits % currency.amountStep, currency: currency)
+    }
+
     /// The largest amount of one payment: twelve digits, as the API and DE 4 have them.
     public static let chargeMaximum: Int64 = 999_999_999_999
 
@@ -53,12 +58,24 @@ public struct FeeSchedule: Hashable, Sendable {
         self.disputeMinorUnits = disputeMinorUnits
     }
 
-    /// The fee for an amount, rounded half to even on the minor unit, and never above the amount.
+    /// The fee for an amount, rounded half to even on the currency's step, and never above the
+    /// amount.
     public func fee(for amount: Money) -> Int64 {
+        let step = amount.currency.amountStep
+        let (fixedSteps, fixedRest) = fixedMinorUnits.quotientAndRemainder(dividingBy: step)
         // An amount has at most twelve digits and a rate at most five: the product fits.
-        let scaled = amount.minorUnits * basisPoints
-        let (whole, rest) = scaled.quotientAndRemainder(dividingBy: 10_000)
-        let roundsUp = rest > 5000 || (rest == 5000 && whole % 2 == 1)
-        return min(amount.minorUnits, whole + (roundsUp ? 1 : 0) + fixedMinorUnits)
+        let scaled = amount.minorUnits * basisPoints + fixedRest * 10_000
+        let steps = Self.rounded(scaled, dividedBy: step * 10_000) + fixedSteps
+        return min(amount.roundedDown.minorUnits, steps * step)
+    }
+
+    /// The fee for a dispute, rounded half to even on the currency's step.
+    public func disputeFee(in currency: Currency) -> Int64 {
+        Self.rounded(disputeMinorUnits, dividedBy: currency.amountStep) * currency.amountStep
+    }
+
+    private static func rounded(_ value: Int64, dividedBy divisor: Int64) -> Int64 {
+        let (whole, rest) = value.quotientAndRemainder(dividingBy: divisor)
+        return whole + (2 * rest > divisor || (2 * rest == divisor && whole % 2 == 1) ? 1 : 0)
     }
 }
