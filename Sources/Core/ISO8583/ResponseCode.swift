@@ -36,6 +36,9 @@ public struct ResponseCode: Hashable, Sendable, CustomStringConvertible {
             || self == .approvedWithTrack3Update
     }
 
+    /// Whether the answer to a verification without an amount says that the card is valid.
+    public var verifiesCard: Bool { isApproved || self == .noReasonToDecline }
+
     /// Whether the host could not process the message for now: it may be repeated (68, 91, 92, 96).
     public var isPassing: Bool {
         self == .responseReceivedTooLate || self == .issuerUnavailable
@@ -78,12 +81,14 @@ public struct ResponseCode: Hashable, Sendable, CustomStringConvertible {
     public static let transactionNotPermittedToCardholder = ResponseCode("5", "7")
     /// 61
     public static let exceedsAmountLimit = ResponseCode("6", "1")
-    /// 65
+    /// 65; of Mastercard also the demand to authenticate the cardholder.
     public static let exceedsFrequencyLimit = ResponseCode("6", "5")
     /// 68: whether the transaction happened is unknown.
     public static let responseReceivedTooLate = ResponseCode("6", "8")
     /// 82: the card verification value is wrong (Visa).
     public static let incorrectVerificationValue = ResponseCode("8", "2")
+    /// 85: the card is valid. It approves no amount.
+    public static let noReasonToDecline = ResponseCode("8", "5")
     /// 91
     public static let issuerUnavailable = ResponseCode("9", "1")
     /// 94

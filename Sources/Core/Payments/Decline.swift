@@ -43,6 +43,19 @@ public struct Decline: Hashable, Sendable {
             }
         self.init(reason: reason, responseCode: responseCode)
     }
+
+    /// The same for one request. Mastercard has no 1A, and asks for authentication with 65; once
+    /// the cardholder is authenticated, 65 is the limit that it is for other schemes.
+    public init(responseCode: String, card: CardFacts, presence: Presence) {
+        if responseCode == "65", card.brand == .mastercard, presence.authentication == nil {
+            self.init(reason: .authenticationRequired, responseCode: responseCode)
+        } else {
+            self.init(responseCode: responseCode)
+        }
+    }
+
+    /// The response code for routing and retries: 1A for any scheme's demand to authenticate.
+    public var routingCode: String { reason == .authenticationRequired ? "1A" : responseCode }
 }
 
 extension Decline.Reason {

@@ -17,7 +17,7 @@ extension Payment {
         else { return nil }
         switch attempts[number].state {
         case .declined(let decline):
-            return RetryPolicy.allowsRetry(after: decline.responseCode) ? .declined : nil
+            return RetryPolicy.allowsRetry(after: decline.routingCode) ? .declined : nil
         case .notSent:
             return attempts[number].isBlocked ? nil : .notSent
         case .reversed:

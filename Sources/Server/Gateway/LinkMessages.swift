@@ -242,6 +242,24 @@ enum LinkMessages {
         answer.trimmedText(.additionalResponseData) == "PENDING"
     }
 
+    /// Reads the response code of the answer to a verification.
+    static func read(_ code: ResponseCode, to verification: Verification) -> SetupCommand {
+        guard code.verifiesCard else {
+            let decline = Decline(
+                responseCode: "\(code)", card: verification.method.card,
+                presence: verification.presence)
+            return .declined(number: verification.number, decline)
+        }
+        return .verified(
+            number: verification.number, networkTransactionID: verification.trace.reference)
+    }
+
+    /// Whether an answer approves an amount, or verifies a card without one.
+    static func isSuccess(_ answer: Message) -> Bool {
+        guard let code = answer.responseCode else { return false }
+        return answer.number(.amount) ?? 0 == 0 ? code.verifiesCard : code.isApproved
+    }
+
     /// The result of an attempt.
     enum Reading: Hashable {
         case approved(code: String, VerificationCodeCheck)
@@ -260,7 +278,9 @@ enum LinkMessages {
         guard code.isApproved else {
             // An unrequested hold, or a possible one, is reversed.
             if mayHoldMoney.contains("\(code)") { return .mismatched }
-            return .declined(Decline(responseCode: "\(code)"))
+            return .declined(
+                Decline(
+                    responseCode: "\(code)", card: attempt.method.card, presence: attempt.presence))
         }
         guard answer.number(.amount) == (try? units(payment.amount(of: request), of: attempt)),
             answer.number(.currency) == UInt64(payment.terms.amount.currency.number),

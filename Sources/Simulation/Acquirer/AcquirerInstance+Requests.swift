@@ -18,7 +18,7 @@ extension AcquirerInstance {
         if kind == .authorization, message.number(.amount) == 0,
             message.trimmedText(.conditionCode) == "51"
         {
-            return answerVerification(number, circumstances, isSignedOff: isSignedOff)
+            return answerVerification(number, circumstances, groups, isSignedOff: isSignedOff)
         }
         switch amountAndCurrency(of: message) {
         case .failure(let refusal): return Answer(refusal.code)
@@ -52,11 +52,13 @@ extension AcquirerInstance {
     }
 
     /// Says whether a card is valid. Nothing is held, so that nothing is written.
-    private func answerVerification(
-        _ number: ArraySlice<UInt8>, _ circumstances: PaymentCircumstances, isSignedOff: Bool
+    private mutating func answerVerification(
+        _ number: ArraySlice<UInt8>, _ circumstances: PaymentCircumstances,
+        _ groups: [MessageGroup], isSignedOff: Bool
     ) -> Answer {
         if isSignedOff { return Answer(.issuerUnavailable) }
         guard let card = CardBehavior(number: number) else { return Answer(.invalidCardNumber) }
+        if let code = control.takeDecline(groups) { return Answer(code) }
         if card.requiresAuthentication(circumstances) { return Answer(.authenticationRequired) }
         return Answer(card.isValid ? .approved : card.responseCode)
     }

@@ -35,7 +35,7 @@ package struct RoutedAttempt: Codable, Sendable {
         guard !attempt.start.isFallback else { return nil }
         switch attempt.state {
         case .pending, .notSent, .reversing: return nil
-        case .declined(let decline): responseCode = decline.responseCode
+        case .declined(let decline): responseCode = decline.routingCode
         case .authorized, .captured, .voided, .reversed: responseCode = nil
         }
         let chosen = attempt.trace.link

@@ -101,7 +101,7 @@ extension RegionLinks {
             outcome = .approved
             routing?.declines.approved(attempt.method.card)
         case .answered(_, .declined(let decline)):
-            outcome = .declined(responseCode: decline.responseCode)
+            outcome = .declined(responseCode: decline.routingCode)
             routing?.declines.declined(
                 attempt.method.card,
                 PastDecline(
