@@ -55,6 +55,14 @@ extension MerchantService {
         return Answer(rules: book.rules)
     }
 
+    /// The answer to a change of rules that has led to `book`.
+    func answer(to draft: CommandDraft, showing book: RuleBook, _ asker: Asker) async -> Answer {
+        guard case .object(.command(.rules(let change))) = draft else {
+            return Answer(rules: book.rules)
+        }
+        return Answer(change, book)
+    }
+
     /// Holds a rule against past charges, each with the features and the score that it had.
     static func testRule(
         _ service: isolated MerchantService, _: String, _ parameters: inout Parameters,
