@@ -1,0 +1,20 @@
+extension BalanceTransaction {
+    /// Its `type` and `reporting_category` in the API.
+    public var words: (type: String, category: String) {
+        switch entry.cause {
+        case .charge: ("charge", "charge")
+        case .refund: ("refund", "refund")
+        case .refundReturned: ("refund_failure", "refund_failure")
+        case .dispute: ("adjustment", "dispute")
+        case .disputeWon: ("adjustment", "dispute_reversal")
+        case .payout(.left): ("payout", "payout")
+        case .payout:
+            if case .payout(let payout) = source, payout.state == .canceled {
+                ("payout_cancel", "payout_reversal")
+            } else {
+                ("payout_failure", "payout_reversal")
+            }
+        case .disputeLost, .settlement: preconditionFailure("\(id) changes no balance")
+        }
+    }
+}
