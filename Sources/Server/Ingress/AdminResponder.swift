@@ -51,6 +51,7 @@ public struct AdminEndpoint: Sendable {
     let supplement: Supplement
     let lagNanoseconds: @Sendable () -> Int64
     let unreadyReasons: @Sendable () async -> [String]
+    let ownFaults: @Sendable () async -> [String]
     let dumps: [String: Dump]
     let sections: [String: Section]
 
@@ -59,30 +60,33 @@ public struct AdminEndpoint: Sendable {
     /// - lagNanoseconds: The loop's delay, without using the loop.
     /// - unreadyReasons: The reasons why the process is not ready, a line each; empty when it is.
     ///   Asks the loop.
+    /// - ownFaults: Those of them that other nodes do not share; nil when that is all of them.
     /// - dumps: By their paths, such as `/admin/payments`.
     ///   - sections: By their names in the path.
     public init(
         metrics: MetricRegistry, supplement: @escaping Supplement,
         lagNanoseconds: @escaping @Sendable () -> Int64,
-        unreadyReasons: @escaping @Sendable () async -> [String], dumps: [String: Dump] = [:],
+        unreadyReasons: @escaping @Sendable () async -> [String],
+        ownFaults: (@Sendable () async -> [String])? = nil, dumps: [String: Dump] = [:],
         sections: [String: Section]
     ) {
         self.metrics = metrics
         self.supplement = supplement
         self.lagNanoseconds = lagNanoseconds
         self.unreadyReasons = unreadyReasons
+        self.ownFaults = ownFaults ?? unreadyReasons
         self.dumps = dumps
         self.sections = sections
     }
 
     /// The available paths, for an answer to an unknown one.
     var paths: [String] {
-        ["/livez", "/readyz", "/metrics"] + dumps.keys.sorted()
+        ["/livez", "/healthz", "/readyz", "/metrics"] + dumps.keys.sorted()
             + sections.keys.sorted().map { "/admin/\($0)" }
     }
 }
 
-/// `/livez`, `/readyz`, `/metrics`, `/admin/payments`, and the sections below `/admin`.
+/// `/livez`, `/healthz`, `/readyz`, `/metrics`, `/admin/payments`, and the sections below `/admin`.
 struct AdminResponder: HTTPResponder {
     let endpoint: AdminEndpoint
 
@@ -107,6 +111,13 @@ struct AdminResponder: HTTPResponder {
         switch request.uri.path {
         case "/livez":
             return isStuck ? .text(.serviceUnavailable, "stuck\n") : .text(.ok, "live\n")
+        case "/healthz":
+            let faults = isStuck ? ["the process is stuck"] : await endpoint.ownFaults()
+            guard faults.isEmpty else {
+                let lines = (["not healthy"] + faults).joined(separator: "\n")
+                return .text(.serviceUnavailable, "\(lines)\n")
+            }
+            return .text(.ok, "healthy\n")
         case "/readyz":
             let reasons = isStuck ? ["the process is stuck"] : await endpoint.unreadyReasons()
             guard reasons.isEmpty else {

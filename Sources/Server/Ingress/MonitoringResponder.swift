@@ -10,8 +10,8 @@ struct MonitoringResponder: HTTPResponder {
     let token: [UInt8]?
 
     func respond(to request: Request, context: ConnectionContext) async throws -> Response {
-        guard ["/livez", "/readyz", "/metrics"].contains(request.uri.path) else {
-            return .text(.notFound, "no such page: /livez, /readyz, /metrics\n")
+        guard ["/livez", "/healthz", "/readyz", "/metrics"].contains(request.uri.path) else {
+            return .text(.notFound, "no such page: /livez, /healthz, /readyz, /metrics\n")
         }
         let given = request.headers[.authorization] ?? ""
         // The time of comparing digests says nothing about the token.
