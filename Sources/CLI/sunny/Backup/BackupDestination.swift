@@ -1,9 +1,11 @@
 import Archive
 import Environment
 import Journal
+import Logging
 import Node
 import Remote
 import Settings
+import Telemetry
 import Transport
 
 extension BackupPart {
@@ -59,6 +61,13 @@ extension BackupPart.Bucket {
 }
 
 extension NodeFile {
+    /// The destination of a node that starts; nil without one.
+    func openArchive(_ vault: NodeVault, metrics: MetricRegistry, logger: Logger)
+        throws(CommandFailure) -> (any ObjectStore)?
+    {
+        try backup?.open()
+    }
+
     /// Runs `body` on the backups at this node's destination, and explains its errors.
     func withShelf<Value>(_ vault: NodeVault, _ body: (BackupShelf) throws -> Value)
         throws(CommandFailure) -> Value
