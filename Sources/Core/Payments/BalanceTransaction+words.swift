@@ -1,3 +1,5 @@
+import Primitives
+
 extension BalanceTransaction {
     /// Its `type` and `reporting_category` in the API.
     public var words: (type: String, category: String) {
