@@ -55,11 +55,7 @@ public enum CheckoutProgress: Hashable, Sendable {
         case .requiresPaymentMethod(nil), .requiresConfirmation: self = .untried
         case .requiresPaymentMethod(.authentication?): self = .notAuthenticated
         case .requiresPaymentMethod(.attempt(let number)?):
-            if case .declined(let decline) = payment.attempts[number].state {
-                self = .declined(decline.reason)
-            } else {
-                self = .declined(.processingError)
-            }
+            self = .declined(payment.attempts[number].failure?.reason ?? .processingError)
         case .requiresAction(let challenge):
             self = .challenged(challenge.number, clientSecret: payment.clientSecret)
         case .processing: self = .processing
