@@ -262,12 +262,7 @@ extension MerchantActor {
             return failure
         }
         if code != nil { await shard.dropVerificationCode(method.id) }
-        guard response.isApproved else {
-            return .declined(
-                number: verification.number, Decline(responseCode: "\(response)"))
-        }
-        return .verified(
-            number: verification.number, networkTransactionID: verification.trace.reference)
+        return LinkMessages.read(response, to: verification)
     }
 }
 
