@@ -66,6 +66,13 @@ extension MerchantService {
             answer.replayOf = replayOf
             answer.outcome = .record(.checkout(record))
             return answer
+        case .outcome(.record(.rules(let book)), let replayOf):
+            var answer = await answer(
+                to: draft, showing: book,
+                Asker(caller: subject.caller, deadline: exchange.deadline))
+            answer.replayOf = replayOf
+            answer.outcome = .record(.rules(book))
+            return answer
         case .outcome(let outcome, let replayOf):
             exchange.timeline?.payment = outcome.subject?.description
             var expansion = try await bringMethods(
@@ -290,11 +297,6 @@ extension CommandDraft {
             return Answer { $0.setup(intent) }
         case .record(.method(let method)):
             return Answer { $0.paymentMethod(method, expansion) }
-        case .record(.rules(let book)):
-            guard case .object(.command(.rules(let change))) = self else {
-                return Answer(rules: book.rules)
-            }
-            return Answer(change, book)
         case .record(let record):
             return Answer { $0.record(record, expansion) }
         case .refund(let payment, let number):

@@ -4628,11 +4628,16 @@ components:
       minLength: 1
       maxLength: 2000
       examples: ["Block if :amount_in_usd: > 1000"]
+    RuleWarnings:
+      description: The parts of a rule that cannot work in this cluster. Not in a charge's outcome.
+      type: array
+      items: {type: string}
     Rule:
       type: object
       additionalProperties: false
       required: [id, object, action, predicate]
       properties:
+        warnings: {$ref: "#/components/schemas/RuleWarnings"}
         id: {$ref: "#/components/schemas/RuleId"}
         object: {type: string, enum: [radar.rule]}
         action: {type: string, enum: [allow, block, review, request_3ds]}
@@ -4659,6 +4664,7 @@ components:
       additionalProperties: false
       required: [object, examples, matched, next, tested]
       properties:
+        warnings: {$ref: "#/components/schemas/RuleWarnings"}
         object: {type: string, enum: [radar.rule_test]}
         examples: {type: array, items: {$ref: "#/components/schemas/ChargeId"}}
         matched: {$ref: "#/components/schemas/ChargeCounts"}
