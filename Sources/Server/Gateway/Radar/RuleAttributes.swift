@@ -157,7 +157,7 @@ extension CardBrand {
         case .mastercard: "mc"
         case .discover: "dscvr"
         case .unionpay: "cup"
-        case .unknown, .visa, .amex, .diners, .jcb: name
+        default: name
         }
     }
 }
