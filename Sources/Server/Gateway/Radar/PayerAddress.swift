@@ -1,7 +1,7 @@
 /// The IP address of a payer.
 public struct PayerAddress: Hashable, Sendable {
     /// Four bytes, also for IPv4 within IPv6, or sixteen.
-    private let bytes: [UInt8]
+    package let bytes: [UInt8]
 
     /// Nil for a text that is no IPv4 or IPv6 address.
     public init?(_ text: String) {
