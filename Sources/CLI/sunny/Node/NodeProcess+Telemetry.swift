@@ -74,16 +74,8 @@ extension NodeProcess {
         guard let tracer, let settings = file.traces, let endpoint = settings.endpoint else {
             return
         }
-        let token = try settings.tokenFile.map(Files.token)
-        guard
-            let exporter = try? TraceExporter(
-                endpoint: endpoint, token: token, authorities: settings.authorities,
-                cluster: file.clusterName, node: file.configuration.name)
-        else {
-            throw CommandFailure(
-                .badConfiguration, "the authorities for traces cannot be read",
-                at: settings.authorities, remedy: "name a file of certificates in PEM")
-        }
+        let exporter = try settings.exporter(
+            to: endpoint, cluster: file.clusterName, node: file.configuration.name)
         let counts = metrics.counter(
             "sunny_traces_total", "Kept traces, by whether the collector got them.",
             labels: "outcome")

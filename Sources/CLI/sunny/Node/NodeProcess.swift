@@ -68,7 +68,7 @@ struct NodeProcess: Sendable {
         store = try Self.openStore(folder)
         metrics = MetricRegistry()
         tracer = file.traces.map { Tracer($0.sampling, seed: SystemRandom().next()) }
-        let objects = try file.backup?.open()
+        let objects = try file.openArchive(vault, metrics: metrics, logger: logger)
         // They are not joined at the end: a bucket may hang, and an object is whole or absent.
         let archivists: [WorkerThread]
         do {
