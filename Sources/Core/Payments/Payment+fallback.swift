@@ -6,7 +6,7 @@ import Primitives
 //   -----------------------------------  -----------------------------------------------
 //   declined                             if the schemes allow a retry of the same request
 //   certainly not sent                   yes, unless the gateway blocked it
-//   reversed, and that is acknowledged   yes
+//   reversed, and that is acknowledged   yes, unless the gateway blocked it
 //   anything else                        no: money may be held
 
 extension Payment {
@@ -21,6 +21,7 @@ extension Payment {
         case .notSent:
             return attempts[number].isBlocked ? nil : .notSent
         case .reversed:
+            guard !attempts[number].isBlocked else { return nil }
             // A refused reversal also ends an attempt, and may have left the money held.
             let kind = Effect.Kind.reversal(.authorization(attempt: number))
             let isReleased = effects.allSatisfy { effect in

@@ -51,7 +51,7 @@ package struct RoutedAttempt: Codable, Sendable {
         kind = PaymentKind(attempt.capture, attempt.presence).name
         link = chosen
         route = RouteStory(decided)
-        isApproved = attempt.hold != nil
+        isApproved = attempt.hold != nil || attempt.isBlocked
         // A decline has no time of its own: it counts with the link's usual one.
         milliseconds =
             attempt.hold.map { $0.approval.at.milliseconds - attempt.created.milliseconds }
