@@ -3319,7 +3319,7 @@ components:
     RefundReason: {type: string, enum: [duplicate, fraudulent, requested_by_customer]}
     CardBrand:
       type: string
-      enum: [visa, mastercard, amex, discover, diners, jcb, unionpay, unknown]
+      enum: [visa, mastercard, amex, discover, diners, jcb, unionpay, maestro, elo, mir, troy, unknown]
     CardFunding: {type: string, enum: [credit, debit, prepaid, unknown]}
 
     Address:

@@ -177,17 +177,4 @@ extension BalanceTransaction {
         case .payout(let payout): payout.id.description
         }
     }
-
-    var words: (type: String, category: String) {
-        switch (subject, entry.cause) {
-        case (.charge, _): ("charge", "charge")
-        case (.refund, .refund): ("refund", "refund")
-        case (.refund, _): ("refund_failure", "refund_failure")
-        case (.dispute, .dispute): ("adjustment", "dispute")
-        case (.dispute, _): ("adjustment", "dispute_reversal")
-        case (.payout, .payout(.left)): ("payout", "payout")
-        case (.payout(let payout), _):
-            (payout.state == .canceled ? "payout_cancel" : "payout_failure", "payout_reversal")
-        }
-    }
 }
