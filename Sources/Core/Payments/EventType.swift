@@ -26,6 +26,8 @@ public enum EventType: UInt8, CaseIterable, Sendable {
     case disputeUpdated, disputeClosed, fundsWithdrawn, fundsReinstated, fraudWarningCreated
     case payoutCreated = 128
     case payoutUpdated, payoutPaid, payoutFailed, payoutCanceled, balanceAvailable, fileCreated
+    /// Follows the creation of an automatic payout. From version 8 of the cluster on.
+    case payoutReconciled
     case sessionCompleted = 144
     case sessionExpired, linkCreated, linkUpdated
     case reviewOpened = 160
@@ -72,6 +74,7 @@ public enum EventType: UInt8, CaseIterable, Sendable {
         case .payoutPaid: "payout.paid"
         case .payoutFailed: "payout.failed"
         case .payoutCanceled: "payout.canceled"
+        case .payoutReconciled: "payout.reconciliation_completed"
         case .balanceAvailable: "balance.available"
         case .fileCreated: "file.created"
         case .sessionCompleted: "checkout.session.completed"
@@ -101,7 +104,7 @@ public enum EventType: UInt8, CaseIterable, Sendable {
             .methodDetached, .methodUpdated, .setupCreated, .setupRequiresAction, .setupSucceeded,
             .setupFailed, .setupCanceled, .endpointDisabled, .payoutCreated, .payoutUpdated,
             .payoutPaid, .payoutFailed, .payoutCanceled, .balanceAvailable, .fileCreated,
-            .sessionCompleted, .sessionExpired, .linkCreated, .linkUpdated:
+            .payoutReconciled, .sessionCompleted, .sessionExpired, .linkCreated, .linkUpdated:
             .record
         case .disputeCreated, .disputeUpdated, .disputeClosed, .fundsWithdrawn, .fundsReinstated:
             .dispute
@@ -124,7 +127,8 @@ public enum EventType: UInt8, CaseIterable, Sendable {
             .setupSucceeded, .setupFailed, .setupCanceled, .endpointDisabled, .disputeCreated,
             .disputeClosed, .fundsWithdrawn, .fundsReinstated, .fraudWarningCreated, .payoutCreated,
             .payoutPaid, .payoutFailed, .payoutCanceled, .balanceAvailable, .fileCreated,
-            .sessionCompleted, .sessionExpired, .linkCreated, .reviewOpened, .reviewClosed:
+            .payoutReconciled, .sessionCompleted, .sessionExpired, .linkCreated, .reviewOpened,
+            .reviewClosed:
             false
         }
     }

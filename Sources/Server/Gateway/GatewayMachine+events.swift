@@ -142,6 +142,8 @@ extension GatewayMachine {
         }
         if case .checkout(.session(let session)) = record { schedule(session, group, &table) }
         if case .money(let money) = record { follow(money, before, context, &table) }
+        // An automatic payout has its transactions from its creation on: one fact tells of both.
+        if type == .payoutReconciled { tell(.payoutCreated, of: record, before, context, &table) }
         if let type { tell(type, of: record, before, context, &table) }
     }
 
