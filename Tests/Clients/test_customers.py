@@ -92,3 +92,31 @@ def test_a_payment_is_changed_before_it_is_confirmed(demo: Demo) -> None:
         payments.update(made.id, {"amount": next_amount(), "currency": "usd"})
     assert caught.value.code == "payment_intent_unexpected_state"
     assert payments.update(made.id, {"metadata": {"order": "17"}}).metadata["order"] == "17"
+
+
+def test_each_change_of_a_stored_card_is_told_once_and_in_order(demo: Demo) -> None:
+    v1 = demo.client.v1
+    customer = v1.customers.create({"source": "tok_visa"})
+    card = customer.invoice_settings.default_payment_method
+    for _ in range(2):
+        v1.payment_methods.update(card, {"billing_details": {"name": "Ada"}})
+    setup = v1.setup_intents.create(
+        {"customer": customer.id, "payment_method": card, "confirm": True}
+    )
+    v1.payment_methods.detach(card)
+    assert v1.customers.retrieve(customer.id).invoice_settings.default_payment_method is None
+    events = v1.events.list({"limit": 100}).data[::-1]
+    own = [
+        it for it in events if it.data.object.to_dict().get("id") in (customer.id, card, setup.id)
+    ]
+    assert [it.type for it in own] == [
+        "customer.created",
+        "payment_method.attached",
+        "payment_method.updated",
+        "setup_intent.created",
+        "setup_intent.succeeded",
+        "payment_method.detached",
+        "customer.updated",
+    ]
+    assert own[3].data.object.status == "requires_confirmation"
+    assert own[-1].data.previous_attributes["invoice_settings"]["default_payment_method"] == card

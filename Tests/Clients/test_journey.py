@@ -387,7 +387,7 @@ def say_goodbye(shop: Shop, ada: stripe.Customer) -> None:
         shop.api().payment_intents.create({**sale, "payment_method": "pm_card_visa"})
     assert caught.value.param == "customer"
     shop.events[card] += ["payment_method.detached"]
-    shop.events[ada.id] += ["customer.deleted"]
+    shop.events[ada.id] += ["customer.updated", "customer.deleted"]
 
 
 def balance_the_books(shop: Shop, hooks: HookServer, secret: str) -> None:

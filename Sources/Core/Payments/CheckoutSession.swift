@@ -101,7 +101,7 @@ public struct CheckoutSession: Hashable, Sendable {
     public private(set) var terms: CheckoutTerms
     /// The cards that were tried, oldest first.
     public private(set) var cards: [PaymentMethodID] = []
-    /// The entries that came with the last card.
+    /// The entries that came with the last card; before the first, its customer's e-mail address.
     public private(set) var payer = BillingDetails()
     /// The random name of the form that brought it.
     public private(set) var form = ""
@@ -143,6 +143,33 @@ public struct CheckoutSession: Hashable, Sendable {
             receiptEmail: old.receiptEmail, statementDescriptor: old.statementDescriptor,
             statementDescriptorSuffix: old.statementDescriptorSuffix, metadata: old.metadata,
             holdOptions: old.holdOptions, details: details)
+    }
+
+    /// The same version of a new session, with the address that its page will not ask for.
+    public func prefilled(from customer: Customer) -> CheckoutSession {
+        var copy = self
+        copy.payer.email = customer.details?.contact.email
+        return copy
+    }
+
+    /// The payer, as the merchant sees it. Until the session is complete, a guest's entries are not
+    /// shown.
+    public var shownPayer: BillingDetails {
+        if case .complete = status { return payer }
+        var known = BillingDetails()
+        known.email = terms.customer == nil ? terms.email : payer.email
+        return known
+    }
+
+    /// The customer's next version once the last card has succeeded; nil where nothing changes.
+    ///
+    /// A customer without an e-mail address gets the page's. One that an earlier card of the
+    /// session has created gets the name on the last, unless the merchant has changed it since.
+    public func updating(_ customer: Customer) -> Customer? {
+        guard !isErased, var details = customer.details else { return nil }
+        details.contact.email = details.contact.email ?? payer.email
+        if terms.createsCustomer, customer.version == 1 { details.contact.name = payer.name }
+        return details == customer.details ? nil : customer.with(details)
     }
 
     public func takesCards(at now: Timestamp) -> Bool { status == .open && now < expires }

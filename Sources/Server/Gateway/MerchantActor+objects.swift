@@ -81,13 +81,19 @@ extension MerchantActor {
                 return .failure(.noSuchPaymentMethod(id))
             }
             guard method.customer != nil else { return .failure(.object(.methodIsLoose(id))) }
-            return put(.method(method.owned(by: .detached)), .methodDetached, &facts)
+            let detached = put(.method(method.owned(by: .detached)), .methodDetached, &facts)
+            await clearDefault(method, request, &facts)
+            return detached
         case .updateMethod(let id, let update):
             guard let method = await ownMethod(id, request) else {
                 return .failure(.noSuchPaymentMethod(id))
             }
             guard method.customer != nil else { return .failure(.object(.methodIsLoose(id))) }
-            return put(.method(method.applying(update)), .methodUpdated, &facts)
+            let next = method.applying(update)
+            guard next.snapshot != method.snapshot || next.metadata != method.metadata else {
+                return .success(.method(method))
+            }
+            return put(.method(next), .methodUpdated, &facts)
         case .createEndpoint(let new):
             return await createEndpoint(new, request, &facts)
         case .updateEndpoint(let id, let update):
@@ -168,12 +174,13 @@ extension MerchantActor {
     ) async -> Result<MerchantRecord, Refusal> {
         let customer = CustomerID(stem: await shard.newStem(in: id.stem.slot))
         var details = update.applied(to: Customer.Details())
+        var attachment: [ShardEvent] = []
         if let source {
             let attached = await owned(source, by: customer, request)
             switch attached {
             case .failure(let refusal): return .failure(refusal)
             case .success(let method):
-                facts.append(.recordChanged(.method(method), told: .methodAttached))
+                attachment = [.recordChanged(.method(method), told: .methodAttached)]
                 if details.defaultMethod == .ofSameCommand { details.defaultMethod = method.id }
                 if let other = details.defaultMethod, other != method.id {
                     return .failure(.noSuchPaymentMethod(other))
@@ -186,7 +193,20 @@ extension MerchantActor {
         let created = Customer(
             id: customer, merchant: id, isLive: request.isLive, created: await shard.nextStamp(),
             details: details)
+        // No event names the customer before the one that tells of its creation.
+        defer { facts += attachment }
         return put(.customer(created), .customerCreated, &facts)
+    }
+
+    /// A method that is detached is its customer's default no longer.
+    private func clearDefault(
+        _ method: PaymentMethod, _ request: MerchantRequest, _ facts: inout [ShardEvent]
+    ) async {
+        guard let id = method.customer, let customer = await customer(id, request),
+            var details = customer.details, details.defaultMethod == method.id
+        else { return }
+        details.defaultMethod = nil
+        facts.append(.recordChanged(.customer(customer.with(details)), told: .customerUpdated))
     }
 
     private func attach(

@@ -28,7 +28,9 @@ extension MerchantActor {
         guard case .success(let (intent, told)) = decided else {
             defer { leaveObjects() }
             guard case .failure(let refusal) = decided else { return .failure(.unavailable) }
-            if refusal == .noLinkAvailable { return .failure(.unavailable) }
+            if refusal == .noLinkAvailable {
+                return await shard.replyWithoutLink(isLive: request.isLive)
+            }
             return await refuse(refusal, key)
         }
         if order.action.confirms, let card = intent.method?.card,
@@ -93,6 +95,7 @@ extension MerchantActor {
             facts.append(.recordChanged(.method(ready), told: isNew ? .methodAttached : nil))
         }
         if let session = next.facts.session {
+            facts += await updateCustomer(of: session, CheckoutProgress(next))
             facts += await shard.follow(session, CheckoutProgress(next))
         }
         if let key {
@@ -102,10 +105,16 @@ extension MerchantActor {
         return await shard.proposeCertainly(facts) ? next : nil
     }
 
-    /// Begins a change of the card that an approved payment leaves with its customer: returns the
-    /// facts, which the caller commits before it leaves the lane.
-    func beginStoringCard(of payment: Payment) async -> [ShardEvent] {
+    /// Begins the changes of its customer that an approved payment brings: returns the facts, which
+    /// the caller commits before it leaves the lane.
+    func beginCustomerChange(after payment: Payment) async -> [ShardEvent] {
         await enterObjectsCertainly()
+        let facts = payment.terms.details.futureUsage == nil ? [] : await storeCard(of: payment)
+        guard let session = payment.terms.details.session else { return facts }
+        return facts + (await updateCustomer(of: session, CheckoutProgress(payment)))
+    }
+
+    private func storeCard(of payment: Payment) async -> [ShardEvent] {
         guard let customer = payment.terms.details.customer, let attempt = payment.attempts.last,
             await shard.customer(customer)?.details != nil,
             let method = await shard.method(attempt.method.id)
@@ -207,6 +216,8 @@ extension MerchantActor {
                     metadata: metadata, clientSecret: Base62.random(25, from: random),
                     method: method))
             guard let presence else { return .success((intent, .setupCreated)) }
+            // Its event shows the intent as it was created. Both states are its first revision.
+            facts.append(.recordChanged(.setupIntent(intent), told: .setupCreated))
             return await run(
                 .confirm(method: nil, presence, authenticates: false), on: intent, isNew: true)
         }
@@ -225,7 +236,7 @@ extension MerchantActor {
     ) async -> Result<(SetupIntent, EventType?), Refusal> {
         await shard.decide(intent, command).map { events in
             let next = isNew ? intent.beginning(with: events) : intent.committing(events)
-            return (next, isNew ? .setupCreated : next.announcement)
+            return (next, next.announcement)
         }
     }
 

@@ -13,9 +13,13 @@ extension Payment {
         }
     }
 
-    /// Whether the events approve a charge whose card is to stay with its customer.
-    func storesCard(with events: [PaymentEvent]) -> Bool {
-        guard terms.details.futureUsage != nil, terms.details.customer != nil else { return false }
+    /// Whether the events approve a charge whose card, or whose entries on the payment page, may
+    /// stay with its customer.
+    func changesCustomer(with events: [PaymentEvent]) -> Bool {
+        let details = terms.details
+        guard details.customer != nil, details.futureUsage != nil || details.session != nil else {
+            return false
+        }
         return events.contains { event in
             if case .approved(.authorization, _, _, _, _) = event { true } else { false }
         }

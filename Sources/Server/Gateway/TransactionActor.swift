@@ -135,7 +135,7 @@ actor TransactionActor: LoopActor {
         }
         switch decision {
         case .failure(.noLinkAvailable):
-            return .failure(.unavailable)
+            return await shard.replyWithoutLink(isLive: order.isLive)
         case .failure(.incrementPending):
             // The state passes with the next answer, so this rejection is not stored under the key.
             return .failure(.lockTimeout)
@@ -334,8 +334,9 @@ actor TransactionActor: LoopActor {
                 facts.append(.keyCompleted(pending.key, reference, payment: id))
             }
         }
-        let keeper = after.storesCard(with: events) ? await shard.merchant(after.merchant) : nil
-        if let keeper { facts += await keeper.beginStoringCard(of: after) }
+        let keeper =
+            after.changesCustomer(with: events) ? await shard.merchant(after.merchant) : nil
+        if let keeper { facts += await keeper.beginCustomerChange(after: after) }
         if let session = after.terms.details.session {
             facts += await shard.follow(session, CheckoutProgress(after))
         }

@@ -43,7 +43,10 @@ extension MerchantActor {
         _ terms: CheckoutTerms, _ expires: Timestamp?, of owner: MerchantMode, _ key: KeyFacts
     ) async -> CommandReply {
         let id = SessionID(stem: await shard.newStem(in: id.stem.slot))
-        let session = await shard.newSession(id, terms, expires: expires, link: nil, of: owner)
+        var session = await shard.newSession(id, terms, expires: expires, link: nil, of: owner)
+        if let customerID = terms.customer, let customer = await shard.customer(customerID) {
+            session = session.prefilled(from: customer)
+        }
         var facts = [session.fact(told: nil)]
         if case .setup(let description, let metadata, _) = terms.purpose {
             var creation = SetupCreated(
@@ -105,6 +108,16 @@ extension MerchantActor {
         order.facts = [.methodCreated(method)]
         order.form = form
         return await runCommand(order, on: PaymentID(stem: form.session.intent))
+    }
+
+    /// The facts that give a session's customer the page's entries, when its intent succeeds. In
+    /// the lane of the objects.
+    func updateCustomer(of id: SessionID, _ progress: CheckoutProgress) async -> [ShardEvent] {
+        guard case .succeeded = progress, let session = await shard.replica.session(id),
+            session.status == .open, let customerID = session.terms.customer,
+            let customer = await shard.customer(customerID), let next = session.updating(customer)
+        else { return [] }
+        return [.recordChanged(.customer(next), told: .customerUpdated)]
     }
 
     // MARK: Expiry

@@ -37,6 +37,14 @@ extension ShardGateway {
         return links?.onLoop { $0.route(method, of: facts.merchant, isLive: facts.isLive) }
     }
 
+    /// The reply to a command that found no usable link. It is never stored under the key, as a
+    /// link may come up or be added. Where the mode has none at all, the caller is told that.
+    func replyWithoutLink(isLive: Bool) -> CommandReply {
+        guard let statuses = links?.statuses, !statuses.contains(where: { $0.isLive == isLive })
+        else { return .failure(.unavailable) }
+        return .outcome(.refused(.noLinkAvailable, nil), replayOf: nil)
+    }
+
     /// The start of a fallback from the payment's last attempt; nil when there is to be none.
     func decideFallback(of payment: Payment) -> PaymentEvent? {
         guard host.clusterVersion >= .seventh, canOpenCards, let links else { return nil }
