@@ -5,7 +5,8 @@ extension CommandDraft {
     /// Parameters of the public API for a new payment that this gateway rejects by name: each would
     /// change who pays, who is paid, or the request to the issuer.
     static let unsupported = [
-        "allocated_funds", "amount_details", "application_fee_amount", "confirmation_token",
+        "allocated_funds", "allowed_payment_method_types", "amount_details",
+        "application_fee_amount", "confirmation_token",
         "customer_account", "excluded_payment_method_types", "hooks", "mandate",
         "mandate_data", "on_behalf_of", "payment_details",
         "payment_method_configuration", "payment_method_data[allow_redisplay]",

@@ -13,7 +13,8 @@ extension SetupIntentID {
 
 extension CommandDraft {
     private static let unsupportedOfSetups = [
-        "attach_to_self", "automatic_payment_methods", "confirmation_token", "customer_account",
+        "allowed_payment_method_types", "attach_to_self", "automatic_payment_methods",
+        "confirmation_token", "customer_account",
         "excluded_payment_method_types", "flow_directions", "mandate_data", "on_behalf_of",
         "payment_method_configuration", "payment_method_data[allow_redisplay]",
         "payment_method_data[radar_options]", "payment_method_options", "single_use",
@@ -26,6 +27,10 @@ extension CommandDraft {
         let update = try readSetupUpdate(&parameters)
         let isForOffSession = try parameters.choice(
             "usage", of: [("off_session", true), ("on_session", false)])
+        // Cards are the only method, whichever way it is chosen.
+        _ = try parameters.boolean("automatic_payment_methods[enabled]")
+        _ = try parameters.choice(
+            "automatic_payment_methods[allow_redirects]", of: [("always", true), ("never", false)])
         if !confirms, parameters.has("return_url") {
             throw .invalid(
                 "The parameter return_url can only be used with confirm=true.",

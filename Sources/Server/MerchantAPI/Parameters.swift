@@ -35,6 +35,8 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
                 || path.starts(with: ["payment_method_data", "card"])
         }
 
+        var isNeutral: Bool { secret == nil && NeutralValues.contains(value, at: path) }
+
         package var description: String { "a parameter" }
         package var customMirror: Mirror { Mirror(self, children: [:]) }
     }
@@ -147,18 +149,28 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
     }
 
     /// Rejects the first unread parameter. Those in `unsupported` exist in the public API, and are
-    /// rejected as missing features.
+    /// rejected as missing features, unless their values ask for nothing.
     func finish(unsupported: [String] = []) throws(APIError) {
-        guard let place = isRead.firstIndex(of: false) else { return }
-        let entry = entries[place]
-        let name = APIError.shown(entry.name)
-        let root = entry.path[0]
-        guard unsupported.contains(root) || unsupported.contains(entry.name) else {
-            throw .invalid(
-                "Received unknown parameter: \(name)", code: "parameter_unknown", param: name)
+        for (place, entry) in entries.enumerated() where !isRead[place] {
+            let name = APIError.shown(entry.name)
+            let root = entry.path[0]
+            guard unsupported.contains(root) || unsupported.contains(entry.name) else {
+                throw .invalid(
+                    "Received unknown parameter: \(name)", code: "parameter_unknown", param: name)
+            }
+            guard entry.isNeutral else {
+                throw .unsupported(unsupported.contains(root) ? root : name)
+            }
         }
-        let refused = unsupported.contains(root) ? root : name
-        throw .unsupported(refused)
+    }
+
+    /// Rejects a missing feature within a group, unless all of its values ask for nothing.
+    mutating func reject(unsupported name: String) throws(APIError) {
+        for (place, entry) in entries.enumerated() where entry.name == name || isBelow(entry, name)
+        {
+            guard entry.isNeutral else { throw .unsupported(name) }
+            isRead[place] = true
+        }
     }
 
     private func hasGroup(_ name: String) -> Bool {

@@ -181,6 +181,10 @@ extension Parameters {
         terms.createsCustomer =
             try choice("customer_creation", of: [("always", true), ("if_required", false)]) ?? false
         try cardTypes("payment_method_types")
+        // The page's payments have no options of holds.
+        for option in ["incremental_authorization", "multicapture", "overcapture"] {
+            _ = try choice("payment_method_options[card][request_\(option)]", of: [("never", true)])
+        }
         return terms
     }
 
@@ -297,8 +301,8 @@ extension Parameters {
             "\(place)[adjustable_quantity]", "\(place)[tax_rates]", "\(price)[recurring]",
             "\(price)[tax_behavior]", "\(price)[unit_amount_decimal]", "\(product)[tax_code]",
             "\(product)[tax_details]", "\(product)[unit_label]",
-        ] where try wasSent(name) {
-            throw .unsupported(name)
+        ] {
+            try reject(unsupported: name)
         }
         guard try group(price) else { throw .missing(price) }
         let unitAmount = try bounded("\(price)[unit_amount]", 0...Money.chargeMaximum)
