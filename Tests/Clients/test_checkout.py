@@ -137,6 +137,53 @@ def test_a_setup_leaves_its_card_with_the_customer(shop, is_known):
     assert shop.pay(next_amount(), off_session=True, **later).status == "succeeded"
 
 
+@pytest.mark.parametrize("mode", ["payment", "setup"])
+def test_a_customer_gets_the_entries_of_the_card_that_succeeds(shop: Merchant, mode: str) -> None:
+    order = {"mode": mode, **({"line_items": [line(next_amount())]} if mode == "payment" else {})}
+
+    def visit(**whose: str) -> tuple[str | None, str | None, int]:
+        session = shop.v1.checkout.sessions.create({**order, **whose})
+        send_form(session.url, DECLINED, name="Mistyped")
+        send_form(session.url)
+        customer = fresh(shop, session, "customer").customer
+        return customer.email, customer.name, told(shop, customer.id).count("customer.updated")
+
+    assert visit(customer=shop.v1.customers.create().id) == (EMAIL, None, 1)
+    assert visit(customer_creation="always") == (EMAIL, NAME, 1)
+    known = shop.v1.customers.create({"email": "grace@example.com", "name": "Grace"})
+    assert visit(customer=known.id) == (known.email, known.name, 0)
+    session = shop.v1.checkout.sessions.create({**order, "customer": known.id})
+    assert session.customer_details.email == known.email
+
+
+def test_values_that_ask_for_nothing_are_taken(shop: Merchant) -> None:
+    off = {"enabled": False}
+    options = {"card": {"request_three_d_secure": "automatic"}}
+    order = {
+        "line_items": [{**line(next_amount()), "adjustable_quantity": off}],
+        "allow_promotion_codes": False,
+        "automatic_tax": off,
+        "billing_address_collection": "auto",
+        "custom_fields": "",
+        "payment_method_options": {"card": {**options["card"], "request_overcapture": "never"}},
+        "tax_id_collection": off,
+    }
+    assert shop.v1.checkout.sessions.create({**order, "mode": "payment"}).status == "open"
+    assert shop.v1.payment_links.create(order).active
+    cards_only = {"payment_method_options": options, "allowed_payment_method_types": ["card"]}
+    payment = shop.pay(next_amount(), **cards_only)
+    shop.v1.refunds.create({"payment_intent": payment.id, "reverse_transfer": False})
+    shop.v1.setup_intents.create({**cards_only, "automatic_payment_methods": {"enabled": True}})
+    for name, value in {
+        "allow_promotion_codes": True,
+        "line_items": [{**line(next_amount()), "adjustable_quantity": {"enabled": True}}],
+        "payment_method_options": {"card": {"request_three_d_secure": "any"}},
+        "tax_id_collection": {**off, "required": "if_supported"},
+    }.items():
+        with pytest.raises(stripe.InvalidRequestError, match=f"not supported .*: {name}"):
+            shop.v1.payment_links.create({**order, name: value})
+
+
 def test_forms_at_the_same_moment_pay_once(shop):
     session = new_session(shop.v1, amount := next_amount())
     forms = [new_form(session.url) for _ in range(4)] * 3

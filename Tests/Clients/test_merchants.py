@@ -134,9 +134,11 @@ def test_live_money_never_reaches_a_test_acquirer(gateway: Gateway) -> None:
         **cards.flat_card(cards.REAL_LOOKING, below="payment_method_data[card]"),
     }
     answer = gateway.send("POST", PAYMENTS, parameters, LIVE_KEY)
-    assert answer.status == 503
-    assert answer.headers["stripe-should-retry"] == "true"
-    assert answer.error["type"] == "api_error"
+    del parameters["amount"], parameters["currency"]
+    for refusal in (answer, gateway.send("POST", "/v1/setup_intents", parameters, LIVE_KEY)):
+        assert (refusal.status, refusal.error["code"]) == (400, "testmode_charges_only")
+        assert refusal.headers["stripe-should-retry"] == "false"
+        assert "no link to an acquirer in live mode" in refusal.error["message"]
     assert gateway.host.of_amount(amount) == []
 
 

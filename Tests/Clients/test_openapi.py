@@ -14,7 +14,7 @@ import jsonschema_rs
 import pytest
 import schemathesis
 import yaml
-from support import cards, checkout, wire
+from support import cards, checkout, sdk_types, wire
 from support.amounts import next_amount
 from support.demo import Demo, run
 from support.hooks import HookServer, hook_server
@@ -154,6 +154,7 @@ def assert_documented(route: str, answer: wire.Answer) -> None:
         f"{'.'.join(map(str, error.instance_path))}: {error.message}"
         for error in body.iter_errors(answer.json)
     ]
+    errors += sdk_types.faults(answer.json)
     assert not errors, f"{route}: {answer.status}\n" + "\n".join(errors)
 
 
@@ -181,6 +182,7 @@ def test_every_route_answers_as_documented(call: Caller, hooks: HookServer) -> N
     account = call("GET /v1/account")
     assert call("GET /v1/accounts")["data"] == []
     assert call("GET /v1/accounts/{id}", account["id"]) == account
+    assert call("GET /v1/accounts/{id}/external_accounts", account["id"])["data"] == []
 
     endpoint = call("POST /v1/webhook_endpoints", url=hooks.url, enabled_events=["*"])["id"]
     call("GET /v1/webhook_endpoints")
@@ -213,7 +215,10 @@ def test_every_route_answers_as_documented(call: Caller, hooks: HookServer) -> N
     call("POST /v1/payment_methods/{id}", method, card={"exp_month": 11, "exp_year": 2036})
     call("GET /v1/payment_methods", customer=customer, type="card")
     assert call("GET /v1/customers/{id}/payment_methods", customer)["data"]
-    assert call("GET /v1/customers/{id}/sources", customer)["data"] == []
+    for name in ("sources", "subscriptions", "tax_ids"):
+        assert call(f"GET /v1/customers/{{id}}/{name}", customer)["data"] == []
+    paths = ["invoice_settings.default_payment_method", "sources", "subscriptions", "tax_ids"]
+    call("GET /v1/customers/{id}", customer, expand=paths)
 
     payment = call(
         "POST /v1/payment_intents",
@@ -253,7 +258,9 @@ def test_every_route_answers_as_documented(call: Caller, hooks: HookServer) -> N
     call("POST /v1/refunds/{id}", refund, metadata={"case": "12"})
     call("POST /v1/refunds/{id}/cancel", refund, status=400)
     call("GET /v1/refunds")
-    call("GET /v1/refunds", charge=held["latest_charge"])
+    call("GET /v1/refunds", charge=held["latest_charge"], expand=["data.payment_method.customer"])
+    call("POST /v1/charges/{id}/refunds", held["latest_charge"], amount=10)
+    call("GET /v1/charges/{id}/refunds", held["latest_charge"])
 
     call("POST /v1/payment_methods/{id}/detach", method)
     call("DELETE /v1/customers/{id}", customer)
@@ -298,7 +305,7 @@ def use_charges(call: Caller) -> None:
     query = f"customer:'{customer}'"
     for kind in ("charges", "payment_intents"):
         route = f"GET /v1/{kind}/search"
-        first = call(route, query=query, limit=1, expand=["data.customer"])
+        first = call(route, query=query, limit=1, expand=["data.customer", "total_count"])
         second = call(route, query=query, limit=1, page=first["next_page"])
         assert (second["has_more"], second["next_page"]) == (False, None)
     found = call("GET /v1/customers/search", query="email:'ADA@shop.example'")
@@ -311,7 +318,8 @@ def use_money(call: Caller) -> None:
     funds = sale(amount=5000, currency="chf", payment_method="pm_card_bypassPending")
     call("POST /v1/payment_intents", **funds)
     eventually(lambda: any(it["amount"] > 0 for it in call("GET /v1/balance")["available"]))
-    payout = call("POST /v1/payouts", amount=100, currency="chf", expand=["destination"])["id"]
+    paths = ["destination.account"]
+    payout = call("POST /v1/payouts", amount=100, currency="chf", expand=paths)["id"]
     call("POST /v1/payouts/{id}", payout, metadata={"a": "b"})
     call("POST /v1/payouts/{id}/cancel", payout)
 
@@ -325,7 +333,7 @@ def use_money(call: Caller) -> None:
 
     dispute = call("GET /v1/disputes")["data"][0]["id"]
     call("POST /v1/disputes/{id}", dispute, evidence={"receipt": file.json["id"]}, submit=False)
-    call("POST /v1/disputes/{id}/close", dispute)
+    call("POST /v1/disputes/{id}/close", dispute, expand=["evidence.receipt"])
     for name in (
         "balance_transactions",
         "disputes",
@@ -345,7 +353,9 @@ def use_checkout(call: Caller) -> None:
     checkout.send_form(paid["url"])
     paths = ["customer", "line_items.data.price.product", "payment_intent.payment_method"]
     assert call(f"GET {route}/{{id}}", paid["id"], expand=paths)["status"] == "complete"
-    call(f"GET {route}/{{id}}/line_items", paid["id"])
+    call(f"GET {route}/{{id}}", paid["id"], expand=["total_details.breakdown"])
+    paths = ["data.discounts", "data.price.currency_options", "data.taxes"]
+    call(f"GET {route}/{{id}}/line_items", paid["id"], expand=paths)
     setup = call(f"POST {route}", mode="setup", locale="de", expand=["setup_intent"])
     call(f"POST {route}/{{id}}/expire", setup["id"])
 
@@ -400,7 +410,8 @@ def use_setups(call: Caller) -> None:
     assert asked["next_action"]["type"] == "redirect_to_url"
     call("GET /v1/setup_intents/{id}", setup, client_secret=asked["client_secret"])
     call("POST /v1/setup_intents/{id}/cancel", setup, cancellation_reason="abandoned")
-    call("POST /v1/setup_intents", confirm=True, payment_method="pm_card_visa")
+    card = {"customer": customer, "payment_method": "pm_card_visa"}
+    call("POST /v1/setup_intents", confirm=True, **card, expand=["customer", "payment_method"])
     assert len(call("GET /v1/setup_intents", limit=2)["data"]) == 2
     events = call("GET /v1/events", types=["setup_intent.canceled", "setup_intent.succeeded"])
     assert len(events["data"]) == 2
@@ -602,6 +613,13 @@ def generated_document(account: str) -> dict[str, Any]:
         "CustomerId": ids("cus"),
         "CustomerQuery": one_of("email:null", "created>1 AND -metadata['a']:'b'"),
         "EventId": ids("evt"),
+        "Expand": paths("charge", "data.charge", "data.source", "destination.account", "source"),
+        "ExpandCustomer": paths("invoice_settings.default_payment_method", "sources"),
+        "ExpandCustomerList": paths("data.invoice_settings.default_payment_method"),
+        "ExpandPaymentMethod": paths("customer"),
+        "ExpandPaymentMethodList": paths("data.customer"),
+        "ExpandSetupIntent": paths("customer", "latest_attempt", "payment_method.customer"),
+        "ExpandSetupIntentList": paths("data.customer", "data.payment_method"),
         "ExpandCharge": paths("balance_transaction.source", "customer", "refunds.data"),
         "ExpandCheckout": paths("line_items", "data.line_items"),
         "ExpandChargeList": paths("data.customer", "data.payment_intent"),

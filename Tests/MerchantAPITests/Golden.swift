@@ -258,6 +258,7 @@ enum Golden {
                 "charge": "ch_0a0BBBBBBBBBBBBBB0",
                 "created": 1795435205,
                 "currency": "usd",
+                "customer": null,
                 "destination_details": {
                   "card": {
                     "reference": "00500000002U",
@@ -269,6 +270,7 @@ enum Golden {
                 },
                 "metadata": {},
                 "payment_intent": "pi_0a0BBBBBBBBBBBBBB",
+                "payment_method": "pm_0a0CCCCCCCCCCCCCC",
                 "pending_reason": "processing",
                 "reason": null,
                 "receipt_number": null,
@@ -284,6 +286,7 @@ enum Golden {
                 "charge": "ch_0a0BBBBBBBBBBBBBB0",
                 "created": 1795435203,
                 "currency": "usd",
+                "customer": null,
                 "destination_details": {
                   "card": {
                     "reference": "00500000002T",
@@ -297,6 +300,7 @@ enum Golden {
                   "ticket": "12"
                 },
                 "payment_intent": "pi_0a0BBBBBBBBBBBBBB",
+                "payment_method": "pm_0a0CCCCCCCCCCCCCC",
                 "reason": "requested_by_customer",
                 "receipt_number": null,
                 "source_transfer_reversal": null,
@@ -329,6 +333,7 @@ enum Golden {
           "charge": "ch_0a0BBBBBBBBBBBBBB0",
           "created": 1795435205,
           "currency": "usd",
+          "customer": null,
           "destination_details": {
             "card": {
               "reference": "00500000002U",
@@ -340,6 +345,7 @@ enum Golden {
           },
           "metadata": {},
           "payment_intent": "pi_0a0BBBBBBBBBBBBBB",
+          "payment_method": "pm_0a0CCCCCCCCCCCCCC",
           "pending_reason": "processing",
           "reason": null,
           "receipt_number": null,

@@ -101,7 +101,8 @@ extension CommandDraft {
         let screening = try parameters.screening(in: context)
         presence?.screening = screening
         try parameters.finish(unsupported: [
-            "amount_details", "amount_to_confirm", "capture_method", "client_secret",
+            "allowed_payment_method_types", "amount_details", "amount_to_confirm", "capture_method",
+            "client_secret",
             "confirmation_token", "excluded_payment_method_types", "hooks", "mandate",
             "mandate_data", "payment_details", "payment_method_data[allow_redisplay]",
             "payment_method_data[radar_options]", "payment_method_options",
@@ -161,10 +162,11 @@ extension CommandDraft {
         return .cancelPayment(id, reason: reason)
     }
 
+    /// - Parameter addressed: the charge in the address; empty without one.
     static func readRefund(
-        _: String, _ parameters: inout Parameters, in _: ReadingContext
+        _ addressed: String, _ parameters: inout Parameters, in _: ReadingContext
     ) throws(APIError) -> CommandDraft {
-        let chargeText = try parameters.text("charge")
+        let chargeText = try addressed.isEmpty ? parameters.text("charge") : addressed
         let paymentText = try parameters.text("payment_intent")
         let charge = try chargeText.map { (text) throws(APIError) -> PartID in
             guard let charge = PartID(prefix: "ch_", text) else {

@@ -1,6 +1,21 @@
 import Payments
 import Primitives
 
+/// The facts of an `account`.
+struct ShownAccount: Sendable {
+    let id: MerchantID
+    let name: String
+    /// Nil for an account of a configuration file.
+    var created: Timestamp?
+    var plan: PayoutPlan?
+}
+
+extension ShownAccount {
+    init(_ account: Account, plan: PayoutPlan? = nil) {
+        self.init(id: account.id, name: account.settings.name, created: account.created, plan: plan)
+    }
+}
+
 extension JSONWriter {
     /// The members of a `customer`, or of what is left of a deleted one.
     mutating func customer(_ customer: Customer, _ expansion: Expansion = .none) {
@@ -20,7 +35,9 @@ extension JSONWriter {
         member("invoice_prefix", customer.id.stem.text.suffix(8).uppercased())
         object("invoice_settings") { writer in
             writer.null("custom_fields")
-            writer.member("default_payment_method", details.defaultMethod?.description)
+            let (name, method) = ("default_payment_method", details.defaultMethod)
+            writer.reference(
+                name, method?.description, stem: method?.stem, expansion["invoice_settings"]?[name])
             writer.null("footer")
             writer.null("rendering_options")
         }
@@ -31,10 +48,8 @@ extension JSONWriter {
         array("preferred_locales") { _ in }
         shipping(details.shipping)
         // Cards are payment methods here, and never sources.
-        if expansion["sources"] != nil {
-            object("sources") {
-                $0.list(url: "/v1/customers/\(customer.id)/sources", hasMore: false) { _ in }
-            }
+        for name in ["sources", "subscriptions", "tax_ids"] where expansion[name] != nil {
+            emptyList(name, url: "/v1/customers/\(customer.id)/\(name)")
         }
         member("tax_exempt", "none")
         null("test_clock")
@@ -71,9 +86,8 @@ extension JSONWriter {
     }
 
     /// The members of an `account`, as far as a merchant's own program needs it.
-    mutating func account(
-        _ id: MerchantID, name: String, created: Timestamp?, plan: PayoutPlan? = nil
-    ) {
+    mutating func account(_ account: ShownAccount) {
+        let (id, name, plan) = (account.id, account.name, account.plan)
         member("id", id.description)
         member("object", "account")
         object("business_profile") { writer in
@@ -82,12 +96,22 @@ extension JSONWriter {
             writer.null("url")
         }
         member("charges_enabled", true)
-        member("created", created?.seconds)
+        member("created", account.created?.seconds)
         member("details_submitted", true)
-        array("external_accounts") { _ in }
+        emptyList("external_accounts", url: "/v1/accounts/\(id)/external_accounts")
         object("metadata") { _ in }
         member("payouts_enabled", plan?.accounts.isEmpty == false)
         object("settings") { writer in
+            writer.object("branding") { writer in
+                for name in ["icon", "logo", "primary_color", "secondary_color"] {
+                    writer.null(name)
+                }
+            }
+            writer.object("card_payments") { $0.null("statement_descriptor_prefix") }
+            writer.object("dashboard") { writer in
+                writer.member("display_name", name.isEmpty ? nil : name)
+                writer.member("timezone", "Etc/UTC")
+            }
             if let schedule = plan?.schedule {
                 writer.object("payouts") { writer in
                     writer.member("debit_negative_balances", false)

@@ -38,8 +38,9 @@ struct Endpoint: Sendable {
         self.mayCarryCard = mayCarryCard
         self.handler = handler
         segments = address.dropFirst().split(separator: "/").map(String.init)
-        let name =
-            ["checkout": "checkout_sessions", "reviews": "radar"][segments[1]] ?? segments[1]
+        // The refunds of a charge are refunds: the right to change charges does not pay money back.
+        let word = segments.last == "refunds" ? "refunds" : segments[1]
+        let name = ["checkout": "checkout_sessions", "reviews": "radar"][word] ?? word
         resource = APIResource.allCases.first { $0.name == name } ?? .account
     }
 

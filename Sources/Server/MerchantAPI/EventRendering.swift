@@ -106,16 +106,15 @@ extension JSONWriter {
     /// The members of any object that is stored whole.
     mutating func record(_ record: MerchantRecord, _ expansion: Expansion = .none) {
         switch record {
-        case .account(let account):
-            self.account(account.id, name: account.settings.name, created: account.created)
+        case .account(let account): self.account(ShownAccount(account))
         case .customer(let customer): self.customer(customer, expansion)
-        case .method(let method): paymentMethod(method)
+        case .method(let method): paymentMethod(method, expansion)
         case .endpoint(let endpoint): self.endpoint(endpoint, showsSecret: false)
-        case .setupIntent(let intent): setup(intent)
+        case .setupIntent(let intent): setup(intent, expansion)
         case .money(.payout(let payout)): self.payout(payout, expansion)
         case .money(.file(let file)): self.file(file)
         case .money(.balance(let balance)): self.balance(balance)
-        case .checkout(let record): checkout(record, CheckoutExpansion(members: expansion))
+        case .checkout(let record): checkout(record, expansion)
         // No event shows it.
         case .rules: break
         // Merchants have none.

@@ -59,13 +59,8 @@ extension MerchantService {
             throw .tooManyDeclines(limit ?? 0)
         case .failure(let failure):
             throw error(failure, of: subject.caller, key: exchange.headers.idempotencyKey)
-        case .outcome(.record(.checkout(let record)), let replayOf):
-            var answer = try await answer(
-                showing: record, expansion,
-                Asker(caller: subject.caller, deadline: exchange.deadline))
-            answer.replayOf = replayOf
-            answer.outcome = .record(.checkout(record))
-            return answer
+        case .outcome(.refused(.noLinkAvailable, nil), nil):
+            throw .noLink(isLive: subject.caller.isLive)
         case .outcome(.record(.rules(let book)), let replayOf):
             var answer = await answer(
                 to: draft, showing: book,
@@ -78,12 +73,10 @@ extension MerchantService {
             var expansion = try await bringMethods(
                 of: outcome.shownPayment.map { [$0] } ?? [], to: expansion, for: subject.caller,
                 until: exchange.deadline)
-            if case .record(.method(let method)) = outcome, expansion.showsCustomers,
-                let customer = method.customer
-            {
-                expansion = try await bring(
-                    [.customer(customer)], to: expansion, for: subject.caller,
-                    until: exchange.deadline)
+            if case .record(let record) = outcome {
+                expansion = try await bringReferences(
+                    of: [record], to: expansion,
+                    Asker(caller: subject.caller, deadline: exchange.deadline))
             }
             var answer = draft.answer(outcome, expansion)
             answer.replayOf = replayOf
@@ -294,9 +287,7 @@ extension CommandDraft {
             return Answer { $0.endpoint(endpoint, showsSecret: makesSecret) }
         case .record(.setupIntent(let intent)):
             if let error = setupError(intent) { return Answer(error) }
-            return Answer { $0.setup(intent) }
-        case .record(.method(let method)):
-            return Answer { $0.paymentMethod(method, expansion) }
+            return Answer { $0.setup(intent, expansion) }
         case .record(let record):
             return Answer { $0.record(record, expansion) }
         case .refund(let payment, let number):
@@ -338,6 +329,17 @@ extension APIError {
         status: 503, kind: .apiError, code: "vault_unavailable",
         message: "Cards cannot be processed at the moment. Retry this request with the same "
             + "idempotency key.", shouldRetry: true)
+
+    /// The operator has configured no link for the key's mode, so that no retry helps.
+    static func noLink(isLive: Bool) -> APIError {
+        let mode = isLive ? "live" : "test"
+        return APIError(
+            status: 400, kind: .invalidRequest, code: isLive ? "testmode_charges_only" : nil,
+            message: "This gateway has no link to an acquirer in \(mode) mode, and so cannot "
+                + "charge or verify cards with a \(mode) key. Nothing was charged. Its operator "
+                + "has to add a link with `mode: \(mode)` to the nodes' configuration.",
+            shouldRetry: false)
+    }
 
     /// Nothing was done.
     static let overloaded = APIError(

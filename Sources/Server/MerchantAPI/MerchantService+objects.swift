@@ -12,25 +12,37 @@ extension MerchantService {
         _: Expansion, _ asker: Asker
     ) async throws(APIError) -> Answer {
         try parameters.finish()
-        let caller = asker.caller
-        guard text.isEmpty || text == caller.merchant.description else {
+        guard text.isEmpty || text == asker.caller.merchant.description else {
             throw .noSuch("account", text, param: "account", status: 404)
         }
+        let account = try await service.shownAccount(asker)
+        return Answer { $0.account(account) }
+    }
+
+    func shownAccount(_ asker: Asker) async throws(APIError) -> ShownAccount {
         var plan: PayoutPlan?
-        if service.gateway.clusterVersion >= .fifth,
-            case .plan(let found)? = try await service.record(.plan, asker)
+        if gateway.clusterVersion >= .fifth, case .plan(let found)? = try await record(.plan, asker)
         {
             plan = found
         }
-        if service.gateway.clusterVersion >= .third,
-            case .object(.account(let account)?) = try await service.ask(.account, asker)
+        if gateway.clusterVersion >= .third,
+            case .object(.account(let account)?) = try await ask(.account, asker)
         {
-            return Answer {
-                $0.account(
-                    account.id, name: account.settings.name, created: account.created, plan: plan)
-            }
+            return ShownAccount(account, plan: plan)
         }
-        return Answer { $0.account(caller.merchant, name: caller.name, created: nil, plan: plan) }
+        return ShownAccount(id: asker.caller.merchant, name: asker.caller.name, plan: plan)
+    }
+
+    /// Always empty: operators keep the bank accounts, and a payout shows its own.
+    static func externalAccounts(
+        _ service: isolated MerchantService, _ text: String, _ parameters: inout Parameters,
+        _: Expansion, _ asker: Asker
+    ) async throws(APIError) -> Answer {
+        _ = try parameters.limit()
+        _ = try parameters.text("object")
+        _ = try await account(service, text, &parameters, .none, asker)
+        let url = "/v1/accounts/\(text)/external_accounts"
+        return Answer { $0.list(url: url, hasMore: false) { _ in } }
     }
 
     /// Always empty. dj-stripe asks for it before every sync.
@@ -54,7 +66,7 @@ extension MerchantService {
         guard case .object(let found?) = try await service.askNew(.customer(id), asker) else {
             throw .noSuch("customer", text, param: "id", status: 404)
         }
-        return Answer { $0.record(found, expansion) }
+        return try await service.answer(showing: found, expansion, asker)
     }
 
     static func customers(
@@ -67,20 +79,18 @@ extension MerchantService {
         if let email {
             return try await service.customers(withEmail: email, page, expansion, asker)
         }
-        return try await service.list(page, url: "/v1/customers", "customer", asker) {
-            $0.record($1, expansion["data"] ?? .none)
-        }
+        return try await service.list(page, url: "/v1/customers", "customer", asker, expansion)
     }
 
-    /// Always empty, as cards are payment methods here. dj-stripe asks for it with each customer.
-    static func customerSources(
-        _ service: isolated MerchantService, _ text: String, _ parameters: inout Parameters,
-        _: Expansion, _ asker: Asker
-    ) async throws(APIError) -> Answer {
-        _ = try parameters.limit()
-        _ = try parameters.text("object", characterCountMax: 5000)
-        _ = try await customer(service, text, &parameters, .none, asker)
-        return Answer { $0.list(url: "/v1/customers/\(text)/sources", hasMore: false) { _ in } }
+    /// A customer's list of objects that this gateway does not have. dj-stripe asks for `sources`
+    /// with each customer.
+    static func emptyListOfCustomer(_ name: String) -> Endpoint.Query {
+        { (service, text, parameters, _, asker) throws(APIError) in
+            _ = try parameters.limit()
+            if name == "sources" { _ = try parameters.text("object") }
+            _ = try await customer(service, text, &parameters, .none, asker)
+            return Answer { $0.list(url: "/v1/customers/\(text)/\(name)", hasMore: false) { _ in } }
+        }
     }
 
     static func customerMethods(
@@ -123,17 +133,14 @@ extension MerchantService {
         guard type == nil || type == "card" else {
             return Answer { $0.list(url: url, hasMore: false) { _ in } }
         }
-        let whole = expansion.bringing([:], [customer: found])["data"] ?? .none
-        return try await list(page, url: url, "PaymentMethod", asker) { writer, record in
-            if case .method(let method) = record { writer.paymentMethod(method, whole) }
-        }
+        return try await list(page, url: url, "PaymentMethod", asker, expansion)
     }
 
     // MARK: Setup intents
 
     static func setupIntent(
         _ service: isolated MerchantService, _ text: String, _ parameters: inout Parameters,
-        _: Expansion, _ asker: Asker
+        _ expansion: Expansion, _ asker: Asker
     ) async throws(APIError) -> Answer {
         let clientSecret = try parameters.text("client_secret")
         try parameters.finish()
@@ -147,17 +154,18 @@ extension MerchantService {
                 "The client_secret provided does not match the client_secret associated with this "
                     + "SetupIntent.", param: "client_secret")
         }
-        return Answer { $0.setup(intent) }
+        return try await service.answer(showing: .setupIntent(intent), expansion, asker)
     }
 
     static func setupIntents(
         _ service: isolated MerchantService, _: String, _ parameters: inout Parameters,
-        _: Expansion, _ asker: Asker
+        _ expansion: Expansion, _ asker: Asker
     ) async throws(APIError) -> Answer {
         let page = try parameters.objectPage(.setupIntents, "setupintent", "seti_")
         try parameters.finish(
             unsupported: ["attach_to_self", "customer", "customer_account", "payment_method"])
-        return try await service.list(page, url: "/v1/setup_intents", "setupintent", asker)
+        return try await service.list(
+            page, url: "/v1/setup_intents", "setupintent", asker, expansion)
     }
 
     // MARK: Webhook endpoints and events
@@ -358,9 +366,8 @@ extension MerchantService {
             cursor: cursor)
         guard case .objects(let records, let hasMore) = try await askNew(.search(search), asker)
         else { throw .noSuchCursor("customer", isBefore: false) }
-        return Answer(list: records, url: "/v1/customers", hasMore: hasMore) {
-            $0.record($1, expansion["data"] ?? .none)
-        }
+        return try await answer(
+            listing: records, url: "/v1/customers", hasMore: hasMore, expansion, asker)
     }
 
     func allRefunds(
@@ -399,17 +406,28 @@ extension MerchantService {
         return try await ask(query, asker)
     }
 
+    func answer(
+        showing record: MerchantRecord, _ expansion: Expansion, _ asker: Asker
+    ) async throws(APIError) -> Answer {
+        let whole = try await bringReferences(of: [record], to: expansion, asker)
+        return Answer { $0.record(record, whole) }
+    }
+
+    func answer(
+        listing records: [MerchantRecord], url: String, hasMore: Bool, _ expansion: Expansion,
+        _ asker: Asker
+    ) async throws(APIError) -> Answer {
+        let whole = try await bringReferences(of: records, to: expansion["data"] ?? .none, asker)
+        return Answer(list: records, url: url, hasMore: hasMore) { $0.record($1, whole) }
+    }
+
     func list(
         _ page: ObjectPage, url: String, _ kind: String, _ asker: Asker,
-        _ render: (inout JSONWriter, MerchantRecord) -> Void = { $0.record($1) }
+        _ expansion: Expansion = .none
     ) async throws(APIError) -> Answer {
         switch try await askNew(.objects(page), asker) {
         case .objects(let records, let hasMore):
-            return Answer { writer in
-                writer.list(url: url, hasMore: hasMore) { writer in
-                    for record in records { writer.object { render(&$0, record) } }
-                }
-            }
+            return try await answer(listing: records, url: url, hasMore: hasMore, expansion, asker)
         case .noSuchObject:
             let isBefore = if case .before = page.cursor { true } else { false }
             throw .noSuchCursor(kind, isBefore: isBefore)

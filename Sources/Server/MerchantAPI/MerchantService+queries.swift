@@ -123,11 +123,7 @@ extension MerchantService {
             preconditionFailure("the gateway answered a question about \(id) with something else")
         }
         guard let method else { throw missing }
-        let shown = expansion.showsCustomers ? method.customer : nil
-        let whole = try await service.bring(
-            shown.map { [.customer($0)] } ?? [], to: expansion, for: asker.caller,
-            until: asker.deadline)
-        return Answer { $0.paymentMethod(method, whole) }
+        return try await service.answer(showing: .method(method), expansion, asker)
     }
 
     static func token(
@@ -170,17 +166,20 @@ extension MerchantService {
         return Answer { $0.refund(payment.refunds[part.number], of: payment, whole) }
     }
 
-    /// The refunds of one payment, or of all, newest first.
+    /// The refunds of one payment or charge, or of all, newest first.
+    ///
+    /// - Parameter charge: the id in the address; empty without one.
     static func refunds(
-        _ service: isolated MerchantService, _: String, _ parameters: inout Parameters,
+        _ service: isolated MerchantService, _ charge: String, _ parameters: inout Parameters,
         _ expansion: Expansion, _ asker: Asker
     ) async throws(APIError) -> Answer {
-        guard parameters.has("charge") || parameters.has("payment_intent") else {
+        guard !charge.isEmpty || parameters.has("charge") || parameters.has("payment_intent") else {
             let page = try parameters.partPage(.refunds, "refund", "re_")
             try parameters.finish()
             return try await service.allRefunds(page, expansion, asker)
         }
-        let filter = try parameters.chargeFilter()
+        let filter = try charge.isEmpty ? parameters.chargeFilter() : ChargeFilter(charge: charge)
+        let url = charge.isEmpty ? "/v1/refunds" : "/v1/charges/\(charge)/refunds"
         let limit = try parameters.limit()
         let (after, before) = try parameters.cursor("refund") { PartID(prefix: "re_", $0) }
         let (from, through) = try parameters.creationRange()
@@ -207,7 +206,7 @@ extension MerchantService {
         ) { ($0.created.seconds >= from ?? .min) && ($0.created.seconds <= through ?? .max) }
         let whole = try await service.bringMethods(of: [payment], to: expansion, asker)
         return Answer { writer in
-            writer.list(url: "/v1/refunds", hasMore: hasMore) { writer in
+            writer.list(url: url, hasMore: hasMore) { writer in
                 for refund in page {
                     writer.object { $0.refund(refund, of: payment, whole["data"] ?? .none) }
                 }
@@ -236,6 +235,14 @@ struct ChargeFilter {
     let missing: APIError
 }
 
+extension ChargeFilter {
+    init(charge text: String) throws(APIError) {
+        let missing = APIError.noSuch("charge", text, param: "charge", status: 404)
+        guard let part = PartID(prefix: "ch_", text) else { throw missing }
+        self.init(payment: part.payment, charge: part, missing: missing)
+    }
+}
+
 extension Parameters {
     mutating func chargeFilter() throws(APIError) -> ChargeFilter {
         let charge = try text("charge")
@@ -245,10 +252,7 @@ extension Parameters {
             throw .invalid(
                 "You may only specify one of these parameters: charge, payment_intent.",
                 param: "payment_intent")
-        case (let text?, nil):
-            let missing = APIError.noSuch("charge", text, param: "charge", status: 404)
-            guard let part = PartID(prefix: "ch_", text) else { throw missing }
-            return ChargeFilter(payment: part.payment, charge: part, missing: missing)
+        case (let text?, nil): return try ChargeFilter(charge: text)
         case (nil, let text?):
             let missing = APIError.noSuch(
                 "payment_intent", text, param: "payment_intent", status: 404)

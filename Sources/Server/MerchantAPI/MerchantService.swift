@@ -167,7 +167,11 @@ public actor MerchantService {
         if case .upload = route.endpoint.handler { return try await upload(exchange, subject) }
         var parameters = try exchange.parameters()
         try parameters.refuseCardNumbers(key: exchange.headers.idempotencyKey)
-        let expansion = try Expansion.read(&parameters, root: route.endpoint.answer)
+        var expansion = try Expansion.read(&parameters, root: route.endpoint.answer)
+        if expansion.reaches("account") {
+            expansion.objects.account = try await shownAccount(
+                Asker(caller: caller, deadline: exchange.deadline))
+        }
         let context = ReadingContext(
             isLive: caller.isLive, merchantName: caller.name,
             now: gateway.agreedTime ?? loop.wallTime,

@@ -14,14 +14,31 @@ extension JSONWriter {
         object(name) { body(&$0, expansion) }
     }
 
-    /// The customer of an object: its id, or the whole customer where that was brought.
+    /// A reference to a record: its id, or the whole record where that was brought.
+    mutating func reference(
+        _ name: String, _ id: String?, stem: IdentifierStem?, _ expansion: Expansion?
+    ) {
+        guard let expansion, let stem, let whole = expansion.objects.records[stem] else {
+            return member(name, id)
+        }
+        object(name) { $0.record(whole, expansion) }
+    }
+
     mutating func customer(_ id: CustomerID?, _ expansion: Expansion) {
-        reference("customer", id?.description, expansion["customer"]) { writer, expansion in
-            if let whole = id.flatMap(expansion.customer) {
-                writer.customer(whole, expansion)
+        reference("customer", id?.description, stem: id?.stem, expansion["customer"])
+    }
+
+    /// The member `payment_method` of a payment or of one of its parts.
+    mutating func method(
+        _ method: PaymentMethodSnapshot?, of payment: Payment, _ expansion: Expansion
+    ) {
+        reference("payment_method", method?.id.description, expansion["payment_method"]) {
+            writer, expansion in
+            guard let method else { return }
+            if let whole = expansion.objects.records[method.id.stem] {
+                writer.record(whole, expansion)
             } else {
-                writer.member("id", id?.description)
-                writer.member("object", "customer")
+                writer.paymentMethod(method, of: payment)
             }
         }
     }
@@ -55,6 +72,11 @@ extension JSONWriter {
         array("data", data)
         member("has_more", hasMore)
         member("url", url)
+    }
+
+    /// A list of objects that this gateway does not have.
+    mutating func emptyList(_ name: String, url: String) {
+        object(name) { $0.list(url: url, hasMore: false) { _ in } }
     }
 }
 

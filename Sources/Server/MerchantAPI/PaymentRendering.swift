@@ -36,16 +36,7 @@ extension JSONWriter {
         metadata(payment.terms.metadata)
         nextAction(payment)
         null("on_behalf_of")
-        reference(
-            "payment_method", payment.method?.id.description, expansion["payment_method"]
-        ) { writer, expansion in
-            guard let method = payment.method else { return }
-            if let whole = expansion.method(method.id) {
-                writer.paymentMethod(whole, expansion)
-            } else {
-                writer.paymentMethod(method, of: payment)
-            }
-        }
+        method(payment.method, of: payment, expansion)
         null("payment_method_configuration_details")
         paymentMethodOptions(payment.terms.holdOptions)
         array("payment_method_types") { $0.element("card") }
@@ -165,7 +156,7 @@ extension JSONWriter {
             }
             if let code = error.code { writer.member("code", code) }
             if let declineCode = error.declineCode { writer.member("decline_code", declineCode) }
-            if let code = error.code {
+            if let code = error.code, !ownErrorCodes.contains(code) {
                 writer.member("doc_url", documentationAddress(code: code))
             }
             writer.member("message", error.message)
@@ -178,6 +169,9 @@ extension JSONWriter {
         }
     }
 }
+
+/// The codes that Stripe does not have, and has no page for.
+private let ownErrorCodes = ["duplicate_of_adopted_payment", "vault_unavailable"]
 
 /// Where the public documentation explains an error code.
 private func documentationAddress(code: String) -> String {

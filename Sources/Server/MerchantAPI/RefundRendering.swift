@@ -17,6 +17,7 @@ extension JSONWriter {
         }
         member("created", refund.created.seconds)
         member("currency", payment.terms.amount.currency.code)
+        customer(payment.terms.details.customer, expansion)
         object("destination_details") { writer in
             writer.object("card") { writer in
                 writer.member("reference", refund.trace.reference)
@@ -37,6 +38,7 @@ extension JSONWriter {
         reference("payment_intent", payment.id.description, expansion["payment_intent"]) {
             $0.payment(payment, $1)
         }
+        method(charge?.method, of: payment, expansion)
         if refund.statusWord == "pending" { member("pending_reason", "processing") }
         member("reason", refund.reason?.name)
         null("receipt_number")

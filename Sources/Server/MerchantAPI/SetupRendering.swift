@@ -3,7 +3,7 @@ import Primitives
 
 extension JSONWriter {
     /// The members of a `setup_intent`.
-    mutating func setup(_ intent: SetupIntent) {
+    mutating func setup(_ intent: SetupIntent, _ expansion: Expansion = .none) {
         let facts = intent.facts
         member("id", facts.id.description)
         member("object", "setup_intent")
@@ -16,7 +16,7 @@ extension JSONWriter {
         }
         member("client_secret", intent.clientSecretText)
         member("created", facts.at.seconds)
-        member("customer", facts.customer?.description)
+        customer(facts.customer, expansion)
         null("customer_account")
         member("description", facts.description)
         null("excluded_payment_method_types")
@@ -28,7 +28,9 @@ extension JSONWriter {
         metadata(facts.metadata)
         nextAction(intent)
         null("on_behalf_of")
-        member("payment_method", intent.method?.id.description)
+        let method = intent.method?.id
+        reference(
+            "payment_method", method?.description, stem: method?.stem, expansion["payment_method"])
         null("payment_method_configuration_details")
         object("payment_method_options") { writer in
             writer.object("card") { writer in

@@ -5,13 +5,14 @@ info:
   description: |
     A subset of Stripe's API. Bodies are form-encoded, with brackets for nested parameters:
     `card[number]=4242424242424242&metadata[order]=6735&expand[]=customer`. Parameters that are not
-    listed here are rejected by name. An empty value clears a field that may be null. Texts are
+    listed here are rejected by name, unless they are Stripe's and their value asks for nothing, as
+    `reverse_transfer=false` does. An empty value clears a field that may be null. Texts are
     UTF-8 without null characters, and no text but `card[number]` may have a card number.
 
-    The `query` of a search has up to ten clauses, joined either by `AND` or by `OR`, as in
-    `status:'succeeded' AND -metadata['order']:'6735'`. `:` is equal, whatever the case, and `~`
-    contains, with at least three characters. `>`, `>=`, `<` and `<=` compare numbers. `-` negates a
-    clause, and `:null` finds objects without the field.
+    The `query` of a search has up to ten clauses, joined either by blanks or `AND`, or by `OR`, as
+    in `status:'succeeded' AND -metadata['order']:'6735'`. `:` is equal, whatever the case, and `~`
+    contains, with at least three characters. `=`, `>`, `>=`, `<` and `<=` compare numbers. `-`
+    negates a clause, and `:null` finds objects whose field is missing or empty.
 servers:
   - url: /
 security:
@@ -57,6 +58,24 @@ paths:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/AccountId"}}
       responses:
         "200": {$ref: "#/components/responses/Account"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/accounts/{id}/external_accounts:
+    parameters: *headers
+    get:
+      operationId: listExternalAccounts
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/AccountId"}}
+        - $ref: "#/components/parameters/limit"
+        - {name: object, in: query, schema: {type: string, maxLength: 5000}}
+      responses:
+        "200": {$ref: "#/components/responses/EmptyList"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -233,6 +252,67 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         4XX: {$ref: "#/components/responses/Refused"}
 
+  /v1/charges/{id}/refunds:
+    parameters: *headers
+    get:
+      operationId: listChargeRefunds
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ChargeId"}}
+        - $ref: "#/components/parameters/limit"
+        - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/RefundId"}}
+        - {name: ending_before, in: query, schema: {$ref: "#/components/schemas/RefundId"}}
+        - name: created
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/TimeRange"}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/ExpandRefundList"}
+      responses:
+        "200": {$ref: "#/components/responses/RefundList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+    post:
+      operationId: createChargeRefund
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/ChargeId"}}
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Expect"
+      requestBody:
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                amount:
+                  description: The rest of the charge without it.
+                  $ref: "#/components/schemas/PositiveAmount"
+                reason: {$ref: "#/components/schemas/RefundReason"}
+                metadata: {$ref: "#/components/schemas/MetadataParameter"}
+                expand: {$ref: "#/components/schemas/ExpandRefund"}
+            encoding:
+              metadata: {style: deepObject, explode: true}
+              expand: {style: deepObject, explode: true}
+      responses:
+        "200": {$ref: "#/components/responses/Refund"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/KeyInUse"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
   /v1/charges/search:
     parameters: *headers
     get:
@@ -308,6 +388,11 @@ paths:
               setup_intent_data: {style: deepObject, explode: true}
               payment_method_types: {style: deepObject, explode: true}
               allowed_payment_method_types: {style: deepObject, explode: true}
+              automatic_tax: {style: deepObject, explode: true}
+              invoice_creation: {style: deepObject, explode: true}
+              phone_number_collection: {style: deepObject, explode: true}
+              tax_id_collection: {style: deepObject, explode: true}
+              payment_method_options: {style: deepObject, explode: true}
               expand: {style: deepObject, explode: true}
       responses:
         "200": {$ref: "#/components/responses/Session"}
@@ -425,6 +510,11 @@ paths:
               payment_intent_data: {style: deepObject, explode: true}
               after_completion: {style: deepObject, explode: true}
               payment_method_types: {style: deepObject, explode: true}
+              automatic_tax: {style: deepObject, explode: true}
+              invoice_creation: {style: deepObject, explode: true}
+              phone_number_collection: {style: deepObject, explode: true}
+              tax_id_collection: {style: deepObject, explode: true}
+              payment_method_options: {style: deepObject, explode: true}
               expand: {style: deepObject, explode: true}
       responses:
         "200": {$ref: "#/components/responses/PaymentLink"}
@@ -517,6 +607,11 @@ paths:
         - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/CustomerId"}}
         - {name: ending_before, in: query, schema: {$ref: "#/components/schemas/CustomerId"}}
         - $ref: "#/components/parameters/created"
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/ExpandCustomerList"}
       responses:
         "200": {$ref: "#/components/responses/CustomerList"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -552,7 +647,9 @@ paths:
                   description: Is attached too, and becomes the default payment method.
                   $ref: "#/components/schemas/SourceParameter"
                 invoice_settings: {$ref: "#/components/schemas/InvoiceSettingsParameter"}
+                expand: {$ref: "#/components/schemas/ExpandCustomer"}
             encoding:
+              expand: {style: deepObject, explode: true}
               address: {style: deepObject, explode: true}
               shipping: {style: deepObject, explode: true}
               metadata: {style: deepObject, explode: true}
@@ -576,9 +673,7 @@ paths:
           in: query
           style: deepObject
           explode: true
-          schema:
-            type: array
-            items: {type: string, enum: [default_source, sources]}
+          schema: {$ref: "#/components/schemas/ExpandCustomer"}
         - $ref: "#/components/parameters/customerId"
       responses:
         "200": {$ref: "#/components/responses/CustomerOrDeleted"}
@@ -610,7 +705,9 @@ paths:
                 description: {$ref: "#/components/schemas/Text"}
                 metadata: {$ref: "#/components/schemas/MetadataParameter"}
                 invoice_settings: {$ref: "#/components/schemas/InvoiceSettingsParameter"}
+                expand: {$ref: "#/components/schemas/ExpandCustomer"}
             encoding:
+              expand: {style: deepObject, explode: true}
               address: {style: deepObject, explode: true}
               shipping: {style: deepObject, explode: true}
               metadata: {style: deepObject, explode: true}
@@ -649,6 +746,40 @@ paths:
         - $ref: "#/components/parameters/customerId"
         - $ref: "#/components/parameters/limit"
         - {name: object, in: query, schema: {type: string, maxLength: 5000}}
+      responses:
+        "200": {$ref: "#/components/responses/EmptyList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/customers/{id}/subscriptions:
+    parameters: *headers
+    get:
+      operationId: listCustomerSubscriptions
+      parameters:
+        - $ref: "#/components/parameters/customerId"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200": {$ref: "#/components/responses/EmptyList"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        4XX: {$ref: "#/components/responses/Refused"}
+
+  /v1/customers/{id}/tax_ids:
+    parameters: *headers
+    get:
+      operationId: listCustomerTaxIds
+      parameters:
+        - $ref: "#/components/parameters/customerId"
+        - $ref: "#/components/parameters/limit"
       responses:
         "200": {$ref: "#/components/responses/EmptyList"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -699,6 +830,11 @@ paths:
           in: query
           description: The `next_page` of the answer before.
           schema: {$ref: "#/components/schemas/CustomerId"}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/ExpandCustomerList"}
       responses:
         "200": {$ref: "#/components/responses/CustomerSearchResult"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -843,6 +979,7 @@ paths:
                         request_incremental_authorization: {$ref: "#/components/schemas/HoldOption"}
                         request_multicapture: {$ref: "#/components/schemas/HoldOption"}
                         request_overcapture: {$ref: "#/components/schemas/HoldOption"}
+                        request_three_d_secure: {type: string, enum: [automatic]}
                 payment_method_types:
                   description: Excludes `automatic_payment_methods`.
                   type: array
@@ -940,7 +1077,9 @@ paths:
                 receipt_email: {$ref: "#/components/schemas/EmailParameter"}
                 setup_future_usage: {$ref: "#/components/schemas/FutureUsageParameter"}
                 expand: {$ref: "#/components/schemas/ExpandPaymentIntent"}
+                payment_method_options: {$ref: "#/components/schemas/DefaultMethodOptions"}
             encoding:
+              payment_method_options: {style: deepObject, explode: true}
               payment_method_data: {style: deepObject, explode: true}
               shipping: {style: deepObject, explode: true}
               metadata: {style: deepObject, explode: true}
@@ -1050,7 +1189,9 @@ paths:
                 radar_options: {$ref: "#/components/schemas/RadarOptions"}
                 use_stripe_sdk: {type: boolean}
                 expand: {$ref: "#/components/schemas/ExpandPaymentIntent"}
+                payment_method_options: {$ref: "#/components/schemas/DefaultMethodOptions"}
             encoding:
+              payment_method_options: {style: deepObject, explode: true}
               radar_options: {style: deepObject, explode: true}
               payment_method_data: {style: deepObject, explode: true}
               expand: {style: deepObject, explode: true}
@@ -1460,6 +1601,11 @@ paths:
         - {name: starting_after, in: query, schema: {$ref: "#/components/schemas/SetupIntentId"}}
         - {name: ending_before, in: query, schema: {$ref: "#/components/schemas/SetupIntentId"}}
         - $ref: "#/components/parameters/created"
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/ExpandSetupIntentList"}
       responses:
         "200": {$ref: "#/components/responses/SetupIntentList"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -1498,7 +1644,13 @@ paths:
                 off_session: {$ref: "#/components/schemas/OffSession"}
                 error_on_requires_action: {type: boolean}
                 use_stripe_sdk: {type: boolean}
+                automatic_payment_methods: {$ref: "#/components/schemas/AutomaticMethods"}
+                payment_method_options: {$ref: "#/components/schemas/DefaultMethodOptions"}
+                expand: {$ref: "#/components/schemas/ExpandSetupIntent"}
             encoding:
+              payment_method_options: {style: deepObject, explode: true}
+              expand: {style: deepObject, explode: true}
+              automatic_payment_methods: {style: deepObject, explode: true}
               payment_method_data: {style: deepObject, explode: true}
               payment_method_types: {style: deepObject, explode: true}
               metadata: {style: deepObject, explode: true}
@@ -1521,6 +1673,11 @@ paths:
       parameters:
         - $ref: "#/components/parameters/setupIntentId"
         - {name: client_secret, in: query, schema: {type: string, minLength: 1}}
+        - name: expand
+          in: query
+          style: deepObject
+          explode: true
+          schema: {$ref: "#/components/schemas/ExpandSetupIntent"}
       responses:
         "200": {$ref: "#/components/responses/SetupIntent"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -1552,7 +1709,11 @@ paths:
                   $ref: "#/components/schemas/CustomerParameter"
                 description: {$ref: "#/components/schemas/ShortText"}
                 metadata: {$ref: "#/components/schemas/MetadataParameter"}
+                payment_method_options: {$ref: "#/components/schemas/DefaultMethodOptions"}
+                expand: {$ref: "#/components/schemas/ExpandSetupIntent"}
             encoding:
+              payment_method_options: {style: deepObject, explode: true}
+              expand: {style: deepObject, explode: true}
               payment_method_data: {style: deepObject, explode: true}
               payment_method_types: {style: deepObject, explode: true}
               metadata: {style: deepObject, explode: true}
@@ -1587,6 +1748,9 @@ paths:
                 cancellation_reason:
                   type: string
                   enum: [duplicate, requested_by_customer, abandoned]
+                expand: {$ref: "#/components/schemas/ExpandSetupIntent"}
+            encoding:
+              expand: {style: deepObject, explode: true}
       responses:
         "200": {$ref: "#/components/responses/SetupIntent"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -1620,7 +1784,11 @@ paths:
                 off_session: {$ref: "#/components/schemas/OffSession"}
                 error_on_requires_action: {type: boolean}
                 use_stripe_sdk: {type: boolean}
+                payment_method_options: {$ref: "#/components/schemas/DefaultMethodOptions"}
+                expand: {$ref: "#/components/schemas/ExpandSetupIntent"}
             encoding:
+              payment_method_options: {style: deepObject, explode: true}
+              expand: {style: deepObject, explode: true}
               payment_method_data: {style: deepObject, explode: true}
       responses:
         "200": {$ref: "#/components/responses/SetupIntent"}
@@ -1875,9 +2043,7 @@ paths:
           in: query
           style: deepObject
           explode: true
-          schema:
-            type: array
-            items: {type: string, enum: [data.source]}
+          schema: {$ref: "#/components/schemas/Expand"}
       responses:
         "200": {$ref: "#/components/responses/BalanceTransactionList"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -1901,9 +2067,7 @@ paths:
           in: query
           style: deepObject
           explode: true
-          schema:
-            type: array
-            items: {type: string, enum: [source]}
+          schema: {$ref: "#/components/schemas/Expand"}
       responses:
         "200": {$ref: "#/components/responses/BalanceTransaction"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -1941,9 +2105,7 @@ paths:
           in: query
           style: deepObject
           explode: true
-          schema:
-            type: array
-            items: {type: string, enum: [data.charge, data.payment_intent]}
+          schema: {$ref: "#/components/schemas/Expand"}
       responses:
         "200": {$ref: "#/components/responses/DisputeList"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -1967,9 +2129,7 @@ paths:
           in: query
           style: deepObject
           explode: true
-          schema:
-            type: array
-            items: {type: string, enum: [charge, payment_intent]}
+          schema: {$ref: "#/components/schemas/Expand"}
       responses:
         "200": {$ref: "#/components/responses/Dispute"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -1997,9 +2157,7 @@ paths:
                 evidence: {$ref: "#/components/schemas/EvidenceParameter"}
                 submit: {type: boolean}
                 metadata: {$ref: "#/components/schemas/MetadataParameter"}
-                expand:
-                  type: array
-                  items: {type: string, enum: [charge, payment_intent]}
+                expand: {$ref: "#/components/schemas/Expand"}
             encoding:
               evidence: {style: deepObject, explode: true}
               metadata: {style: deepObject, explode: true}
@@ -2032,9 +2190,7 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                expand:
-                  type: array
-                  items: {type: string, enum: [charge, payment_intent]}
+                expand: {$ref: "#/components/schemas/Expand"}
             encoding:
               expand: {style: deepObject, explode: true}
       responses:
@@ -2176,11 +2332,7 @@ paths:
           in: query
           style: deepObject
           explode: true
-          schema:
-            type: array
-            items:
-              type: string
-              enum: [data.balance_transaction, data.destination, data.failure_balance_transaction]
+          schema: {$ref: "#/components/schemas/Expand"}
       responses:
         "200": {$ref: "#/components/responses/PayoutList"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -2209,11 +2361,7 @@ paths:
                 method: {type: string, enum: [standard]}
                 source_type: {type: string, enum: [card]}
                 metadata: {$ref: "#/components/schemas/MetadataParameter"}
-                expand:
-                  type: array
-                  items:
-                    type: string
-                    enum: [balance_transaction, destination, failure_balance_transaction]
+                expand: {$ref: "#/components/schemas/Expand"}
             encoding:
               metadata: {style: deepObject, explode: true}
               expand: {style: deepObject, explode: true}
@@ -2241,11 +2389,7 @@ paths:
           in: query
           style: deepObject
           explode: true
-          schema:
-            type: array
-            items:
-              type: string
-              enum: [balance_transaction, destination, failure_balance_transaction]
+          schema: {$ref: "#/components/schemas/Expand"}
       responses:
         "200": {$ref: "#/components/responses/Payout"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -2271,11 +2415,7 @@ paths:
               additionalProperties: false
               properties:
                 metadata: {$ref: "#/components/schemas/MetadataParameter"}
-                expand:
-                  type: array
-                  items:
-                    type: string
-                    enum: [balance_transaction, destination, failure_balance_transaction]
+                expand: {$ref: "#/components/schemas/Expand"}
             encoding:
               metadata: {style: deepObject, explode: true}
               expand: {style: deepObject, explode: true}
@@ -2307,11 +2447,7 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                expand:
-                  type: array
-                  items:
-                    type: string
-                    enum: [balance_transaction, destination, failure_balance_transaction]
+                expand: {$ref: "#/components/schemas/Expand"}
             encoding:
               expand: {style: deepObject, explode: true}
       responses:
@@ -2352,9 +2488,7 @@ paths:
           in: query
           style: deepObject
           explode: true
-          schema:
-            type: array
-            items: {type: string, enum: [data.charge, data.payment_intent]}
+          schema: {$ref: "#/components/schemas/Expand"}
       responses:
         "200": {$ref: "#/components/responses/FraudWarningList"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -2378,9 +2512,7 @@ paths:
           in: query
           style: deepObject
           explode: true
-          schema:
-            type: array
-            items: {type: string, enum: [charge, payment_intent]}
+          schema: {$ref: "#/components/schemas/Expand"}
       responses:
         "200": {$ref: "#/components/responses/FraudWarning"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -2452,7 +2584,7 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                expand: {type: array, items: {type: string, enum: [charge, payment_intent]}}
+                expand: {$ref: "#/components/schemas/Expand"}
             encoding:
               expand: {style: deepObject, explode: true}
       responses:
@@ -3122,49 +3254,26 @@ components:
           propertyNames: {pattern: '^[^\[\]]{1,40}$'}
           additionalProperties: {type: string, maxLength: 500}
         - {type: string, maxLength: 0}
-    # `expand` shows objects whole that are ids otherwise, up to four levels deep.
-    ExpandCharge:
+    Expand:
+      description: >-
+        Paths of members that are shown whole and not as ids, up to four levels deep, in lists below
+        `data`. Every path of Stripe's object is taken; a member that is null here stays null.
       type: array
       maxItems: 100
-      items:
-        type: string
-        pattern: '^(balance_transaction|customer|outcome|payment_intent|refunds|review)(\.[a-z_]+){0,3}$'
-    ExpandPaymentIntent:
-      type: array
-      maxItems: 100
-      items: {type: string, pattern: '^(customer|latest_charge|payment_method)(\.[a-z_]+){0,3}$'}
-    ExpandPaymentMethod:
-      type: array
-      maxItems: 100
-      items: {type: string, enum: [customer]}
-    ExpandRefund:
-      type: array
-      maxItems: 100
-      items:
-        type: string
-        pattern: '^(balance_transaction|charge|payment_intent)(\.[a-z_]+){0,3}$'
-    ExpandChargeList:
-      type: array
-      maxItems: 100
-      items:
-        type: string
-        pattern: '^data\.(balance_transaction|customer|payment_intent|refunds)(\.[a-z_]+){0,2}$'
-    ExpandPaymentIntentList:
-      type: array
-      maxItems: 100
-      items:
-        type: string
-        pattern: '^data\.(customer|latest_charge|payment_method)(\.[a-z_]+){0,2}$'
-    ExpandPaymentMethodList:
-      type: array
-      maxItems: 100
-      items: {type: string, enum: [data.customer]}
-    ExpandRefundList:
-      type: array
-      maxItems: 100
-      items:
-        type: string
-        pattern: '^data\.(balance_transaction|charge|payment_intent)(\.[a-z_]+){0,2}$'
+      items: {type: string, pattern: '^[a-z0-9_]+(\.[a-z0-9_]+){0,3}$'}
+    ExpandCharge: {$ref: "#/components/schemas/Expand"}
+    ExpandChargeList: {$ref: "#/components/schemas/Expand"}
+    ExpandCheckout: {$ref: "#/components/schemas/Expand"}
+    ExpandCustomer: {$ref: "#/components/schemas/Expand"}
+    ExpandCustomerList: {$ref: "#/components/schemas/Expand"}
+    ExpandPaymentIntent: {$ref: "#/components/schemas/Expand"}
+    ExpandPaymentIntentList: {$ref: "#/components/schemas/Expand"}
+    ExpandPaymentMethod: {$ref: "#/components/schemas/Expand"}
+    ExpandPaymentMethodList: {$ref: "#/components/schemas/Expand"}
+    ExpandRefund: {$ref: "#/components/schemas/Expand"}
+    ExpandRefundList: {$ref: "#/components/schemas/Expand"}
+    ExpandSetupIntent: {$ref: "#/components/schemas/Expand"}
+    ExpandSetupIntentList: {$ref: "#/components/schemas/Expand"}
     TimeRange:
       description: Seconds since 1970.
       anyOf:
@@ -3288,6 +3397,22 @@ components:
             - {$ref: "#/components/schemas/PaymentMethodParameter"}
             - {type: string, maxLength: 0}
     StatementSuffix: {type: string, maxLength: 22, pattern: '^[ !#-&(-)+-;=?-\[\]-~]*$'}
+    AutomaticMethods:
+      description: Changes nothing, as cards are the only method.
+      type: object
+      additionalProperties: false
+      properties:
+        enabled: {type: boolean}
+        allow_redirects: {type: string, enum: [always, never]}
+    DefaultMethodOptions:
+      type: object
+      additionalProperties: false
+      properties:
+        card:
+          type: object
+          additionalProperties: false
+          properties:
+            request_three_d_secure: {type: string, enum: [automatic]}
     HoldOption: {type: string, enum: [if_available, never], default: never}
     ReturnURL: {type: string, pattern: '^[A-Za-z0-9+,./-]+://[^\x00-\x20\x7f]+$', maxLength: 5000}
     OffSession:
@@ -3385,14 +3510,23 @@ components:
           description: Null for an account of a configuration file.
           type: [integer, "null"]
         details_submitted: {type: boolean}
-        external_accounts: {type: array, maxItems: 0}
+        external_accounts: {$ref: "#/components/schemas/EmptyList"}
         metadata: {$ref: "#/components/schemas/Empty"}
         payouts_enabled: {type: boolean}
         settings:
           type: object
           additionalProperties: false
-          required: [payments]
+          required: [branding, card_payments, dashboard, payments]
           properties:
+            branding: {type: object, additionalProperties: {type: "null"}}
+            card_payments: {type: object, additionalProperties: {type: "null"}}
+            dashboard:
+              type: object
+              additionalProperties: false
+              required: [display_name, timezone]
+              properties:
+                display_name: {type: [string, "null"]}
+                timezone: {type: string, enum: [Etc/UTC]}
             payouts:
               type: object
               additionalProperties: false
@@ -3688,10 +3822,7 @@ components:
           required: [custom_fields, default_payment_method, footer, rendering_options]
           properties:
             custom_fields: {type: "null"}
-            default_payment_method:
-              anyOf:
-                - {$ref: "#/components/schemas/PaymentMethodId"}
-                - {type: "null"}
+            default_payment_method: {$ref: "#/components/schemas/ExpandablePaymentMethod"}
             footer: {type: "null"}
             rendering_options: {type: "null"}
         livemode: {type: boolean}
@@ -3703,15 +3834,9 @@ components:
           anyOf:
             - {$ref: "#/components/schemas/Shipping"}
             - {type: "null"}
-        sources:
-          type: object
-          additionalProperties: false
-          required: [object, data, has_more, url]
-          properties:
-            object: {type: string, enum: [list]}
-            data: {type: array, maxItems: 0}
-            has_more: {type: boolean}
-            url: {type: string}
+        sources: {$ref: "#/components/schemas/EmptyList"}
+        subscriptions: {$ref: "#/components/schemas/EmptyList"}
+        tax_ids: {$ref: "#/components/schemas/EmptyList"}
         tax_exempt: {type: string, enum: [none]}
         test_clock: {type: "null"}
     DeletedCustomer:
@@ -3730,6 +3855,15 @@ components:
         id: {$ref: "#/components/schemas/WebhookEndpointId"}
         object: {type: string, enum: [webhook_endpoint]}
         deleted: {type: boolean, enum: [true]}
+    ExpandablePaymentMethod:
+      anyOf:
+        - {$ref: "#/components/schemas/PaymentMethodId"}
+        - {$ref: "#/components/schemas/PaymentMethod"}
+        - {type: "null"}
+    ExpandableFile:
+      anyOf:
+        - {type: [string, "null"]}
+        - {$ref: "#/components/schemas/File"}
     ExpandableCustomer:
       anyOf:
         - {$ref: "#/components/schemas/CustomerId"}
@@ -3799,7 +3933,7 @@ components:
               setup_intent.created, setup_intent.requires_action, setup_intent.setup_failed,
               setup_intent.succeeded, webhook_endpoint.disabled, checkout.session.completed,
               checkout.session.expired, payment_link.created, payment_link.updated, review.opened,
-              review.closed
+              review.closed, payout.reconciliation_completed
             ]
 
     PaymentIntent:
@@ -3982,9 +4116,9 @@ components:
       additionalProperties: false
       required:
         [
-          id, object, amount, balance_transaction, charge, created, currency, destination_details,
-          metadata, payment_intent, reason, receipt_number, source_transfer_reversal, status,
-          transfer_reversal
+          id, object, amount, balance_transaction, charge, created, currency, customer,
+          destination_details, metadata, payment_intent, payment_method, reason, receipt_number,
+          source_transfer_reversal, status, transfer_reversal
         ]
       properties:
         id: {$ref: "#/components/schemas/RefundId"}
@@ -3997,6 +4131,7 @@ components:
             - {$ref: "#/components/schemas/Charge"}
         created: {$ref: "#/components/schemas/Time"}
         currency: {$ref: "#/components/schemas/Currency"}
+        customer: {$ref: "#/components/schemas/ExpandableCustomer"}
         destination_details:
           type: object
           additionalProperties: false
@@ -4022,6 +4157,7 @@ components:
           anyOf:
             - {$ref: "#/components/schemas/PaymentIntentId"}
             - {$ref: "#/components/schemas/PaymentIntent"}
+        payment_method: {$ref: "#/components/schemas/ExpandablePaymentMethod"}
         pending_reason:
           description: Only with the status `pending`.
           type: string
@@ -4056,10 +4192,7 @@ components:
           enum: [abandoned, duplicate, requested_by_customer, null]
         client_secret: {type: string}
         created: {$ref: "#/components/schemas/Time"}
-        customer:
-          anyOf:
-            - {$ref: "#/components/schemas/CustomerId"}
-            - {type: "null"}
+        customer: {$ref: "#/components/schemas/ExpandableCustomer"}
         customer_account: {type: "null"}
         description: {type: [string, "null"]}
         excluded_payment_method_types: {type: "null"}
@@ -4074,10 +4207,7 @@ components:
         metadata: {$ref: "#/components/schemas/Metadata"}
         next_action: {$ref: "#/components/schemas/NextAction"}
         on_behalf_of: {type: "null"}
-        payment_method:
-          anyOf:
-            - {$ref: "#/components/schemas/PaymentMethodId"}
-            - {type: "null"}
+        payment_method: {$ref: "#/components/schemas/ExpandablePaymentMethod"}
         payment_method_configuration_details: {type: "null"}
         payment_method_options:
           type: object
@@ -4266,6 +4396,7 @@ components:
         data: {type: array, items: {$ref: "#/components/schemas/Charge"}}
         has_more: {type: boolean}
         next_page: {type: [string, "null"]}
+        total_count: {description: Only when expanded., type: integer, maximum: 10000}
         url: {type: string}
     CustomerSearchResult:
       type: object
@@ -4276,6 +4407,7 @@ components:
         data: {type: array, items: {$ref: "#/components/schemas/Customer"}}
         has_more: {type: boolean}
         next_page: {type: [string, "null"]}
+        total_count: {description: Only when expanded., type: integer, maximum: 10000}
         url: {type: string}
     PaymentIntentSearchResult:
       type: object
@@ -4286,6 +4418,7 @@ components:
         data: {type: array, items: {$ref: "#/components/schemas/PaymentIntent"}}
         has_more: {type: boolean}
         next_page: {type: [string, "null"]}
+        total_count: {description: Only when expanded., type: integer, maximum: 10000}
         url: {type: string}
 
     # Errors
@@ -4329,7 +4462,10 @@ components:
       properties:
         id: {type: string}
         object: {type: string, enum: [bank_account]}
-        account: {$ref: "#/components/schemas/AccountId"}
+        account:
+          anyOf:
+            - {$ref: "#/components/schemas/AccountId"}
+            - {$ref: "#/components/schemas/Account"}
         account_holder_name: {type: string}
         account_holder_type: {type: "null"}
         bank_name: {type: "null"}
@@ -4420,41 +4556,46 @@ components:
             enhanced_evidence: {$ref: "#/components/schemas/Empty"}
             access_activity_log: {type: [string, "null"]}
             billing_address: {type: [string, "null"]}
-            cancellation_policy: {type: [string, "null"]}
+            cancellation_policy: {$ref: "#/components/schemas/ExpandableFile"}
             cancellation_policy_disclosure: {type: [string, "null"]}
             cancellation_rebuttal: {type: [string, "null"]}
-            customer_communication: {type: [string, "null"]}
+            customer_communication: {$ref: "#/components/schemas/ExpandableFile"}
             customer_email_address: {type: [string, "null"]}
             customer_name: {type: [string, "null"]}
             customer_purchase_ip: {type: [string, "null"]}
-            customer_signature: {type: [string, "null"]}
-            duplicate_charge_documentation: {type: [string, "null"]}
+            customer_signature: {$ref: "#/components/schemas/ExpandableFile"}
+            duplicate_charge_documentation: {$ref: "#/components/schemas/ExpandableFile"}
             duplicate_charge_explanation: {type: [string, "null"]}
             duplicate_charge_id: {type: [string, "null"]}
             product_description: {type: [string, "null"]}
-            receipt: {type: [string, "null"]}
-            refund_policy: {type: [string, "null"]}
+            receipt: {$ref: "#/components/schemas/ExpandableFile"}
+            refund_policy: {$ref: "#/components/schemas/ExpandableFile"}
             refund_policy_disclosure: {type: [string, "null"]}
             refund_refusal_explanation: {type: [string, "null"]}
             service_date: {type: [string, "null"]}
-            service_documentation: {type: [string, "null"]}
+            service_documentation: {$ref: "#/components/schemas/ExpandableFile"}
             shipping_address: {type: [string, "null"]}
             shipping_carrier: {type: [string, "null"]}
             shipping_date: {type: [string, "null"]}
-            shipping_documentation: {type: [string, "null"]}
+            shipping_documentation: {$ref: "#/components/schemas/ExpandableFile"}
             shipping_tracking_number: {type: [string, "null"]}
-            uncategorized_file: {type: [string, "null"]}
+            uncategorized_file: {$ref: "#/components/schemas/ExpandableFile"}
             uncategorized_text: {type: [string, "null"]}
         evidence_details:
           type: object
           additionalProperties: false
-          required: [due_by, enhanced_eligibility, has_evidence, past_due, submission_count]
+          required:
+            [
+              due_by, enhanced_eligibility, has_evidence, past_due, submission_count,
+              submission_method
+            ]
           properties:
             due_by: {$ref: "#/components/schemas/Time"}
             enhanced_eligibility: {$ref: "#/components/schemas/Empty"}
             has_evidence: {type: boolean}
             past_due: {type: boolean}
             submission_count: {type: integer}
+            submission_method: {type: string, enum: [manual, not_submitted]}
         is_charge_refundable: {type: boolean}
         livemode: {type: boolean}
         metadata: {$ref: "#/components/schemas/Metadata"}
@@ -4470,10 +4611,11 @@ components:
             card:
               type: object
               additionalProperties: false
-              required: [brand, case_type, network_reason_code]
+              required: [brand, case_type, network, network_reason_code]
               properties:
                 brand: {$ref: "#/components/schemas/CardBrand"}
                 case_type: {type: string, enum: [chargeback, inquiry]}
+                network: {$ref: "#/components/schemas/CardBrand"}
                 network_reason_code: {type: "null"}
             type: {type: string, enum: [card]}
         reason:
@@ -4753,13 +4895,6 @@ components:
     PaymentLinkId: {type: string, pattern: '^plink_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
     LineItemId: {type: string, pattern: '^li_[0-9a-v]{3}[0-9A-Za-z]{16}$'}
     PageURL: {type: string, maxLength: 2048, pattern: '^https?://[^/?#\s]\S*$'}
-    ExpandCheckout:
-      description: >-
-        Of a session `customer`, `line_items`, `payment_intent`, `payment_link` and `setup_intent`;
-        of a link `line_items`; of a line `price.product`. In lists below `data`.
-      type: array
-      maxItems: 100
-      items: {type: string, pattern: '^[a-z_]+(\.[a-z_]+){0,3}$'}
     ProductData:
       type: object
       additionalProperties: false
@@ -4824,6 +4959,13 @@ components:
         payment_intent_data: {$ref: "#/components/schemas/PaymentIntentData"}
         payment_method_types: {type: array, items: {type: string, enum: [card]}}
         submit_type: {type: string, enum: [auto, book, donate, pay]}
+        allow_promotion_codes: {type: boolean, enum: [false]}
+        billing_address_collection: {type: string, enum: [auto]}
+        automatic_tax: {$ref: "#/components/schemas/Disabled"}
+        invoice_creation: {$ref: "#/components/schemas/Disabled"}
+        phone_number_collection: {$ref: "#/components/schemas/Disabled"}
+        tax_id_collection: {$ref: "#/components/schemas/Disabled"}
+        payment_method_options: {$ref: "#/components/schemas/DefaultMethodOptions"}
         expand: {$ref: "#/components/schemas/ExpandCheckout"}
         setup_intent_data: {$ref: "#/components/schemas/SetupIntentData"}
         allowed_payment_method_types: {type: array, items: {type: string, enum: [card]}}
@@ -4883,6 +5025,13 @@ components:
         payment_intent_data: {$ref: "#/components/schemas/PaymentIntentData"}
         payment_method_types: {type: array, items: {type: string, enum: [card]}}
         submit_type: {type: string, enum: [auto, book, donate, pay]}
+        allow_promotion_codes: {type: boolean, enum: [false]}
+        billing_address_collection: {type: string, enum: [auto]}
+        automatic_tax: {$ref: "#/components/schemas/Disabled"}
+        invoice_creation: {$ref: "#/components/schemas/Disabled"}
+        phone_number_collection: {$ref: "#/components/schemas/Disabled"}
+        tax_id_collection: {$ref: "#/components/schemas/Disabled"}
+        payment_method_options: {$ref: "#/components/schemas/DefaultMethodOptions"}
         expand: {$ref: "#/components/schemas/ExpandCheckout"}
         after_completion:
           anyOf:
@@ -4903,6 +5052,13 @@ components:
       required: [enabled]
       properties:
         enabled: {type: boolean, enum: [false]}
+    TaxIdCollection:
+      type: object
+      additionalProperties: false
+      required: [enabled, required]
+      properties:
+        enabled: {type: boolean, enum: [false]}
+        required: {type: string, enum: [never]}
     SessionCustomer:
       type: object
       additionalProperties: false
@@ -4972,12 +5128,16 @@ components:
         status: {type: string, enum: [open, complete, expired]}
         submit_type: {type: [string, "null"], enum: [auto, book, donate, pay, null]}
         success_url: {type: [string, "null"]}
-        total_details: {type: [object, "null"], additionalProperties: {type: integer}}
+        total_details:
+          type: [object, "null"]
+          additionalProperties: {type: integer}
+          properties:
+            breakdown: {type: object, additionalProperties: {type: array, maxItems: 0}}
         ui_mode: {type: string, enum: [hosted_page]}
         url: {type: [string, "null"]}
         automatic_tax: {$ref: "#/components/schemas/Disabled"}
         phone_number_collection: {$ref: "#/components/schemas/Disabled"}
-        tax_id_collection: {$ref: "#/components/schemas/Disabled"}
+        tax_id_collection: {$ref: "#/components/schemas/TaxIdCollection"}
         custom_fields: {type: array, maxItems: 0}
         shipping_options: {type: array, maxItems: 0}
         custom_text: {type: object, additionalProperties: {type: "null"}}
@@ -5041,7 +5201,7 @@ components:
         url: {type: string}
         automatic_tax: {$ref: "#/components/schemas/Disabled"}
         phone_number_collection: {$ref: "#/components/schemas/Disabled"}
-        tax_id_collection: {$ref: "#/components/schemas/Disabled"}
+        tax_id_collection: {$ref: "#/components/schemas/TaxIdCollection"}
         custom_fields: {type: array, maxItems: 0}
         shipping_options: {type: array, maxItems: 0}
         custom_text: {type: object, additionalProperties: {type: "null"}}
@@ -5060,7 +5220,11 @@ components:
     Product:
       type: object
       additionalProperties: false
-      required: [id, object, active, created, livemode, metadata, description, images, name]
+      required:
+        [
+          id, object, active, created, livemode, metadata, description, images, name,
+          marketing_features, type, updated
+        ]
       properties:
         id: {type: string}
         object: {type: string, enum: [product]}
@@ -5071,6 +5235,16 @@ components:
         description: {type: [string, "null"]}
         images: {type: array, items: {type: string}}
         name: {type: string}
+        marketing_features: {type: array, maxItems: 0}
+        type: {type: string, enum: [service]}
+        updated: {$ref: "#/components/schemas/Time"}
+        default_price: {type: "null"}
+        package_dimensions: {type: "null"}
+        shippable: {type: "null"}
+        statement_descriptor: {type: "null"}
+        tax_code: {type: "null"}
+        unit_label: {type: "null"}
+        url: {type: "null"}
     Price:
       type: object
       additionalProperties: false
@@ -5089,6 +5263,7 @@ components:
         metadata: {$ref: "#/components/schemas/Metadata"}
         billing_scheme: {type: string, enum: [per_unit]}
         currency: {$ref: "#/components/schemas/Currency"}
+        currency_options: {description: Only when expanded., type: object}
         product:
           anyOf:
             - {type: string}
@@ -5124,6 +5299,8 @@ components:
         metadata: {$ref: "#/components/schemas/Metadata"}
         price: {$ref: "#/components/schemas/Price"}
         quantity: {type: integer}
+        discounts: {type: array, maxItems: 0}
+        taxes: {type: array, maxItems: 0}
     SessionList:
       type: object
       additionalProperties: false
@@ -5178,7 +5355,8 @@ components:
               payment_intent_authentication_failure, payment_intent_invalid_parameter,
               payment_intent_unexpected_state, processing_error, rate_limit, resource_missing,
               secret_key_required, setup_intent_authentication_failure,
-              setup_intent_unexpected_state, url_invalid, duplicate_of_adopted_payment
+              setup_intent_unexpected_state, url_invalid, duplicate_of_adopted_payment,
+              testmode_charges_only
             ]
         decline_code:
           type: string

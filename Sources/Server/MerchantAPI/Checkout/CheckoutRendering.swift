@@ -2,24 +2,16 @@ import Gateway
 import Payments
 import Primitives
 
-/// The expansion of an answer about sessions, with the intents and links that it shows whole.
-struct CheckoutExpansion: Sendable {
-    var members = Expansion.none
-    var payments: [PaymentID: Payment] = [:]
-    /// Setup intents and links.
-    var records: [IdentifierStem: MerchantRecord] = [:]
-}
-
 extension JSONWriter {
-    mutating func checkout(_ record: CheckoutRecord, _ expansion: CheckoutExpansion) {
+    mutating func checkout(_ record: CheckoutRecord, _ expansion: Expansion) {
         switch record {
         case .session(let session): self.session(session, expansion)
-        case .link(let link): self.link(link, expansion.members)
+        case .link(let link): self.link(link, expansion)
         }
     }
 
     /// The members of a `checkout.session`.
-    private mutating func session(_ session: CheckoutSession, _ expansion: CheckoutExpansion) {
+    private mutating func session(_ session: CheckoutSession, _ expansion: Expansion) {
         let (terms, record) = (session.terms, CheckoutRecord.session(session))
         let amount = terms.payment?.amount
         member("id", session.id.text(isLive: session.owner.isLive))
@@ -33,13 +25,13 @@ extension JSONWriter {
         case .payment: member("currency", amount?.currency.code)
         case .setup(_, _, let currency): member("currency", currency?.code)
         }
-        customer(terms.customer, expansion.members)
+        customer(terms.customer, expansion)
         let hadCustomer = terms.customer != nil && !terms.createsCustomer
         member("customer_creation", hadCustomer ? nil : terms.customerCreation)
         customerDetails(session)
         member("customer_email", terms.email)
         member("expires_at", session.expires.seconds)
-        lineItems(of: record, expansion.members)
+        lineItems(of: record, expansion)
         member("livemode", session.owner.isLive)
         member("locale", terms.locale)
         metadata(terms.metadata)
@@ -56,6 +48,10 @@ extension JSONWriter {
             object("total_details") { writer in
                 for name in ["amount_discount", "amount_shipping", "amount_tax"] {
                     writer.member(name, 0)
+                }
+                guard expansion["total_details"]?["breakdown"] != nil else { return }
+                writer.object("breakdown") { writer in
+                    for name in ["discounts", "taxes"] { writer.array(name) { _ in } }
                 }
             }
         }
@@ -75,32 +71,21 @@ extension JSONWriter {
         "wallet_options",
     ]
 
-    private mutating func intents(of session: CheckoutSession, _ expansion: CheckoutExpansion) {
-        let members = expansion.members
-        if let below = members["payment_intent"],
-            let whole = session.payment.flatMap({ expansion.payments[$0] })
+    private mutating func intents(of session: CheckoutSession, _ expansion: Expansion) {
+        if let below = expansion["payment_intent"],
+            let whole = session.payment.flatMap({ expansion.objects.payments[$0] })
         {
             object("payment_intent") { $0.payment(whole, below) }
         } else {
             member("payment_intent", session.payment?.description)
         }
-        for (name, id, stem) in [
-            ("payment_link", session.link?.description, session.link?.stem),
-            ("setup_intent", session.setup?.description, session.setup?.stem),
-        ] {
-            if let below = members[name], let whole = stem.flatMap({ expansion.records[$0] }) {
-                object(name) { $0.record(whole, below) }
-            } else {
-                member(name, id)
-            }
-        }
+        let (link, setup) = (session.link, session.setup)
+        reference("payment_link", link?.description, stem: link?.stem, expansion["payment_link"])
+        reference("setup_intent", setup?.description, stem: setup?.stem, expansion["setup_intent"])
     }
 
-    /// The page's entries once the session is complete, and before that the merchant's.
     private mutating func customerDetails(_ session: CheckoutSession) {
-        var payer = BillingDetails()
-        payer.email = session.terms.email
-        if case .complete = session.status { payer = session.payer }
+        let payer = session.shownPayer
         guard payer != BillingDetails() else { return null("customer_details") }
         object("customer_details") { writer in
             writer.null("address")
@@ -114,8 +99,12 @@ extension JSONWriter {
 
     /// The members of sessions and links for features that this gateway does not have.
     private mutating func absentFeatures() {
-        for name in ["automatic_tax", "phone_number_collection", "tax_id_collection"] {
+        for name in ["automatic_tax", "phone_number_collection"] {
             object(name) { $0.member("enabled", false) }
+        }
+        object("tax_id_collection") { writer in
+            writer.member("enabled", false)
+            writer.member("required", "never")
         }
         for name in ["custom_fields", "shipping_options"] { array(name) { _ in } }
         object("custom_text") { writer in
@@ -207,31 +196,50 @@ extension JSONWriter {
         member("currency", currency?.code)
         member("description", item.name)
         metadata(item.metadata)
-        object("price") { writer in
-            writer.inline("price", record.lineID("price_", place), record)
-            writer.member("billing_scheme", "per_unit")
-            writer.member("currency", currency?.code)
-            writer.metadata([])
-            let product = record.lineID("prod_", place)
-            writer.reference("product", product, expansion["price"]?["product"]) { writer, _ in
-                writer.inline("product", product, record)
-                writer.member("description", item.description)
-                writer.array("images") { for image in item.images { $0.element(image) } }
-                writer.metadata(item.productMetadata)
-                writer.member("name", item.name)
-            }
-            writer.member("tax_behavior", "unspecified")
-            writer.member("type", "one_time")
-            writer.member("unit_amount", item.unitAmount)
-            writer.member("unit_amount_decimal", "\(item.unitAmount)")
+        object("price") { $0.price(place, of: record, expansion["price"] ?? .none) }
+        member("quantity", item.quantity)
+        for name in ["discounts", "taxes"] where expansion[name] != nil { array(name) { _ in } }
+    }
+
+    /// The members of the `price` of a line.
+    private mutating func price(_ place: Int, of record: CheckoutRecord, _ expansion: Expansion) {
+        let (item, currency) = (record.terms.items[place], record.terms.payment?.amount.currency)
+        inline("price", record.lineID("price_", place), record)
+        member("billing_scheme", "per_unit")
+        member("currency", currency?.code)
+        if let currency, expansion["currency_options"] != nil {
+            object("currency_options") { $0.object(currency.code) { $0.unitAmount(of: item) } }
+        }
+        metadata([])
+        let product = record.lineID("prod_", place)
+        reference("product", product, expansion["product"]) { writer, _ in
+            writer.inline("product", product, record)
+            writer.member("description", item.description)
+            writer.array("images") { for image in item.images { $0.element(image) } }
+            writer.array("marketing_features") { _ in }
+            writer.metadata(item.productMetadata)
+            writer.member("name", item.name)
+            writer.member("type", "service")
+            writer.member("updated", record.created.seconds)
             for name in [
-                "custom_unit_amount", "lookup_key", "nickname", "recurring", "tiers_mode",
-                "transform_quantity",
+                "default_price", "package_dimensions", "shippable", "statement_descriptor",
+                "tax_code", "unit_label", "url",
             ] {
                 writer.null(name)
             }
         }
-        member("quantity", item.quantity)
+        member("type", "one_time")
+        unitAmount(of: item)
+        for name in ["lookup_key", "nickname", "recurring", "tiers_mode", "transform_quantity"] {
+            null(name)
+        }
+    }
+
+    private mutating func unitAmount(of item: LineItem) {
+        null("custom_unit_amount")
+        member("tax_behavior", "unspecified")
+        member("unit_amount", item.unitAmount)
+        member("unit_amount_decimal", "\(item.unitAmount)")
     }
 
     /// The first members of a price or a product that exists only within its line.

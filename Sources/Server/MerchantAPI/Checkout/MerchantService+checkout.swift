@@ -13,7 +13,7 @@ enum CheckoutKind: Sendable {
         { (service, text, parameters, expansion, asker) throws(APIError) in
             try parameters.finish()
             let record = try await service.record(self, text, asker)
-            return try await service.answer(showing: record, expansion, asker)
+            return try await service.answer(showing: .checkout(record), expansion, asker)
         }
     }
 
@@ -85,57 +85,7 @@ extension MerchantService {
     ) async throws(APIError) -> Answer {
         guard case .objects(let found, let hasMore) = try await ask(.checkout(.list(page)), asker)
         else { throw .noSuchCursor(kind, isBefore: page.isBefore) }
-        let records = found.compactMap {
-            if case .checkout(let record) = $0 { record } else { nil }
-        }
-        let whole = try await bring(records, to: expansion["data"] ?? .none, asker)
-        return Answer(list: records, url: url, hasMore: hasMore) { $0.checkout($1, whole) }
-    }
-
-    func answer(
-        showing record: CheckoutRecord, _ expansion: Expansion, _ asker: Asker
-    ) async throws(APIError) -> Answer {
-        let whole = try await bring([record], to: expansion, asker)
-        return Answer { $0.checkout(record, whole) }
-    }
-
-    /// Fetches the objects that the expansion shows whole.
-    private func bring(
-        _ records: [CheckoutRecord], to expansion: Expansion, _ asker: Asker
-    ) async throws(APIError) -> CheckoutExpansion {
-        var queries: [MerchantQuery] = []
-        var more: [MerchantQuery] = []
-        for case .session(let session) in records {
-            if expansion["payment_intent"] != nil, let id = session.payment {
-                queries.append(.payment(id))
-            }
-            if expansion["setup_intent"] != nil, let id = session.setup {
-                queries.append(.setupIntent(id))
-            }
-            if expansion["payment_link"] != nil, let id = session.link {
-                queries.append(.checkout(.record(.link(id))))
-            }
-            if expansion.showsCustomers, let id = session.terms.customer {
-                more.append(.customer(id))
-            }
-        }
-        var whole = CheckoutExpansion()
-        if !queries.isEmpty {
-            let fetch = ObjectFetch(loop: loop, gateway: gateway)
-            let owner = asker.caller.asker(in: gateway.clusterVersion)
-            guard await fetch.run(queries, by: owner, deadline: asker.deadline) else {
-                throw .unavailable
-            }
-            (whole.payments, whole.records) = fetch.onLoop { ($0.payments, $0.records) }
-        }
-        if expansion.showsMethods {
-            more += whole.payments.values.compactMap { $0.method?.id }.sorted().map {
-                .paymentMethod($0)
-            }
-        }
-        whole.members = try await bring(
-            more, to: expansion, for: asker.caller, until: asker.deadline)
-        return whole
+        return try await answer(listing: found, url: url, hasMore: hasMore, expansion, asker)
     }
 }
 

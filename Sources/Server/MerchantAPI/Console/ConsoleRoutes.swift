@@ -61,8 +61,8 @@ struct ConsoleRoute: Sendable {
         switch (endpoint.method == "GET", words.first, words.last) {
         case (_, "webhook_endpoints", _): return .develop
         case (true, _, _): return .read
-        case (_, "refunds", _), (_, "charges", "capture"), (_, "payment_intents", "capture"),
-            (_, "payment_intents", "cancel"):
+        case (_, "refunds", _), (_, "charges", "refunds"), (_, "charges", "capture"),
+            (_, "payment_intents", "capture"), (_, "payment_intents", "cancel"):
             return .refund
         case (_, "disputes", _), (_, "files", _), (_, "reviews", _): return .disputes
         case (_, "customers", _), (_, "payment_methods", "detach"): return .customers

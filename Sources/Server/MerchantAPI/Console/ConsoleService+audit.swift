@@ -142,6 +142,7 @@ extension JSONWriter {
 extension Endpoint {
     /// `refund.create` for `POST /v1/refunds`, `payout.cancel` for `POST /v1/payouts/:id/cancel`.
     var actionName: String {
+        if address.hasSuffix("/refunds") { return "refund.create" }
         let parts = address.split(separator: "/").dropFirst().split(
             separator: ":id", omittingEmptySubsequences: false)
         let object = parts[0].joined(separator: ".").dropLast()

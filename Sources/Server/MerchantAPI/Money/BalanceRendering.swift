@@ -92,8 +92,8 @@ extension JSONWriter {
         member("created", terms.created.seconds)
         member("currency", terms.amount.currency.code)
         member("description", terms.description)
-        reference("destination", terms.destination.id, expansion["destination"]) { writer, _ in
-            writer.destination(of: terms)
+        reference("destination", terms.destination.id, expansion["destination"]) {
+            $0.destination(of: terms, $1)
         }
         transaction("failure_balance_transaction", of: .payout(payout), expansion) {
             $0 == .payout(.returned)
@@ -113,12 +113,16 @@ extension JSONWriter {
     }
 
     /// The members of a `bank_account`.
-    private mutating func destination(of payout: PayoutTerms) {
+    private mutating func destination(of payout: PayoutTerms, _ expansion: Expansion) {
         let account = payout.destination
         let parts = account.number.split(separator: "/")
         member("id", account.id)
         member("object", "bank_account")
-        member("account", payout.owner.merchant.description)
+        if expansion["account"] != nil, let whole = expansion.objects.account {
+            object("account") { $0.account(whole) }
+        } else {
+            member("account", payout.owner.merchant.description)
+        }
         member("account_holder_name", account.holder)
         null("account_holder_type")
         null("bank_name")

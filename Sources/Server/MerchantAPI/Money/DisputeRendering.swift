@@ -10,7 +10,7 @@ extension JSONWriter {
         array("balance_transactions") { writer in
             for found in BalanceTransaction.Source.payment(payment).transactions
             where found.entry.cause.dispute == dispute.number {
-                writer.object { $0.transaction(found, .none) }
+                writer.object { $0.transaction(found, expansion["balance_transactions"] ?? .none) }
             }
         }
         lastCharge(of: payment, expansion)
@@ -20,7 +20,10 @@ extension JSONWriter {
         object("evidence") { writer in
             writer.object("enhanced_evidence") { _ in }
             for name in (EvidenceField.texts + EvidenceField.files).sorted() {
-                writer.member(name, dispute.evidence.first { $0.key == name }?.value)
+                let value = dispute.evidence.first { $0.key == name }?.value
+                writer.reference(
+                    name, value, stem: value.flatMap { FileID($0)?.stem },
+                    expansion["evidence"]?[name])
             }
         }
         object("evidence_details") { writer in
@@ -30,6 +33,8 @@ extension JSONWriter {
             // Late evidence is refused.
             writer.member("past_due", false)
             writer.member("submission_count", Int64(dispute.submissionCount))
+            writer.member(
+                "submission_method", dispute.submissionCount > 0 ? "manual" : "not_submitted")
         }
         member("is_charge_refundable", payment.isRefundable)
         member("livemode", payment.isLive)
@@ -39,10 +44,12 @@ extension JSONWriter {
         }
         object("payment_method_details") { writer in
             writer.object("card") { writer in
-                writer.member("brand", payment.attempts.last?.method.card.brand.name)
+                let brand = payment.attempts.last?.method.card.brand ?? .unknown
+                writer.member("brand", brand.name)
                 writer.member(
                     "case_type",
                     dispute.status.holdsMoney || dispute.status == .won ? "chargeback" : "inquiry")
+                writer.member("network", brand.name)
                 writer.null("network_reason_code")
             }
             writer.member("type", "card")
