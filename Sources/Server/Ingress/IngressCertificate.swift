@@ -1,3 +1,4 @@
+import Glibc
 import NIOCore
 package import NIOSSL
 import Synchronization
@@ -14,6 +15,9 @@ public final class IngressCertificate: Sendable {
     private struct Pair: Sendable {
         let chain: [NIOSSLCertificateSource]
         let key: NIOSSLPrivateKeySource
+        let validity: (notBefore: Int64, notAfter: Int64)
+        /// The latest start of a member of the chain.
+        let start: Int64
     }
 
     /// The paths, in PEM.
@@ -23,7 +27,11 @@ public final class IngressCertificate: Sendable {
     private let clientAuthorities: [NIOSSLCertificate]?
     private let pair: Mutex<Pair>
 
-    /// Reads the files. Blocks.
+    /// A certificate that was just issued may begin a little ahead of this machine's clock.
+    private static let clockSkewSeconds: Int64 = 60
+
+    /// Reads the files. An expired certificate is taken, so that it keeps no node out of its
+    /// cluster. Blocks.
     ///
     /// - Parameters:
     ///   - allowsTLS12: for clients that do not have version 1.3.
@@ -39,9 +47,22 @@ public final class IngressCertificate: Sendable {
         pair = Mutex(try Self.read(certificate, key))
     }
 
-    /// Reads the files again; on a mistake the old certificate stays in use. Blocks.
+    /// Of the member of the chain in use that ends first, in seconds since 1970.
+    public var validity: (notBefore: Int64, notAfter: Int64) { pair.withLock { $0.validity } }
+
+    /// Reads the files again. On a mistake, and unless the whole new chain is valid now, the old
+    /// certificate stays in use. Blocks.
     public func reload() throws(Failure) {
-        let new = try Self.read(certificate, key)
+        let (new, now) = (try Self.read(certificate, key), Int64(time(nil)))
+        guard now <= new.validity.notAfter else {
+            throw Failure(
+                description: "\(certificate) has a certificate that has expired: renew it")
+        }
+        guard new.start <= now + Self.clockSkewSeconds else {
+            throw Failure(
+                description: "\(certificate) has a certificate that is not valid yet: send SIGHUP "
+                    + "once it is, or correct this machine's clock")
+        }
         pair.withLock { $0 = new }
     }
 
@@ -57,7 +78,11 @@ public final class IngressCertificate: Sendable {
         guard let secret = try? NIOSSLPrivateKey(file: key, format: .pem) else {
             throw Failure(description: "\(key) has no key in PEM that opens without a password")
         }
-        let pair = Pair(chain: chain.map { .certificate($0) }, key: .privateKey(secret))
+        let first = chain.reduce(chain[0]) { $1.notValidAfter < $0.notValidAfter ? $1 : $0 }
+        let pair = Pair(
+            chain: chain.map { .certificate($0) }, key: .privateKey(secret),
+            validity: (Int64(first.notValidBefore), Int64(first.notValidAfter)),
+            start: chain.reduce(.min) { max($0, Int64($1.notValidBefore)) })
         // The library compares the two when it puts a context together.
         guard
             (try? NIOSSLContext(
