@@ -8,7 +8,7 @@ import Primitives
 
 // One message, from its URL to the answer's status:
 //
-//   URL ─▶ addresses of the name ─▶ all public? ─▶ connect to the first that answers
+//   URL ─▶ addresses of the name ─▶ all allowed? ─▶ connect to the first that answers
 //     ─▶ TLS for the name ─▶ request ─▶ status ─▶ closed
 //
 // The address that was checked is the one that is connected to: nothing looks the name up again.
@@ -17,7 +17,8 @@ import Primitives
 public struct HTTPWebhookSender: WebhookSender {
     /// The limits of one message.
     public struct Options: Sendable {
-        /// Whether endpoints may be at private addresses, such as those of this machine.
+        /// Whether endpoints may be at private addresses, such as those of this machine. Those of
+        /// clouds' metadata services are refused always.
         public var allowsPrivateAddresses = false
         /// Certificates of further authorities, in PEM; nil for those of the system only.
         public var authorities: String?
@@ -66,12 +67,13 @@ public struct HTTPWebhookSender: WebhookSender {
     // MARK: Names
 
     private enum Obstacle: Error {
-        case unknownName, privateAddress
+        case unknownName, privateAddress, metadataAddress
 
         var name: StaticName {
             switch self {
             case .unknownName: "unknown name"
             case .privateAddress: "private address"
+            case .metadataAddress: "metadata address"
             }
         }
 
@@ -80,6 +82,9 @@ public struct HTTPWebhookSender: WebhookSender {
             case .unknownName: "its name has no address."
             case .privateAddress:
                 "it leads to a private address, and events are sent to public ones only."
+            case .metadataAddress:
+                "it leads to a link-local address or to a cloud's metadata service, and events are "
+                    + "never sent there."
             }
         }
     }
@@ -92,8 +97,14 @@ public struct HTTPWebhookSender: WebhookSender {
             eventLoop: MultiThreadedEventLoopGroup.singleton.any()
         ) { Self.lookUp(address.host, address.port) }
         guard let found = try? await lookup.get(), !found.isEmpty else { throw .unknownName }
-        guard options.allowsPrivateAddresses || found.allSatisfy({ AddressRange.isPublic($0.raw) })
-        else { throw .privateAddress }
+        for one in found {
+            switch AddressRange.refusal(of: one.raw, allowsPrivate: options.allowsPrivateAddresses)
+            {
+            case .privateAddress?: throw .privateAddress
+            case .metadataAddress?: throw .metadataAddress
+            case nil: break
+            }
+        }
         return found.map(\.address)
     }
 
