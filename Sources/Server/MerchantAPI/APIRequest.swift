@@ -16,18 +16,22 @@ public struct APIRequest: Sendable, CustomStringConvertible, CustomReflectable {
     public let body: SensitiveBytes
     /// When the request's head arrived: the deadline counts from here.
     public let receivedAt: MonotonicInstant
-    /// The caller's address, where the ingress knows it.
+    /// The client's address, also behind trusted proxies; nil where the ingress has none.
     public let remoteAddress: String?
     /// Scheme and authority under which the caller reached this node; nil where they are unclear.
     public let origin: String?
+    /// Tells the ingress that the request has a valid key or session.
+    let onAuthentication: @Sendable () -> Void
     /// The team member whose session the console has checked; nil for a request with a key.
     var member: Caller?
 
     public init(
         method: String, path: String, query: String = "",
         headers: [(name: String, value: String)], body: SensitiveBytes = SensitiveBytes(),
-        receivedAt: MonotonicInstant, remoteAddress: String? = nil, origin: String? = nil
+        receivedAt: MonotonicInstant, remoteAddress: String? = nil, origin: String? = nil,
+        onAuthentication: @escaping @Sendable () -> Void = {}
     ) {
+        self.onAuthentication = onAuthentication
         self.origin = origin
         self.method = method
         self.path = path

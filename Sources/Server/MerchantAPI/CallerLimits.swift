@@ -6,11 +6,20 @@ import Primitives
 struct CallerLimits: Sendable {
     private struct Place: Hashable {
         let merchant: MerchantID
+        let isLive: Bool
+        /// Payers have no key, and their declines must not lock out the keys behind their proxy.
+        let isPayer: Bool
         let address: String
+
+        init(_ caller: Caller, _ address: String) {
+            merchant = caller.merchant
+            isLive = caller.isLive
+            isPayer = caller.keyDigest?.isEmpty == true
+            self.address = IPAddress.subscriber(of: address)
+        }
     }
 
-    /// Of each address. Requests with a valid key are never counted, so that one client's mistakes
-    /// do not lock out others behind the same address.
+    /// Of each address.
     private var wrongKeys = PeriodCounter<String>(period: .seconds(60))
     private var declines = PeriodCounter<Place>(period: .seconds(3600))
     private var requests = PeriodCounter<Int>(period: .seconds(1))
@@ -18,13 +27,11 @@ struct CallerLimits: Sendable {
     /// More than a program with an old key sends before a person sees it.
     static let wrongKeyCountMax = 300
 
-    func allowsMoreKeys(from address: String?, at now: MonotonicInstant) -> Bool {
-        guard let address else { return true }
-        return wrongKeys.count(of: address, at: now) < Self.wrongKeyCountMax
-    }
-
-    mutating func addWrongKey(_ address: String?, at now: MonotonicInstant) {
-        if let address { wrongKeys.add(address, at: now) }
+    /// Counts a request with a wrong key; false when its address has sent too many.
+    mutating func takeWrongKey(from address: String?, at now: MonotonicInstant) -> Bool {
+        guard let address = address.map(IPAddress.subscriber) else { return true }
+        wrongKeys.add(address, at: now)
+        return wrongKeys.count(of: address, at: now) <= Self.wrongKeyCountMax
     }
 
     /// Counts a request with a valid key.
@@ -45,7 +52,7 @@ struct CallerLimits: Sendable {
     ) -> Int? {
         guard let address, let maximum = caller.limits.addressDeclineMax(isLive: caller.isLive)
         else { return nil }
-        let place = Place(merchant: caller.merchant, address: address)
+        let place = Place(caller, address)
         return declines.count(of: place, at: now) < maximum ? nil : maximum
     }
 
@@ -53,14 +60,14 @@ struct CallerLimits: Sendable {
         of caller: Caller, from address: String?, at now: MonotonicInstant
     ) {
         guard let address else { return }
-        declines.add(Place(merchant: caller.merchant, address: address), at: now)
+        declines.add(Place(caller, address), at: now)
     }
 }
 
 extension APIError {
     static let tooManyWrongKeys = tooMany(
-        "Too many requests with unknown API keys came from your address in the last minute. Keys "
-            + "that were in use before still work; try others again in a minute.")
+        "This API key is unknown or has expired, and too many requests with such keys came from "
+            + "your address in the last minute. Correct the key: valid keys still work.")
 
     fileprivate static func tooManyRequests(_ maximum: Int) -> APIError {
         var error = tooMany(

@@ -11,6 +11,14 @@ extension MerchantService {
         of request: APIRequest, until deadline: MonotonicInstant
     ) async throws(APIError) -> Caller {
         if let member = request.member { return member }
+        let caller = try await keyHolder(of: request, until: deadline)
+        request.onAuthentication()
+        return caller
+    }
+
+    private func keyHolder(
+        of request: APIRequest, until deadline: MonotonicInstant
+    ) async throws(APIError) -> Caller {
         let key = try Authentication.key(authorization: request.header("authorization")) {
             tokenizer.sha256(of: $0)
         }
@@ -21,14 +29,7 @@ extension MerchantService {
                 limits: TrafficLimits())
         }
         if let known = knownKeys.caller(key.digest, at: loop.now) { return known }
-        // A guesser of keys costs the accounts' shards nothing after a while.
-        guard callerLimits.allowsMoreKeys(from: request.remoteAddress, at: loop.now) else {
-            throw .tooManyWrongKeys
-        }
-        guard let merchant = key.merchant else {
-            callerLimits.addWrongKey(request.remoteAddress, at: loop.now)
-            throw .unknownKey(key.shown)
-        }
+        guard let merchant = key.merchant else { throw reject(.unknownKey(key.shown), request) }
         // This node may be the last to hear that there are accounts.
         guard gateway.clusterVersion >= .third else { throw .beingUpdated }
         let reply = await gateway.answer(
@@ -43,15 +44,18 @@ extension MerchantService {
                 limits: found.limits)
             knownKeys.add(caller, at: loop.now)
             return caller
-        case .key(nil):
-            callerLimits.addWrongKey(request.remoteAddress, at: loop.now)
-            throw .unknownKey(key.shown)
-        case .failure(.keyEnded):
-            callerLimits.addWrongKey(request.remoteAddress, at: loop.now)
-            throw .endedKey(key.shown)
+        case .key(nil): throw reject(.unknownKey(key.shown), request)
+        case .failure(.keyEnded): throw reject(.endedKey(key.shown), request)
         case .failure(let failure): throw APIError(failure, key: nil)
         default: throw .unavailable
         }
+    }
+
+    /// Counts a wrong key. The limit applies only after the check, as valid keys may come from the
+    /// same address.
+    private func reject(_ error: APIError, _ request: APIRequest) -> APIError {
+        callerLimits.takeWrongKey(from: request.remoteAddress, at: loop.now)
+            ? error : .tooManyWrongKeys
     }
 
     /// Checks a restricted key against the endpoint.

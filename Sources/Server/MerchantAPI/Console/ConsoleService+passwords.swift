@@ -20,6 +20,7 @@ struct SignInLimits: Sendable {
 
     /// - Parameter target: the account and the e-mail address that a password is tried for.
     func check(_ address: String, _ target: String?, at now: MonotonicInstant) throws(APIError) {
+        let address = IPAddress.subscriber(of: address)
         guard byAddress.count(of: address, at: now) < Self.addressFailureCountMax,
             target.map({ byTarget.count(of: address + $0, at: now) }) ?? 0
                 < Self.targetFailureCountMax
@@ -27,6 +28,7 @@ struct SignInLimits: Sendable {
     }
 
     mutating func addFailure(_ address: String, _ target: String?, at now: MonotonicInstant) {
+        let address = IPAddress.subscriber(of: address)
         byAddress.add(address, at: now)
         if let target { byTarget.add(address + target, at: now) }
     }

@@ -131,6 +131,7 @@ package actor ConsoleService {
         _ call: ConsoleCall, _ permission: TeamPermission?
     ) async throws(APIError) -> SignedIn {
         let user = try await authenticate(call)
+        call.request.onAuthentication()
         if let permission, !user.member.role.permissions.contains(permission) {
             throw .forbidden(
                 "The role \(user.member.role.rawValue) may not do this. An owner or an admin can "
