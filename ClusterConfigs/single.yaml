@@ -38,6 +38,8 @@ listen:
   # https: 0.0.0.0:443
   # certificate: https.crt
   # key: https.key
+  # Behind a balancer of TCP: every connection to http and https begins with a PROXY header.
+  # proxy_protocol: true
   # /livez, /readyz, /metrics for Prometheus, and the pages that commands ask. It has no
   # authentication, so it takes a loopback address only.
   admin: 127.0.0.1:8081
@@ -45,6 +47,10 @@ listen:
 # listen.http has no TLS, and requests carry card numbers. An address other than the loopback is
 # refused there unless this says true, which only a network that is trusted on every hop deserves.
 insecure_listen: false
+
+# The load balancers that may name their clients, by X-Forwarded-For or in the PROXY header. Limits
+# and fraud screening go by that address (docs/configuration.md).
+# trusted_proxies: [10.0.0.0/24]
 
 vault:
   software:

@@ -42,7 +42,12 @@ package final class ConnectionRules: ChannelDuplexHandler, RemovableChannelHandl
     /// More than back-pressure lets wait for the responder.
     private static let openPartCountMax = 32
 
-    package init() {}
+    private let gate: ConnectionGate?
+
+    /// - Parameter gate: Learns when a head is whole, and when the next one is due.
+    package init(gate: ConnectionGate? = nil) {
+        self.gate = gate
+    }
 
     package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let part = unwrapInboundIn(data)
@@ -52,6 +57,7 @@ package final class ConnectionRules: ChannelDuplexHandler, RemovableChannelHandl
         }
         switch part {
         case .head(let head):
+            gate?.headArrived()
             let awaits =
                 !head.version.isOld
                 && head.headers[canonicalForm: "expect"].contains {
@@ -109,6 +115,7 @@ package final class ConnectionRules: ChannelDuplexHandler, RemovableChannelHandl
             context.write(data, promise: promise)
         case .end:
             let last = exchanges.isEmpty ? nil : exchanges.removeFirst()
+            if exchanges.isEmpty { gate?.becameIdle() }
             guard let last, !last.persists else { return context.write(data, promise: promise) }
             isOver = true
             let written = promise ?? context.eventLoop.makePromise(of: Void.self)
@@ -162,10 +169,13 @@ final class ConnectionRulesInstaller: ChannelInboundHandler, RemovableChannelHan
             precondition(
                 context.channel.parent?.parent != nil,
                 "the server library has no decoder where it used to be")
+            try? context.channel.parent?.pipeline.syncOperations.handler(type: ConnectionGate.self)
+                .streamOpened(context.channel)
             return
         }
         do {
-            try pipeline.addHandler(ConnectionRules(), position: .after(decoder))
+            let gate = try pipeline.handler(type: ConnectionGate.self)
+            try pipeline.addHandler(ConnectionRules(gate: gate), position: .after(decoder))
         } catch {
             // The connection has ended already.
         }

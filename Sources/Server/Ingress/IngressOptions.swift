@@ -16,9 +16,15 @@ public struct IngressOptions: Sendable {
     /// All header fields together, in bytes.
     public var headerListByteCountMax = 16 << 10
     public var headerFieldCountMax = 64
-    /// Connections at a time; a further one waits in the system's queue until one ends. Each costs
-    /// two descriptors' worth of memory and no thread.
+    /// Connections at a time. A further one evicts the oldest that has not authenticated, or waits
+    /// in the system's queue. Each costs two descriptors' worth of memory and no thread.
     public var connectionCountMax = 4096
+    /// Connections of one address without a whole head: more than a shop's pool opens at once.
+    public var waitingCountMax = 1024
+    /// How long the PROXY header, the handshake and the first head may take together, and a later
+    /// head from its first byte.
+    public var headTimeout = Duration.seconds(10)
+    public var proxies = Proxies()
     /// How long a connection may stay silent: between two requests, and within one until the next
     /// part of it. Longer than the minute after which client libraries drop an idle connection, so
     /// that the client closes first and never writes into a closing connection.
@@ -36,6 +42,7 @@ public struct IngressOptions: Sendable {
     public static func forOperators(_ address: SocketAddress) -> IngressOptions {
         var options = IngressOptions(address: address)
         options.connectionCountMax = 128
+        options.waitingCountMax = 64
         return options
     }
 }

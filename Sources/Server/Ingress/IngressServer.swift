@@ -3,7 +3,9 @@ import HummingbirdCore
 import HummingbirdHTTP2
 public import Logging
 import NIOCore
+import Primitives
 public import ServiceLifecycle
+import Telemetry
 
 public import struct Environment.SocketAddress
 
@@ -74,7 +76,8 @@ public struct IngressServer: Service {
                 idleTimeout: TimeAmount(options.idleTimeout),
                 httpDecoderConfiguration: decoderConfiguration)
             try await run(
-                MerchantResponder(endpoint: endpoint, options: options), configuration)
+                MerchantResponder(endpoint: endpoint, options: options), configuration,
+                onDrop: { endpoint.drops.add(1, $0.rawValue) })
         case .administration(let endpoint):
             try await run(AdminResponder(endpoint: endpoint), plainConfiguration)
         case .monitoring(let endpoint, let token):
@@ -95,18 +98,25 @@ public struct IngressServer: Service {
 
     private func run(
         _ responder: some HTTPResponder<ConnectionContext>,
-        _ configuration: HTTP1Channel.Configuration
+        _ configuration: HTTP1Channel.Configuration,
+        onDrop: @escaping @Sendable (ConnectionDrop) -> Void = { _ in }
     ) async throws {
         let (address, onListening) = (options.address, onListening)
-        let server: HTTPServerBuilder =
-            if let certificate = options.certificate {
-                try .http2Upgrade(
-                    tlsConfiguration: certificate.configuration,
-                    configuration: HTTP2ChannelConfiguration(
-                        idleTimeout: options.idleTimeout, streamConfiguration: configuration))
-            } else {
-                .http1(configuration: configuration)
+        let listener = ListenerConnections(options, onDrop: onDrop)
+        let server = HTTPServerBuilder { [options] responder in
+            guard let certificate = options.certificate else {
+                return GatedChannel(
+                    inner: HTTP1Channel(responder: responder, configuration: configuration),
+                    listener: listener)
             }
+            let http2 = HTTP2ChannelConfiguration(
+                idleTimeout: options.idleTimeout, streamConfiguration: configuration)
+            return GatedChannel(
+                inner: try HTTP2UpgradeChannel(
+                    tlsConfiguration: certificate.configuration, configuration: http2,
+                    responder: responder),
+                listener: listener)
+        }
         let application = Application(
             responder: responder,
             server: server,
@@ -144,11 +154,16 @@ public struct IngressServer: Service {
 /// The connection's properties that a responder needs.
 struct ConnectionContext: InitializableFromSource {
     let channel: any Channel
+    let connection: ClientConnection
 
     /// Whether it is one stream of a connection of HTTP/2: the listener is its grandparent.
     var isStream: Bool { channel.parent?.parent != nil }
 
     init(source: ApplicationRequestContextSource) {
+        guard let connection = ClientConnection.current else {
+            preconditionFailure("the server library answers outside the connection's task")
+        }
+        self.connection = connection
         channel = source.channel
     }
 }

@@ -12,11 +12,12 @@ public struct MerchantEndpoint: Sendable {
     let now: @Sendable () -> MonotonicInstant
     let duration: MetricRegistry.Histogram
     let refusals: MetricRegistry.Counter
+    let drops: MetricRegistry.Counter
     let uploads = UploadSlots()
 
     /// - Parameters:
     ///   - now: The boot-time clock of the node's loop, from any thread.
-    ///   - metrics: Gets `sunny_http_request_seconds` and `sunny_http_refused_total`.
+    ///   - metrics: Gets those whose names begin with `sunny_http_`.
     package init(
         service: MerchantService, console: ConsoleService,
         now: @escaping @Sendable () -> MonotonicInstant,
@@ -31,6 +32,9 @@ public struct MerchantEndpoint: Sendable {
         refusals = metrics.counter(
             "sunny_http_refused_total", "Requests that were refused before the API saw them.",
             labels: "status")
+        drops = metrics.counter(
+            "sunny_http_connections_dropped_total",
+            "Connections that were closed to protect other clients.", labels: "reason")
     }
 
     func respond(to request: APIRequest) async -> APIResponse {
@@ -69,7 +73,7 @@ struct MerchantResponder: HTTPResponder {
         let response: Response
         if let refusal = refusal(ofHeadOf: request) {
             response = refuse(refusal, unread: request.body, on: context)
-        } else if let answer = await misdirection(of: request, receivedAt, context.channel) {
+        } else if let answer = await misdirection(of: request, receivedAt, context) {
             response = turnAway(
                 Response(answer, to: request.method), ByteBuffer(bytes: answer.body),
                 unread: request.body, on: context)
@@ -84,7 +88,7 @@ struct MerchantResponder: HTTPResponder {
                     to: APIRequest(
                         request.head, body: body,
                         receivedAt: request.isUpload ? endpoint.now() : receivedAt,
-                        channel: context.channel,
+                        connection: context.connection,
                         origin: origin(of: request)))
                 // Ordered by a merchant of test mode.
                 if answer.status == 0 { context.channel.close(promise: nil) }
@@ -102,13 +106,13 @@ struct MerchantResponder: HTTPResponder {
     /// The answer to a request whose body must not be read here. Uses the loop only where some
     /// merchant's cards have to stay elsewhere, and for uploads.
     private func misdirection(
-        of request: Request, _ receivedAt: MonotonicInstant, _ channel: any Channel
+        of request: Request, _ receivedAt: MonotonicInstant, _ context: ConnectionContext
     ) async -> APIResponse? {
         guard endpoint.service.hasForeignMerchants || request.isUpload, request.method == .post
         else { return nil }
         let head = APIRequest(
-            request.head, body: SensitiveBytes(), receivedAt: receivedAt, channel: channel,
-            origin: origin(of: request))
+            request.head, body: SensitiveBytes(), receivedAt: receivedAt,
+            connection: context.connection, origin: origin(of: request))
         if ConsoleService.serves(head.path) { return await endpoint.console.refusal(ofHead: head) }
         if request.isUpload, let answer = await endpoint.service.refusal(ofUpload: head) {
             return answer
@@ -288,7 +292,7 @@ extension ByteBuffer {
 extension APIRequest {
     fileprivate init(
         _ head: HTTPRequest, body: SensitiveBytes, receivedAt: MonotonicInstant,
-        channel: any Channel, origin: String? = nil
+        connection: ClientConnection, origin: String?
     ) {
         let target = head.path ?? "/"
         let path = Substring(target.utf8.prefix { $0 != UInt8(ascii: "?") })
@@ -296,9 +300,15 @@ extension APIRequest {
             method: head.method.rawValue, path: String(path),
             query: String(Substring(target.utf8.dropFirst(path.utf8.count + 1))),
             headers: head.headerFields.map { ($0.name.canonicalName, $0.value) }, body: body,
-            receivedAt: receivedAt, remoteAddress: channel.remoteAddress?.ipAddress,
-            origin: origin)
+            receivedAt: receivedAt,
+            remoteAddress: connection.client(
+                forwardedFor: head.headerFields[values: .forwardedFor]),
+            origin: origin, onAuthentication: { connection.authenticate() })
     }
+}
+
+extension HTTPField.Name {
+    fileprivate static let forwardedFor = Self("x-forwarded-for")!
 }
 
 extension Response {

@@ -20,7 +20,7 @@ struct MonitoringResponder: HTTPResponder {
                 && sha256Digest(of: token) == sha256Digest(of: Array(given.utf8.dropFirst(7))))
         else { return try await admin.respond(to: request, context: context) }
         guard request.uri.path == "/metrics" else {
-            return .text(try await admin.respond(to: request, context: context).status, "")
+            return .text(try await admin.answer(request).status, "")
         }
         var refusal = Response.text(.unauthorized, "send the token: Authorization: Bearer\n")
         refusal.headers[.wwwAuthenticate] = "Bearer"

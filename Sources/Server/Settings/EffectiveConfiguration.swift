@@ -137,6 +137,10 @@ extension NodeFile {
             let mode: ConfigurationTree = ["hold_period": .text(Self.text(period))]
             pairs.append(ConfigurationTree.Pair(key: "test_mode", value: mode))
         }
+        if !trustedProxies.isEmpty {
+            let ranges = trustedProxies.map { ConfigurationTree.text($0.description) }
+            pairs.append(ConfigurationTree.Pair(key: "trusted_proxies", value: .list(ranges)))
+        }
         for case (let key, let tree?) in [
             ("backup", backup?.tree), ("monitoring", monitoring?.tree), ("traces", traces?.tree),
             ("routing", node.gateway.routing.map(RoutingPart.tree)),
@@ -248,6 +252,9 @@ extension NodeFile {
             ConfigurationTree.Pair(key: "http", value: "\(httpAddress)"),
             ConfigurationTree.Pair(key: "admin", value: "\(adminAddress)"),
         ]
+        if usesProxyProtocol {
+            pairs.append(ConfigurationTree.Pair(key: "proxy_protocol", value: .flag(true)))
+        }
         if let peerListener {
             pairs.append(ConfigurationTree.Pair(key: "cluster", value: "\(peerListener)"))
         }

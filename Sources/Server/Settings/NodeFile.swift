@@ -2,7 +2,7 @@ public import Cluster
 public import Environment
 import Gateway
 import Keyring
-import MerchantAPI
+public import MerchantAPI
 public import Node
 public import NodeTLS
 public import Payments
@@ -75,6 +75,10 @@ public struct NodeFile: Sendable {
     public let peerListener: SocketAddress?
     /// Whether the HTTP address may be other than the loopback although there is no TLS.
     public let allowsInsecure: Bool
+    /// The balancers in front of the API, which may name their clients.
+    public let trustedProxies: [IPRange]
+    /// Whether connections to the API begin with a PROXY header.
+    public let usesProxyProtocol: Bool
     public let webhooks: Webhooks
     public let operators: Operators
     /// The domain that the console's passkeys belong to; nil where they are off.
@@ -93,7 +97,7 @@ public struct NodeFile: Sendable {
     static let keys = [
         "cluster", "environment", "node", "listen", "insecure_listen", "vault", "links",
         "merchants", "fees", "test_mode", "webhooks", "operators", "banks", "backup",
-        "monitoring", "traces", "console", "routing",
+        "monitoring", "traces", "console", "routing", "trusted_proxies",
     ]
 
     enum Mode: String, CaseIterable {
@@ -118,7 +122,12 @@ public struct NodeFile: Sendable {
         allowsInsecure = try root.flag("insecure_listen", else: false)
         let listen = try root.section(
             "listen",
-            keys: ["http", "admin", "https", "certificate", "key", "minimum_tls", "cluster"])
+            keys: [
+                "http", "admin", "https", "certificate", "key", "minimum_tls", "cluster",
+                "proxy_protocol",
+            ])
+        usesProxyProtocol = try listen.flag("proxy_protocol", else: false)
+        trustedProxies = try Self.readTrustedProxies(root)
         httpAddress = try listen.address("http")
         adminAddress = try listen.address("admin")
         https = try Self.readHTTPS(listen, folder, besides: [httpAddress, adminAddress])
@@ -178,6 +187,15 @@ public struct NodeFile: Sendable {
                 "\(admin) is not a loopback address, and this port has no authentication",
                 remedy: "listen on 127.0.0.1")
         }
+    }
+
+    private static func readTrustedProxies(
+        _ root: ConfigurationSection
+    ) throws(CommandFailure) -> [IPRange] {
+        guard root.has("trusted_proxies") else { return [] }
+        return try root.list(
+            "trusted_proxies", expecting: "an IP address or a range, such as 10.0.0.0/24"
+        ) { IPRange($0) }
     }
 
     private static func readHTTPS(

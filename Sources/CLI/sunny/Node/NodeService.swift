@@ -45,7 +45,11 @@ final class NodeService: Sendable {
         // The libraries' buffers hold card numbers.
         IngressServer.onEachThread { sunny_wipe_freed_memory() }
         var options = IngressOptions(address: process.file.httpAddress)
-        options.connectionCountMax = FileLimit.raise(for: options.connectionCountMax, logger)
+        options.proxies = Proxies(
+            trusted: process.file.trustedProxies, sendHeader: process.file.usesProxyProtocol)
+        let listenerCount = https == nil ? 1 : 2
+        options.connectionCountMax =
+            FileLimit.raise(for: listenerCount * options.connectionCountMax, logger) / listenerCount
         do throws(IngressError) {
             let endpoint = Self.merchantEndpoint(process)
             let merchants = try IngressServer(

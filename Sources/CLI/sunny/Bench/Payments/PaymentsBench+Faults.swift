@@ -106,7 +106,7 @@ extension PaymentsBench {
         BenchText.format(subject.traffic.perSecond ?? 0) + "/s"
     }
 
-    /// Holds connections without requests to the merchant's leader, while `body` runs.
+    /// Holds idle connections to the merchant's leader, while `body` runs.
     private func withIdleConnections(_ gateway: Gateway, _ body: () -> Void) throws {
         let cluster: SunnyCluster = gateway.cluster
         let address: SocketAddress = cluster.address(
@@ -119,11 +119,10 @@ extension PaymentsBench {
         }
         let request: [UInt8] = Array(
             BenchShop.get("/v1/payment_intents?limit=1", key: gateway.merchant.shop.key).utf8)
-        for number in 1...Self.idleConnectionCount {
+        for _ in 1...Self.idleConnectionCount {
             let socket: Int32 = try Self.connect(to: address)
             sockets.append(socket)
-            // An answer shows that the node has accepted all so far, and keeps its backlog short.
-            guard number.isMultiple(of: 100) else { continue }
+            // The node drops a connection that never sends a request.
             var byte: UInt8 = 0
             guard LocalSocket.sendAll(socket, request), read(socket, &byte, 1) == 1 else {
                 throw Self.refusal(address)
