@@ -213,7 +213,7 @@ let simulation = layer(
             ["Primitives", "Environment", "ISO8583", "Payments", "Clearing", "BackOffice", grdb]),
         room("Bank", ["Primitives", "Environment", "Clearing", "BackOffice"]),
         room("Chaos", ["Primitives", "Settings"]),
-        room("FraudLab", ["Primitives", "Risk"]),
+        room("FraudLab", ["Payments", "Primitives", "Risk"]),
         room("CoreSimulator", ["Primitives", "Raft", "Liveness", "Linearizability"]),
         .systemLibrary(
             name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
@@ -350,9 +350,8 @@ let package = Package(
         tests(
             of: "Ingress",
             [
-                "Primitives", "Environment", "Telemetry", "NodeTLS", nio, nioPosix, nioTLS,
-                nioHTTP1,
-                nioSSL, nioEmbedded, logging,
+                "Primitives", "Environment", "Telemetry", "NodeTLS", "MerchantAPI", nio, nioPosix,
+                nioTLS, nioHTTP1, nioSSL, nioEmbedded, logging,
             ]),
         tests(of: "Webhooks", ["Primitives", "Environment", nio, nioPosix, nioHTTP1]),
         tests(of: "Acquirer", ["Primitives", "Environment", "ISO8583", "Transport"]),
