@@ -18,15 +18,18 @@ struct IngressCertificateTests {
     private static let now = Timestamp(milliseconds: Int64(Date().timeIntervalSince1970 * 1000))
 
     init() throws {
-        authority = try ClusterAuthority.make(cluster: "shop", now: Self.now)
+        // Old enough to have issued a certificate that has expired.
+        let made = Timestamp(milliseconds: Self.now.milliseconds - 72 * 3_600_000)
+        authority = try ClusterAuthority.make(cluster: "shop", now: made)
         try FileManager.default.createDirectory(
             atPath: folder, withIntermediateDirectories: true)
         try issue("localhost")
     }
 
-    private func issue(_ name: String) throws {
+    private func issue(_ name: String, hoursFromNow: Int64 = 0) throws {
         try authority.issueServer(
-            hostNames: [name], addresses: [], validity: .seconds(3600), now: Self.now
+            hostNames: [name], addresses: [], validity: .seconds(3600),
+            now: Timestamp(milliseconds: Self.now.milliseconds + hoursFromNow * 3_600_000)
         ).write(to: files)
     }
 
@@ -90,6 +93,25 @@ struct IngressCertificateTests {
         try "nothing".write(toFile: files.certificate, atomically: true, encoding: .utf8)
         #expect(throws: IngressCertificate.Failure.self) { try certificate.reload() }
         #expect(try await handshake(certificate, name: "shop.example") == .tlsv13)
+    }
+
+    @Test(
+        "stays when the new chain is not valid now", arguments: [-48, 48] as [Int64], [false, true])
+    func outsideValidity(hours: Int64, isBehindAGoodLeaf: Bool) async throws {
+        let certificate = try IngressCertificate(certificate: files.certificate, key: files.key)
+        let before = certificate.validity
+        #expect(before.notAfter == Self.now.milliseconds / 1000 + 3600)
+        try issue("shop.example", hoursFromNow: hours)
+        if isBehindAGoodLeaf {
+            let other = try String(contentsOfFile: files.certificate, encoding: .utf8)
+            try issue("shop.example")
+            let leaf = try String(contentsOfFile: files.certificate, encoding: .utf8)
+            try (leaf + other).write(toFile: files.certificate, atomically: true, encoding: .utf8)
+        }
+        let failure = #expect(throws: IngressCertificate.Failure.self) { try certificate.reload() }
+        #expect(failure?.description.contains(hours < 0 ? "expired" : "not valid yet") == true)
+        #expect(certificate.validity == before)
+        #expect(try await handshake(certificate) == .tlsv13)
     }
 
     @Test("without its own key is refused")

@@ -256,3 +256,20 @@ func readsWrittenForms() throws {
     let url = failure(replacing: "localhost:8583", by: "http://localhost:8583")
     #expect(url?.remedy == "write localhost:8583")
 }
+
+@Test("Proxies are read, and shown as they can be read again")
+func readsProxies() throws {
+    let plain = try NodeFile(path: "etc/node.yaml", text: sound)
+    #expect(plain.trustedProxies.isEmpty && !plain.usesProxyProtocol)
+    let text =
+        "trusted_proxies: [10.0.0.0/24, \"::1\", \"fd00::\"]\n"
+        + sound.replacing("listen:\n", with: "listen:\n  proxy_protocol: true\n")
+    let file = try NodeFile(path: "etc/node.yaml", text: text)
+    #expect(file.trustedProxies.map(\.description) == ["10.0.0.0/24", "::1", "fd00::"])
+    let shown = file.effective.yaml
+    #expect(shown.contains("  proxy_protocol: true\n"))
+    #expect(shown.contains("trusted_proxies:\n  - 10.0.0.0/24\n  - \"::1\"\n  - \"fd00::\""))
+    for wrong in ["[lb.example]", "[10.0.0.0/33]", "10.0.0.1"] {
+        #expect(failure(of: "trusted_proxies: \(wrong)\n" + sound)?.place == "etc/node.yaml:1")
+    }
+}
