@@ -111,7 +111,67 @@ func continuousHypothesis() throws {
         seen.traffic.end(request, at: .seconds(second), isFailed: second == 29)
     }
     let verdict = ChaosVerdict(scenario, on: .simulated, seen, replay: "")
-    #expect(verdict.figures.map(\.isKept) == [true, false, true])
+    #expect(verdict.figures.map(\.isKept) == [true, true, false, true])
+}
+
+@Suite("A verdict")
+struct ChaosVerdictTests {
+    /// Of 30 s with a request each second, and a leader that is killed from 10 s until `end`.
+    private func figures(
+        _ lines: String, end: Int = 15, latency: (Int) -> Duration? = { _ in .zero }
+    ) throws -> [ChaosVerdict.Figure] {
+        let step = "fault: kill, target: node 1"
+        let scenario = try scenario(
+            "about: a\nexpect: b\nsteps: [{\(step), at: 10s, for: 5s}]\n\(lines)")
+        var seen = ChaosObservation()
+        seen.duration = .seconds(60)
+        seen.steps[0] = StepRecord(try disturbance(step), begun: .seconds(10))
+        seen.steps[0]?.ended = .seconds(end)
+        for second in 0..<30 {
+            let request = seen.traffic.begin(at: .seconds(second))
+            if let took = latency(second) { seen.traffic.end(request, at: .seconds(second) + took) }
+        }
+        return ChaosVerdict(scenario, on: .simulated, seen, replay: "").figures
+    }
+
+    @Test("keeps no bound over a time without requests")
+    func emptyPhase() throws {
+        let bound = "hypothesis: [{probe: p99, when: after, at_most: 1ms}]"
+        #expect(try figures(bound).map(\.isKept) == [true, true, true])
+        let found = try figures("recovery: 20s\n" + bound)
+        #expect(found.map(\.isKept) == [true, false, true])
+        #expect(found[1].finding.hasPrefix("not measured"))
+    }
+
+    @Test("takes no recovery for granted that no request shows")
+    func unseenRecovery() throws {
+        #expect(try figures("", end: 30).map(\.isKept) == [true, false])
+        let never = try figures("recovery: 20s") { $0 < 10 ? .zero : .seconds(5) }
+        #expect(never.map(\.isKept) == [true, false])
+        #expect(try figures("recovery: 30s", end: 30).count == 1)
+    }
+
+    @Test("wants all requests answered beside other bounds, unless the file says otherwise")
+    func answered() throws {
+        func kept(_ hypothesis: String) throws -> [Bool] {
+            try figures("hypothesis: [\(hypothesis)]") { $0 == 12 ? nil : .zero }.map(\.isKept)
+        }
+        #expect(try kept("{probe: prompt, at_least: 90%}") == [false, true, true])
+        #expect(try kept("{probe: answered, when: after, at_least: 100%}") == [false, true, true])
+        #expect(try kept("{probe: answered, at_least: 90%}") == [true, true])
+        #expect(try kept("") == [true])
+    }
+
+    @Test("counts a request without an answer as slow, for bounds and for aborts")
+    func unanswered() throws {
+        let found = try figures("hypothesis: [{probe: median, when: during, at_most: 1s}]") {
+            (10..<20).contains($0) ? nil : .zero
+        }
+        #expect(found[1].value == "43000 ms" && !found[1].isKept)
+        var outage = TrafficLog()
+        _ = outage.begin(at: .seconds(1))
+        #expect(outage.recent(.p99, at: .seconds(4)) == 3000)
+    }
 }
 
 @Test("Random scenarios are valid files, with every size and every fault of the simulator")

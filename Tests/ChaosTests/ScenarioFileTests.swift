@@ -240,11 +240,14 @@ struct TrafficLogTests {
     @Test("measures a phase by the requests that were begun in it")
     func figures() {
         let outage = log(slow: [0, 0, 10, 0])
-        #expect(outage.figure(.prompt, in: [.seconds(2)..<(.seconds(4))]) == 50)
-        let others = [.zero..<Duration.seconds(2), .seconds(3)..<Duration.seconds(4)]
-        #expect(outage.figure(.prompt, in: others) == 100)
-        #expect(outage.figure(.p99, in: [.seconds(2)..<(.seconds(3))]) == 3000)
-        #expect(outage.figure(.prompt, in: [.seconds(9)..<(.seconds(10))]) == nil)
+        func figure(_ probe: ChaosProbe, _ seconds: Range<Int>...) -> Double? {
+            let ranges = seconds.map { Duration.seconds($0.lowerBound)..<(.seconds($0.upperBound)) }
+            return outage.figure(probe, in: ranges, at: .seconds(10))
+        }
+        #expect(figure(.prompt, 2..<4) == 50)
+        #expect(figure(.prompt, 0..<2, 3..<4) == 100)
+        #expect(figure(.p99, 2..<3) == 3000)
+        #expect(figure(.prompt, 9..<10) == nil)
     }
 }
 

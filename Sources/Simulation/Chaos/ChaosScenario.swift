@@ -13,9 +13,12 @@ public struct ChaosScenario: Sendable {
     public let steps: [ChaosStep]
     public let hypothesis: [ChaosExpectation]
     public let aborts: [ChaosAbort]
-    /// How long after the beginning of a step requests may be slow or unanswered.
+    /// How long after the end of a step requests may be slow or unanswered.
     public let recovery: Duration
     public var seed: UInt64
+
+    /// A `recovery` as long as the load could never be missed, and so is no figure of the verdict.
+    var boundsRecovery: Bool { recovery < load.duration }
 }
 
 /// The machines of a scenario.

@@ -108,9 +108,11 @@ extension ChaosScenario {
         lines += steps.map { "  \($0.words)" }
         lines += ["", "What has to hold, beside every promise about money:"]
         lines += hypothesis.map { "  \($0.words)" }
-        lines.append(
-            "  requests are answered promptly again \(ChaosText.time(recovery)) after the "
-                + "end of each fault")
+        if boundsRecovery {
+            lines.append(
+                "  requests are answered promptly again \(ChaosText.time(recovery)) after the "
+                    + "end of each fault")
+        }
         for abort in aborts {
             let side = abort.bound.side == .atLeast ? "at least" : "at most"
             lines.append(

@@ -11,7 +11,7 @@ extension ChaosVerdict {
             testCase($0.promise, $0.isKept ? nil : $0.details.joined(separator: "\n"))
         }
         cases += figures.map {
-            testCase($0.what, $0.isKept ? nil : "it is \($0.value ?? "not known")")
+            testCase($0.what, $0.isKept ? nil : $0.finding)
         }
         cases += steps.map {
             testCase("\($0.name) takes effect", $0.evidence == nil ? "it had none" : nil)

@@ -47,7 +47,7 @@ public struct ChaosVerdict: Encodable, Sendable {
 
     public struct Figure: Encodable, Sendable {
         public let what: String
-        /// Nil where nothing was measured.
+        /// Nil where nothing was measured, which keeps no bound.
         public let value: String?
         public let isKept: Bool
     }
@@ -138,8 +138,8 @@ public struct ChaosVerdict: Encodable, Sendable {
         payments = seen.paymentCount
         requests = seen.traffic.count
         let whole = [Duration.zero..<scenario.load.duration]
-        availability = seen.traffic.figure(.served, in: whole)
-        p99Milliseconds = seen.traffic.figure(.p99, in: whole).map { Int($0) }
+        availability = seen.traffic.figure(.served, in: whole, at: seen.duration)
+        p99Milliseconds = seen.traffic.figure(.p99, in: whole, at: seen.duration).map { Int($0) }
         durationMilliseconds = seen.duration.wholeMilliseconds
         removalMilliseconds = seen.removal.flatMap {
             $0.leftovers.isEmpty ? $0.took.wholeMilliseconds : nil
@@ -188,25 +188,30 @@ public struct ChaosVerdict: Encodable, Sendable {
         var figures = scenario.hypothesis.map { expectation in
             let ranges = phases.ranges(expectation.phase)
             let values = (expectation.phase == .continuous ? ranges.map { [$0] } : [ranges])
-                .compactMap { seen.traffic.figure(expectation.probe, in: $0) }
+                .compactMap { seen.traffic.figure(expectation.probe, in: $0, at: seen.duration) }
             let value = expectation.bound.side == .atLeast ? values.min() : values.max()
             return Figure(
                 what: expectation.words,
                 value: value.map { ChaosText.figure($0, expectation.probe) },
-                // Nothing was asked in a phase that the faults left no room for.
-                isKept: value.map { expectation.bound.holds($0) } ?? true)
+                isKept: value.map { expectation.bound.holds($0) } ?? false)
         }
-        for (number, step) in scenario.steps.enumerated() {
+        for (number, step) in scenario.steps.enumerated() where scenario.boundsRecovery {
             guard let record = seen.steps[number] else { continue }
             let end = record.ended ?? record.begun
             // Slow answers after the beginning of a later step are that step's.
-            let next = seen.steps.values.map(\.begun).filter { $0 > end }.min() ?? phases.end
-            let took = seen.traffic.recovery(since: end, until: min(next, phases.end))
+            let next = seen.steps.values.map(\.begun).filter { $0 > end && $0 < phases.end }.min()
+            if let next, !seen.traffic.hasRequests(from: end, until: next) { continue }
+            let took = seen.traffic.recovery(since: end, until: next ?? phases.end)
+            // Only requests after the last slow one show a recovery.
+            let isKnown =
+                next != nil || took > scenario.recovery
+                || seen.traffic.hasRequests(from: end + took, until: phases.end)
             figures.append(
                 Figure(
                     what: "\(step.name): answers come promptly again within "
                         + ChaosText.time(scenario.recovery),
-                    value: ChaosText.time(took), isKept: took <= scenario.recovery))
+                    value: isKnown ? ChaosText.time(took) : nil,
+                    isKept: isKnown && took <= scenario.recovery))
         }
         if let (took, leftovers) = seen.removal {
             figures.append(
@@ -239,6 +244,15 @@ public struct ChaosVerdict: Encodable, Sendable {
                 errors: requests.reduce(0) { $0 + $1.errorCount + ($1.isFailed ? 1 : 0) },
                 medianMilliseconds: percentile(50), p99Milliseconds: percentile(99))
         }
+    }
+}
+
+extension ChaosVerdict.Figure {
+    /// Why it is not kept.
+    public var finding: String {
+        value.map { "it is \($0)" }
+            ?? "not measured, as no request was begun then; let the load last longer, or move "
+            + "the steps"
     }
 }
 

@@ -357,12 +357,9 @@ public enum ScenarioFile {
     private static func readHypothesis(
         _ root: ConfigurationSection
     ) throws(CommandFailure) -> [ChaosExpectation] {
-        guard root.has("hypothesis") else {
-            return [
-                ChaosExpectation(
-                    probe: .answered, phase: .always, bound: ChaosBound(side: .atLeast, value: 100))
-            ]
-        }
+        let allAnswered = ChaosExpectation(
+            probe: .answered, phase: .always, bound: ChaosBound(side: .atLeast, value: 100))
+        guard root.has("hypothesis") else { return [allAnswered] }
         let sections = try root.sections(
             "hypothesis", keys: ["probe", "when", "at_least", "at_most"])
         var expectations: [ChaosExpectation] = []
@@ -373,7 +370,13 @@ public enum ScenarioFile {
                     probe: probe, phase: try section.choice("when", else: .always),
                     bound: try readBound(section, probe)))
         }
-        return expectations
+        // Only a file that says so does without it: by another such bound, or by an empty list.
+        let isReplaced =
+            expectations.isEmpty
+            || expectations.contains {
+                $0.probe == .answered && $0.phase == .always && $0.bound.side == .atLeast
+            }
+        return isReplaced ? expectations : [allAnswered] + expectations
     }
 
     private static func readAborts(

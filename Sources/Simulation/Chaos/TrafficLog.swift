@@ -42,7 +42,12 @@ public struct TrafficLog: Sendable {
 
     /// A figure of the last seconds, without the very last: its requests may still be prompt.
     public func recent(_ probe: ChaosProbe, at now: Duration) -> Double? {
-        figure(probe, in: [max(.zero, now - .seconds(4))..<max(.zero, now - Self.promptly)])
+        let range = max(.zero, now - .seconds(4))..<max(.zero, now - Self.promptly)
+        return figure(probe, in: [range], at: now)
+    }
+
+    func hasRequests(from begin: Duration, until end: Duration) -> Bool {
+        place(of: begin) < place(of: end)
     }
 
     /// The requests that were begun within one of the ranges.
@@ -64,15 +69,18 @@ public struct TrafficLog: Sendable {
     }
 
     /// A figure over some time; nil where no request was made.
-    public func figure(_ probe: ChaosProbe, in ranges: [Range<Duration>]) -> Double? {
+    ///
+    /// - Parameter now: a request without an answer counts as having taken until then.
+    public func figure(
+        _ probe: ChaosProbe, in ranges: [Range<Duration>], at now: Duration
+    ) -> Double? {
         let made = requests(in: ranges)
         guard !made.isEmpty else { return nil }
         func share(_ isGood: (Request) -> Bool) -> Double {
             Double(made.count(where: isGood)) * 100 / Double(made.count)
         }
-        func percentile(_ percent: Int) -> Double? {
-            let latencies = made.compactMap(\.latency).sorted()
-            guard !latencies.isEmpty else { return nil }
+        func percentile(_ percent: Int) -> Double {
+            let latencies = made.map { $0.latency ?? now - $0.begun }.sorted()
             let place = min(latencies.count - 1, latencies.count * percent / 100)
             return Double(latencies[place].wholeMilliseconds)
         }

@@ -169,7 +169,7 @@ extension ChaosVerdict {
             lines += promise.details.prefix(5).map { "    \($0)" }
         }
         for figure in figures where !figure.isKept {
-            lines.append("  \(figure.what): it is \(figure.value ?? "not known")")
+            lines.append("  \(figure.what): \(figure.finding)")
         }
         for step in steps where step.evidence == nil {
             let outcome = step.beginMilliseconds == nil ? "never began" : "had no effect"
