@@ -249,3 +249,23 @@ def test_cards_fail_closed_and_the_rest_goes_on(
     eventually(lambda: read_page(gateway.admin + "/readyz")[0] == 200, within=5)
     for path, form in requests.items():
         assert gateway.send("POST", path, form, idempotency_key=fault + path).status == 200
+
+
+def test_probes_make_no_keys(gateway: HardwareGateway) -> None:
+    calls = gateway.vault / "calls"
+    calls.touch()
+    try:
+        eventually(lambda: calls.read_text().count("wrap") >= 5)
+        assert calls.read_text().count("create") <= 1, "a session's first probe makes one"
+    finally:
+        calls.unlink()
+
+
+def test_an_hsm_that_logs_in_slowly_comes_back(gateway: HardwareGateway) -> None:
+    hasten, mend = break_hsm(gateway.vault, "logs in slowly"), break_hsm(gateway.vault, "fails")
+    try:
+        eventually(lambda: read_page(gateway.admin + "/readyz")[0] == 503)
+        mend()
+        eventually(lambda: read_page(gateway.admin + "/readyz")[0] == 200)
+    finally:
+        hasten()

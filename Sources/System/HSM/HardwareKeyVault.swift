@@ -19,12 +19,12 @@ public final class HardwareKeyVault: KeyVault {
         /// The digest of the last wrong PIN, and the count of wrong ones with it.
         var rejected: (digest: [UInt8], count: Int)?
         var callTimeout = HardwareKeyVault.setupTimeout
-        var loginTimeout = HardwareKeyVault.setupTimeout
     }
 
     public let options: HSMOptions
     private let state = Mutex(State())
 
+    /// Also of every login, in which an HSM on a network connects and checks certificates.
     private static let setupTimeout = Duration.seconds(20)
 
     /// Logs in.
@@ -35,10 +35,10 @@ public final class HardwareKeyVault: KeyVault {
         try withState { state throws(HSMFailure) in try logIn(&state, createsToken: createsToken) }
     }
 
-    /// Shortens the timeouts for a node that serves: with the pauses between its probes, a hang is
-    /// noticed within a second, and its end within five.
+    /// Shortens the timeout of calls for a node that serves: with the pauses between its probes, a
+    /// hang is noticed within a second.
     public func useServingTimeouts() {
-        state.withLock { ($0.callTimeout, $0.loginTimeout) = (.milliseconds(750), .seconds(3)) }
+        state.withLock { $0.callTimeout = .milliseconds(750) }
     }
 
     /// Whether the token had the key-encryption key at the login.
@@ -54,7 +54,7 @@ public final class HardwareKeyVault: KeyVault {
         Secret(try call(.unwrap, wrapped)[0])
     }
 
-    public func probe() throws(VaultError) { _ = try check() }
+    public func probe() throws(VaultError) { try call(.probe) }
 
     /// The time of `unwrap` inside the module's process.
     public func timeUnwrap(_ wrapped: [UInt8]) throws(VaultError) -> Duration {
@@ -141,7 +141,7 @@ public final class HardwareKeyVault: KeyVault {
                 Array(modulePath.utf8), Array(options.token.utf8), pin.reveal { $0 },
                 Array(options.owner.utf8), createsToken ? [1] : [],
             ]
-            labels = try process.call(.open, fields, within: state.loginTimeout)
+            labels = try process.call(.open, fields, within: Self.setupTimeout)
         } catch {
             guard case .call("C_Login", let code) = error,
                 [CKR_PIN_INCORRECT, CKR_PIN_INVALID, CKR_PIN_LEN_RANGE].contains(code)

@@ -24,6 +24,7 @@ enum ModuleRequest: UInt8 {
     case importByRecovery
     /// Wrapped key → nanoseconds of unwrapping it.
     case timeUnwrap
+    case probe
 }
 
 /// One packet between a node and its module's process. Both run the same program.

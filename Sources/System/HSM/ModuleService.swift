@@ -9,6 +9,8 @@ public final class ModuleService {
     private let label: String
     private var key: Session.Handle?
     private var transportKey: Session.Handle = 0
+    /// Made once for all probes: HSMs on a network count, log or replicate each new key.
+    private var probeKey: Session.Handle?
 
     /// A call that takes longer ends the process, also after its node has ended.
     private static let callSecondsMax: UInt32 = 30
@@ -88,9 +90,20 @@ public final class ModuleService {
             let begun = ContinuousClock.now
             _ = try unwrap(fields[0])
             return [Array("\(Int((.now - begun) / .nanoseconds(1)))".utf8)]
+        case .probe:
+            // A wrap reaches the device, where a module may answer an attribute from its cache.
+            let inner = if let probeKey { probeKey } else { try makeProbeKey() }
+            _ = try session.wrap(inner, under: ownKey())
         case nil: break
         }
         return []
+    }
+
+    private func makeProbeKey() throws(HSMFailure) -> Session.Handle {
+        let made = try session.create(
+            Template.secretKey(isExtractable: true), value: [UInt8](repeating: 0, count: 32))
+        probeKey = made
+        return made
     }
 
     private func findKey() throws(HSMFailure) -> [[UInt8]] {

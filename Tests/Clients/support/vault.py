@@ -20,22 +20,42 @@ from support.waiting import eventually
 FAULTY_MODULE = f"""
 #include <dlfcn.h>
 #include <softhsm/cryptoki.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 static CK_FUNCTION_LIST *real, own;
+
+static void note(const char *call) {{
+    FILE *file = access("calls", F_OK) ? NULL : fopen("calls", "a");
+    if (file) fputs(call, file), fclose(file);
+}}
+
+static CK_RV create(CK_SESSION_HANDLE session, CK_ATTRIBUTE *list, CK_ULONG count,
+                    CK_OBJECT_HANDLE *made) {{
+    note("create ");
+    return real->C_CreateObject(session, list, count, made);
+}}
+
+static CK_RV log_in(CK_SESSION_HANDLE session, CK_USER_TYPE user, CK_BYTE *pin, CK_ULONG count) {{
+    if (!access("logs in slowly", F_OK)) sleep(4);
+    return real->C_Login(session, user, pin, count);
+}}
 
 static CK_RV wrap(CK_SESSION_HANDLE session, CK_MECHANISM *how, CK_OBJECT_HANDLE outer,
                   CK_OBJECT_HANDLE key, CK_BYTE *bytes, CK_ULONG *count) {{
     if (!access("crashes", F_OK)) abort();
     if (!access("hangs", F_OK)) sleep(1000);
     if (!access("fails", F_OK)) return CKR_DEVICE_ERROR;
+    note("wrap ");
     return real->C_WrapKey(session, how, outer, key, bytes, count);
 }}
 
 CK_RV C_GetFunctionList(CK_FUNCTION_LIST **list) {{
     ((CK_C_GetFunctionList)dlsym(dlopen("{SOFTHSM}", RTLD_NOW), "C_GetFunctionList"))(&real);
     own = *real;
+    own.C_CreateObject = create;
+    own.C_Login = log_in;
     own.C_WrapKey = wrap;
     *list = &own;
     return CKR_OK;
