@@ -120,9 +120,13 @@ def test_a_merchant_charges_a_stored_card_that_was_set_up(demo: Demo) -> None:
 def test_an_address_without_its_secret_shows_nothing(demo: Demo) -> None:
     payment = begin(demo)
     url = payment.next_action.redirect_to_url.url
+    # The card's last digits are what the right address shows.
+    assert "3220" in requests.get(url, timeout=10).text
     for wrong in [url[:-1] + ("a" if url[-1] != "a" else "b"), url[:-3], url + "x"]:
         assert answer(payment, "approve", wrong).status_code == 404
-        assert payment.id not in requests.get(wrong, timeout=10).text or "/3ds/" in wrong
+        page = requests.get(wrong, timeout=10)
+        assert page.status_code == 404
+        assert [it for it in (payment.id, "3220", "Approve") if it in page.text] == []
     assert demo.client.v1.payment_intents.retrieve(payment.id).status == "requires_action"
 
 

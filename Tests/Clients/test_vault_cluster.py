@@ -16,6 +16,7 @@ CARD = {"type": "card", "card": cards.card()}
 
 
 def assert_resealed(cluster: OperatedCluster, version: int) -> None:
+    method_count = 0
     for name in cluster.ports:
         with token(cluster.shop / name / "vault") as hsm:
             rows, header = (
@@ -23,8 +24,11 @@ def assert_resealed(cluster: OperatedCluster, version: int) -> None:
                 hsm.card_header(hsm.data_keys()[version]),
             )
             assert {row.version for row in rows} <= {version}
-            assert all(header in row.plain for row in rows if row.kind == METHOD_KIND)
+            methods = [row for row in rows if row.kind == METHOD_KIND]
+            assert all(header in row.plain for row in methods)
             assert rows or name == "eu-4"
+            method_count += len(methods)
+    assert method_count > 0
 
 
 def test_production_survives_a_rotation_a_crash_and_a_lost_hsm_under_load(
