@@ -10,6 +10,9 @@ public struct SearchQuery: Hashable, Sendable {
         /// From version 7 of the cluster on.
         case receiptEmail, description, billingEmail
         case metadata(String)
+
+        /// Whether `equal` looks for words, as the public API does in fields of type string.
+        public var hasWords: Bool { self == .email || self == .name || self == .phone }
     }
 
     public enum Comparison: UInt8, Sendable {
@@ -22,7 +25,7 @@ public struct SearchQuery: Hashable, Sendable {
     public struct Condition: Hashable, Sendable {
         public let field: Field
         public let comparison: Comparison
-        /// In lower case unless capitals count; nil for an object without the field.
+        /// In lower case unless capitals count; nil for an object whose field is missing or empty.
         public let value: String?
         public let isNegated: Bool
 
@@ -34,12 +37,13 @@ public struct SearchQuery: Hashable, Sendable {
         }
 
         fileprivate func holds(for found: String?) -> Bool {
-            guard let value else { return (found == nil) != isNegated }
+            guard let value else { return (found?.isEmpty ?? true) != isNegated }
             if comparison == .same { return (found == value) != isNegated }
             guard let found = found?.lowercased() else { return isNegated }
             let holds =
                 switch comparison {
-                case .equal, .same: found == value
+                case .equal, .same:
+                    found == value || (field.hasWords && SearchQuery.hasWords(of: value, found))
                 // Embedded Swift has no search for substrings.
                 case .contains:
                     found.utf8.indices.contains { found.utf8[$0...].starts(with: value.utf8) }
@@ -72,6 +76,20 @@ public struct SearchQuery: Hashable, Sendable {
     public init(_ conditions: [Condition], needsAll: Bool) {
         self.conditions = conditions
         self.needsAll = needsAll
+    }
+
+    /// Only blanks and the signs between names end a word: an e-mail address is one word, so that
+    /// one person's never finds another's.
+    public static func words(of text: String) -> [Substring] {
+        text.split { $0.isWhitespace || ",;()\"".contains($0) }
+    }
+
+    /// Whether a text has all words of the wanted one, in their order.
+    private static func hasWords(of wanted: String, _ text: String) -> Bool {
+        var missing = words(of: wanted)[...]
+        guard !missing.isEmpty else { return false }
+        for word in words(of: text) where word == missing.first { missing.removeFirst() }
+        return missing.isEmpty
     }
 
     private func matches(_ value: (Field) -> String?) -> Bool {
@@ -133,7 +151,9 @@ extension Payment {
         case .created: "\(charge.created.seconds)"
         case .status: charge.failure == nil ? "succeeded" : "failed"
         case .disputed: "\(charge.captured > 0 && !disputes.isEmpty)"
-        case .refunded: "\(charge.captured > 0 && amountRefunded >= charge.captured)"
+        // In full, in part, or not at all.
+        case .refunded:
+            charge.captured > 0 && amountRefunded > 0 ? "\(amountRefunded >= charge.captured)" : nil
         case .cardBrand: charge.method.card.brand.name
         case .lastFour: charge.method.card.lastFour
         case .expiryMonth: "\(charge.method.card.expiry.month)"

@@ -7,6 +7,8 @@ import Payments
 //
 //   :  equal, whatever the case      ~  contains, at least three characters     > >= < <=  numbers
 //   -  not                           null instead of a value: an object without the field
+//
+// A blank between two clauses means AND. Keywords and null may be in capitals.
 
 /// Reads the text of a search, one clause after the other.
 struct SearchText {
@@ -25,14 +27,13 @@ struct SearchText {
         var conditions = [try condition()]
         var joint: String?
         while true {
-            skipBlanks()
+            let blanks = take { $0.isWhitespace }
             guard place < text.count else { break }
-            let word = take { $0.isLetter }.uppercased()
-            guard word == "AND" || word == "OR" else {
-                throw malformed("there has to be AND or OR between two conditions")
+            guard let word = keyword() ?? (blanks.isEmpty ? nil : "AND") else {
+                throw malformed("there has to be a blank, AND or OR between two conditions")
             }
             guard joint == nil || joint == word else {
-                throw malformed("AND and OR cannot be mixed")
+                throw malformed("AND and OR cannot be mixed, and a blank means AND")
             }
             joint = word
             conditions.append(try condition())
@@ -41,6 +42,15 @@ struct SearchText {
             throw malformed("there can be up to \(SearchQuery.conditionCountMax) conditions")
         }
         return SearchQuery(conditions, needsAll: joint != "OR")
+    }
+
+    /// Takes AND or OR, and leaves any other word.
+    private mutating func keyword() -> String? {
+        let start = place
+        let word = take { $0.isLetter }.uppercased()
+        if word == "AND" || word == "OR" { return word }
+        place = start
+        return nil
     }
 
     private mutating func condition() throws(APIError) -> SearchQuery.Condition {
@@ -52,7 +62,7 @@ struct SearchText {
         let comparisons: [String: SearchQuery.Comparison] = [
             ":": .equal, "~": .contains, ">": .above, ">=": .atLeast, "<": .below, "<=": .atMost,
         ]
-        guard let comparison = comparisons[sign] else {
+        guard let comparison = comparisons[isNumber && sign == "=" ? ":" : sign] else {
             throw malformed("a field is followed by one of : ~ > >= < <=")
         }
         skipBlanks()
@@ -65,6 +75,9 @@ struct SearchText {
             }
         case .above, .atLeast, .below, .atMost:
             guard isNumber else { throw malformed("\(sign) compares numbers only") }
+        }
+        guard field != .disputed || ["true", "false"].contains(value?.lowercased()) else {
+            throw malformed("disputed is \"true\" or \"false\"")
         }
         guard !isNumber || value.map({ Int64($0) != nil }) ?? (comparison == .equal) else {
             throw malformed("the value has to be a whole number")
@@ -82,20 +95,28 @@ struct SearchText {
             }
             return (.metadata(key), false)
         }
-        guard let found = Self.fields(of: kind).first(where: { $0.name == name }) else {
+        let terminal = Self.terminals.first { name.hasPrefix($0) }
+        let online = terminal.map { Self.card + name.dropFirst($0.count) } ?? name
+        guard let found = Self.fields(of: kind).first(where: { $0.name == online }) else {
             let names = Self.fields(of: kind).map(\.name).joined(separator: ", ")
             throw malformed(
                 "'\(APIError.shown(name))' is no field that can be searched; these are metadata, "
                     + names)
         }
-        return (found.field, found.isNumber)
+        return (terminal == nil ? found.field : Self.fieldOfNoCharge, found.isNumber)
     }
+
+    private static let card = "payment_method_details.card."
+    /// Sunny has no terminals, so their fields are null in every charge.
+    private static let terminals = [
+        "payment_method_details.card_present.", "payment_method_details.interac_present.",
+    ]
+    private static let fieldOfNoCharge = SearchQuery.Field.phone
 
     private static func fields(
         of kind: SearchPage.Kind
     ) -> [(name: String, field: SearchQuery.Field, isNumber: Bool)] {
-        let card = "payment_method_details.card."
-        return switch kind {
+        switch kind {
         case .customers:
             [
                 ("created", .created, true), ("email", .email, false), ("name", .name, false),
@@ -127,7 +148,7 @@ struct SearchText {
     private mutating func value() throws(APIError) -> String? {
         guard place < text.count else { throw malformed("a value is missing at the end") }
         guard let quote = ["\"", "'"].first(where: { $0 == text[place] }) else {
-            let word = take { $0.isLetter || $0.isNumber || $0 == "-" }
+            let word = take { $0.isLetter || $0.isNumber || $0 == "-" }.lowercased()
             guard Int64(word) != nil || ["true", "false", "null"].contains(word) else {
                 throw malformed("a text has to be in quotes")
             }
