@@ -6,6 +6,7 @@ from typing import Any
 import pytest
 import stripe
 from support.amounts import next_amount
+from support.checkout import new_session
 from support.demo import Demo
 from support.money import Merchant, operate
 from support.waiting import eventually
@@ -72,6 +73,88 @@ def test_payments_are_found_by_emails_and_description(demo: Demo) -> None:
     assert by_holder == [payment.latest_charge]
 
 
+def test_a_blank_joins_conditions_and_keywords_have_any_case(demo: Demo) -> None:
+    payments, basket = demo.client.v1.payment_intents, "metadata['basket']:'joined'"
+    paid = pay(demo, metadata={"basket": "joined", "gift": "yes"})
+    held = pay(demo, metadata={"basket": "joined"}, capture_method="manual")
+    for query in (
+        f"{basket} status:'succeeded'",
+        f"{basket} and -status:'requires_capture' currency:'USD'",
+        f"{basket} amount={paid.amount}",
+        f"{basket} -metadata['gift']:NULL",
+    ):
+        assert ids(payments, query) == [paid.id]
+    assert ids(payments, f"amount:{paid.amount} or amount:'{held.amount}'")[:2] == [
+        held.id,
+        paid.id,
+    ]
+
+
+def test_a_name_is_found_by_its_words_in_their_order(demo: Demo) -> None:
+    customers = demo.client.v1.customers
+    long = customers.create({"name": "Uno Dos, Tres Cuatro", "email": "x.uno@words.example"}).id
+    short = customers.create({"name": "uno dos tres", "email": "uno@words.example"}).id
+    assert ids(customers, "name:'uno dos tres'") == ids(customers, "name:'DOS'") == [short, long]
+    assert ids(customers, "name:'dos cuatro' OR name:'tres dos'") == [long]
+    assert ids(customers, "name:'uno do'") == []
+    assert ids(customers, "email:'uno@words.example'") == [short]
+
+
+def test_charges_are_found_by_how_much_is_refunded(demo: Demo) -> None:
+    v1, basket = demo.client.v1, "metadata['basket']:'refunds'"
+    whole, part, kept = (pay(demo, metadata={"basket": "refunds"}) for _ in range(3))
+    v1.refunds.create({"payment_intent": whole.id})
+    v1.refunds.create({"payment_intent": part.id, "amount": 1})
+    for value, payment in [("'true'", whole), ("'false'", part), ("null", kept)]:
+        assert ids(v1.charges, f"{basket} refunded:{value}") == [payment.latest_charge]
+    assert len(ids(v1.charges, f"{basket} disputed:'false'")) == 3
+    assert ids(v1.charges, f"{basket} payment_method_details.card_present.last4:4242") == []
+    with pytest.raises(stripe.InvalidRequestError, match="disputed is"):
+        ids(v1.charges, "disputed:'yes'")
+
+
+def test_rare_filters_find_their_objects_from_both_ends(demo: Demo) -> None:
+    """Each list is longer than one reading, so that its index is made and used."""
+    shop = Merchant(demo)
+    operate(demo, "merchants", "update", shop.id, "--key-requests", 60_000)
+    v1, person = shop.v1, shop.v1.customers.create().id
+
+    def add_rare() -> None:
+        payment = shop.pay(900, currency="eur")
+        v1.refunds.create({"payment_intent": payment.id})
+        new_session(v1, 900, customer=person)
+        eventually(lambda: all(it.balance_transaction for it in v1.refunds.list().data))
+
+    def check(service: Any, filters: dict[str, str], is_wanted: Any, count: int) -> None:
+        listed = list(service.list({"limit": 100}).auto_paging_iter())
+        wanted = [it.id for it in listed if is_wanted(it)]
+        assert len(wanted) == count and len(listed) > 140
+        older = service.list({**filters, "limit": 1}).auto_paging_iter()
+        assert [it.id for it in older] == wanted
+        newer = service.list({**filters, "limit": 1, "ending_before": wanted[-1]})
+        assert [it.id for it in newer.auto_paging_iter()] == wanted[-2::-1]
+        assert service.list({**filters, "created": {"lt": listed[-1].created}}).data == []
+
+    def check_all(count: int) -> None:
+        transactions = v1.balance_transactions
+        check(v1.events, {"type": "refund.created"}, lambda it: it.type == "refund.created", count)
+        check(transactions, {"type": "refund"}, lambda it: it.type == "refund", count)
+        check(transactions, {"currency": "eur"}, lambda it: it.currency == "eur", 2 * count)
+        check(v1.checkout.sessions, {"customer": person}, lambda it: it.customer == person, count)
+
+    add_rare()
+    with ThreadPoolExecutor(4) as threads:
+        list(threads.map(lambda it: (shop.pay(it), new_session(v1, it)), range(1000, 1170)))
+    add_rare()
+    check_all(2)
+    eventually(lambda: demo.metric("sunny_search_indexes_warming") == 0)
+    add_rare()
+    check_all(3)
+    oldest = v1.checkout.sessions.list({"customer": person}).data[-1].id
+    v1.checkout.sessions.expire(oldest)
+    assert [it.id for it in v1.checkout.sessions.list({"status": "expired"}).data] == [oldest]
+
+
 def test_an_index_misses_no_change(new_demo: Demo) -> None:
     shop = Merchant(new_demo)
     operate(new_demo, "merchants", "update", shop.id, "--key-requests", 60_000)
@@ -123,7 +206,9 @@ def test_an_index_misses_no_change(new_demo: Demo) -> None:
         "status",
         "status:succeeded",
         "status:'succeeded",
-        "status:'succeeded' status:'canceled'",
+        "status:'succeeded'status:'canceled'",
+        "status:'a' status:'b' OR status:'c'",
+        "status:'a' OR",
         "status:'a' AND status:'b' OR status:'c'",
         "amount~'123'",
         "amount>'many'",

@@ -156,6 +156,24 @@ public struct Replica<Machine: ShardMachine>: Sendable {
         }
     }
 
+    /// The aggregates that these keys have, as the reading thread turns them into `Output`. Unlike
+    /// `fetch` it evicts nothing from memory. Nil when the node ends. Loop only.
+    public func read<Output: Sendable>(
+        _ keys: [AggregateKey],
+        _ transform: @escaping @Sendable ([AggregateKey: Machine.Aggregate]) -> Output
+    ) async -> Output? {
+        let (store, decoder) = (host.store, table.decoder)
+        return await readAside {
+            var known: [AggregateKey: Machine.Aggregate] = [:]
+            for key in keys where table.aggregates.knows(key) { known[key] = table.aggregates[key] }
+            let missing = keys.filter { !table.aggregates.knows($0) }
+            return { [known] in
+                let rows = try store.load(missing)
+                return transform(known.merging(zip(rows.map(\.key), try decoder(rows))) { $1 })
+            }
+        }
+    }
+
     /// Runs the work that `prepare` makes on the reading thread, until it meets a sound state.
     private func readAside<Output: Sendable>(
         _ prepare: @Sendable () -> @Sendable () throws -> Output?

@@ -71,51 +71,6 @@ extension Replica where Machine == GatewayMachine {
         }
     }
 
-    /// Pages of the feed that one request looks through for rare types: 25,600 events.
+    /// Pages of the feed that one request looks through for a payment's events: 25,600 events.
     static var searchedPageCountMax: Int { 200 }
-
-    /// The numbers of a page's events and one more, newest first, with their lines; nil when so
-    /// many events do not match that the search was given up.
-    func lines(
-        _ page: EventPage, of owner: MerchantMode
-    ) async -> [(number: UInt64, line: EventLine)]? {
-        let newest = await feed(owner)
-        let isBackwards = if case .before = page.cursor { true } else { false }
-        var found: [(number: UInt64, line: EventLine)] = []
-        var next: UInt64 =
-            switch page.cursor {
-            case nil: newest.next - 1
-            case .after(let number): number - 1
-            case .before(let number): number + 1
-            }
-        for _ in 0..<Self.searchedPageCountMax {
-            guard next >= 1, next < newest.next else { return found }
-            guard let part = await self.page(with: next, of: owner), let lines = try? part.lines()
-            else { return found }
-            let offset = Int(next - part.first)
-            let order = isBackwards ? Array(offset..<lines.count) : (0...offset).reversed()
-            for place in order where page.contains(lines[place]) {
-                found.append((part.first + UInt64(place), lines[place]))
-                if found.count > page.limit { return found }
-            }
-            next = isBackwards ? part.next : part.first - 1
-        }
-        return found.isEmpty ? nil : found
-    }
-}
-
-extension EventPage {
-    fileprivate func contains(_ line: EventLine) -> Bool {
-        if !types.isEmpty, !types.contains(where: { Self.matches($0, line.type.name) }) {
-            return false
-        }
-        if let createdFrom, line.at.seconds < createdFrom { return false }
-        if let createdThrough, line.at.seconds > createdThrough { return false }
-        return true
-    }
-
-    /// `charge.*` stands for all types that begin so.
-    private static func matches(_ filter: String, _ name: String) -> Bool {
-        filter.hasSuffix("*") ? name.hasPrefix(filter.dropLast()) : filter == name
-    }
 }

@@ -223,7 +223,9 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     ) async -> QueryReply {
         while loop.now < deadline {
             if host.servingTerm != nil {
-                if await host.readBarrier() { return await answerHere(query, by: asker) }
+                if await host.readBarrier() {
+                    return await answerHere(query, by: asker, deadline: deadline)
+                }
             } else {
                 let question = MerchantAsk.query(query, by: asker)
                 if case .reply(.query(let reply)) = await ask(question, deadline: deadline) {
@@ -236,15 +238,11 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     }
 
     /// After a read barrier.
-    private func answerHere(_ query: MerchantQuery, by asker: MerchantAsker) async -> QueryReply {
-        guard case .search(let page) = query, let gateway = serving.server else {
-            return await replica.answer(query, by: asker)
-        }
-        // Checks the key, as every query does.
-        if case .failure(let failure) = await replica.answer(.account, by: asker) {
-            return .failure(failure)
-        }
-        return await gateway.searches.answer(page, by: asker)
+    private func answerHere(
+        _ query: MerchantQuery, by asker: MerchantAsker, deadline: MonotonicInstant
+    ) async -> QueryReply {
+        let scan = ListScan(replica: replica, indexes: serving.server?.searches, deadline: deadline)
+        return await replica.answer(query, by: asker, scan)
     }
 
     /// Has the leader erase a person; nil when none answers.
@@ -421,7 +419,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
                 .command(reply), else: .command(.failure(.unavailable)), behind: spans.bytes)
         case .query(let query, let asker):
             guard await host.readBarrier() else { return .moved(to: nil) }
-            var reply = await answerHere(query, by: asker)
+            var reply = await answerHere(query, by: asker, deadline: deadline)
             // A sealed card does not leave the shard's nodes, which are in its jurisdiction.
             if case .paymentMethod(let method?) = reply {
                 reply = .paymentMethod(method.withoutSealedCard)

@@ -6,7 +6,9 @@ import StateStore
 // Answers merchants' queries from a replica that has passed a read barrier.
 
 extension Replica where Machine == GatewayMachine {
-    func answer(_ query: MerchantQuery, by asker: MerchantAsker) async -> QueryReply {
+    func answer(
+        _ query: MerchantQuery, by asker: MerchantAsker, _ scan: ListScan
+    ) async -> QueryReply {
         if let digest = asker.keyDigest, let account = await account(asker.merchant),
             !account.accepts(digest, isLive: asker.isLive, at: host.clusterTime.timestamp)
         {
@@ -44,11 +46,10 @@ extension Replica where Machine == GatewayMachine {
             let event = await event(number, of: MerchantMode(asker))
             return .events(event.map { [$0] } ?? [], hasMore: false)
         case .events(let page):
-            return await answer(page, by: asker)
-        case .money(let query): return await answer(query, of: MerchantMode(asker))
-        case .checkout(let query): return await answer(query, of: MerchantMode(asker))
-        case .search(let page):
-            return await answer(page, by: asker)
+            return await answer(page, of: MerchantMode(asker), scan)
+        case .money(let query): return await answer(query, of: MerchantMode(asker), scan)
+        case .checkout(let query): return await answer(query, of: MerchantMode(asker), scan)
+        case .search(let page): return await scan.answer(page, of: MerchantMode(asker))
         }
     }
 
@@ -109,16 +110,16 @@ extension Replica where Machine == GatewayMachine {
         }
     }
 
-    private func answer(_ page: EventPage, by asker: MerchantAsker) async -> QueryReply {
-        let owner = MerchantMode(asker)
-        guard let found = await lines(page, of: owner) else { return .failure(.searchTooWide) }
+    private func answer(
+        _ page: EventPage, of owner: MerchantMode, _ scan: ListScan
+    ) async -> QueryReply {
+        guard let found = await scan.lines(page, of: owner) else { return .failure(.unavailable) }
         var events: [MerchantEvent] = []
-        for (number, line) in found.prefix(page.limit) {
+        for (number, line) in found.matches {
             // What cannot be shown any more has just grown too old.
             if let event = await event(line, number, of: owner) { events.append(event) }
         }
-        if case .before = page.cursor { events.reverse() }
-        return .events(events, hasMore: found.count > page.limit)
+        return .events(events, hasMore: found.hasMore)
     }
 }
 

@@ -24,9 +24,6 @@ extension CheckoutSubject {
 }
 
 extension Replica where Machine == GatewayMachine {
-    /// The rows that one request looks through for those that pass its filters.
-    private static var searchedCountMax: Int { 5000 }
-
     /// Nil also for that of another merchant or mode.
     func record(_ subject: CheckoutSubject, of owner: MerchantMode) async -> CheckoutRecord? {
         guard case .record(.checkout(let record))? = await fetch(subject.key(in: group)),
@@ -45,14 +42,16 @@ extension Replica where Machine == GatewayMachine {
         if case .link(let link)? = await record(.link(id), of: owner) { link } else { nil }
     }
 
-    func answer(_ query: CheckoutQuery, of owner: MerchantMode) async -> QueryReply {
+    func answer(
+        _ query: CheckoutQuery, of owner: MerchantMode, _ scan: ListScan
+    ) async -> QueryReply {
         switch query {
         case .record(let subject):
             return .object(await record(subject, of: owner).map { .checkout($0) })
         case .view(let subject):
             guard let record = await record(subject, of: owner) else { return .object(nil) }
             return .checkout(await view(of: record))
-        case .list(let page): return await answer(page, of: owner)
+        case .list(let page): return await answer(page, of: owner, scan)
         }
     }
 
@@ -88,7 +87,9 @@ extension Replica where Machine == GatewayMachine {
         return view
     }
 
-    private func answer(_ page: CheckoutPage, of owner: MerchantMode) async -> QueryReply {
+    private func answer(
+        _ page: CheckoutPage, of owner: MerchantMode, _ scan: ListScan
+    ) async -> QueryReply {
         var place: ListPosition?
         if let stem = page.cursor {
             let subject: CheckoutSubject =
@@ -102,35 +103,17 @@ extension Replica where Machine == GatewayMachine {
             else { return .objects([], hasMore: false) }
             return .objects([.checkout(record)], hasMore: false)
         }
-        var found: [MerchantRecord] = []
-        var (count, searchedCount) = (page.limit + 1, 0)
-        while searchedCount < Self.searchedCountMax {
-            let rows = await rows(of: page, owner, from: place, count: count)
-            let wanted = rows.filter(page.wants).map { MerchantRecord.checkout($0) }
-            found = page.isBefore ? wanted + found : found + wanted
-            guard found.count <= page.limit, rows.count == count else {
-                let (part, hasMore) = found.page(page.limit, isBefore: page.isBefore)
-                return .objects(part, hasMore: hasMore)
-            }
-            place = (page.isBefore ? rows.first : rows.last)?.place
-            searchedCount += count
-            count = 200
+        let walk = ListWalk(
+            from: page.createdFrom, through: page.createdThrough, cursor: place,
+            isUpwards: page.isBefore)
+        let found = await scan.page(
+            of: SearchList(page.isOfLinks ? .paymentLink : .session, of: owner), walk,
+            limit: page.limit, filter: SearchFilter(page.filters)
+        ) { object -> [MerchantRecord] in
+            guard case .checkout(let record) = object, page.wants(record) else { return [] }
+            return [.checkout(record)]
         }
-        return found.isEmpty ? .failure(.searchTooWide) : .objects(found, hasMore: true)
-    }
-
-    private func rows(
-        of page: CheckoutPage, _ owner: MerchantMode, from place: ListPosition?, count: Int
-    ) async -> [CheckoutRecord] {
-        let query = AggregateQuery(
-            group: group, kind: page.isOfLinks ? .paymentLink : .session, owner: owner.listText,
-            cursor: place.map { page.isBefore ? .before($0) : .after($0) },
-            createdFrom: page.createdFrom?.multipliedOrSaturated(by: 1000),
-            createdThrough: page.createdThrough?.multipliedOrSaturated(by: 1000, plus: 999),
-            limit: count)
-        return await list(query).compactMap {
-            if case .record(.checkout(let record)) = $0 { record } else { nil }
-        }
+        return found.map { .objects($0.matches, hasMore: $0.hasMore) } ?? .failure(.unavailable)
     }
 }
 
@@ -138,18 +121,31 @@ extension CheckoutRecord {
     fileprivate var place: ListPosition {
         ListPosition(created: created.milliseconds, id: stem.text)
     }
+
+    /// Those that list it.
+    var filters: [ListFilter] {
+        var page = CheckoutPage(isOfLinks: false, limit: 1)
+        page.status = CheckoutPage.Status(self)
+        if case .session(let session) = self {
+            (page.customer, page.link) = (session.terms.customer, session.link)
+            page.email = session.payer.email ?? session.terms.email
+        }
+        return page.filters
+    }
 }
 
 extension CheckoutPage {
+    fileprivate var filters: [ListFilter] {
+        ListFilter.all([
+            "status": status?.rawValue, "customer": customer?.description,
+            "payment_link": link?.stem.text, "email": email,
+        ])
+    }
+
     fileprivate func wants(_ record: CheckoutRecord) -> Bool {
-        guard status == nil || status == Status(record),
-            record.created.seconds >= createdFrom ?? .min,
-            record.created.seconds <= createdThrough ?? .max
-        else { return false }
-        guard case .session(let session) = record else { return true }
-        return (customer == nil || customer == session.terms.customer)
-            && (link == nil || link == session.link)
-            && (email == nil || email == session.payer.email ?? session.terms.email)
+        record.created.seconds >= createdFrom ?? .min
+            && record.created.seconds <= createdThrough ?? .max
+            && filters.allSatisfy(record.filters.contains)
     }
 }
 

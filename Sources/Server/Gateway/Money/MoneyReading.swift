@@ -88,7 +88,9 @@ extension Replica where Machine == GatewayMachine {
         return source?.transactions.first { $0.id == id }
     }
 
-    func answer(_ query: MoneyQuery, of owner: MerchantMode) async -> QueryReply {
+    func answer(
+        _ query: MoneyQuery, of owner: MerchantMode, _ scan: ListScan
+    ) async -> QueryReply {
         func own(_ record: MoneyRecord?) -> QueryReply {
             .object(record.flatMap { $0.owner == owner ? .money($0) : nil })
         }
@@ -107,11 +109,13 @@ extension Replica where Machine == GatewayMachine {
                 return .noSuchObject
             }
             return .transactions([found], hasMore: false)
-        case .transactions(let page): return await answer(page, of: owner)
+        case .transactions(let page): return await answer(page, of: owner, scan)
         }
     }
 
-    private func answer(_ page: TransactionPage, of owner: MerchantMode) async -> QueryReply {
+    private func answer(
+        _ page: TransactionPage, of owner: MerchantMode, _ scan: ListScan
+    ) async -> QueryReply {
         var (kind, name) = (AggregateKind.transaction, owner.listText)
         if let id = page.payout {
             guard let terms = await payout(id)?.terms, terms.owner == owner,
@@ -121,32 +125,37 @@ extension Replica where Machine == GatewayMachine {
                 .share, Purse(owner: owner, currency: terms.amount.currency, period: period).list
             )
         }
-        var cursor: ListCursor?
+        var cursor: ListPosition?
         if let id = page.cursor {
             guard let found = await transaction(id), found.source.owner == owner else {
                 return .noSuchObject
             }
-            let place = ListPosition(created: found.entry.at.milliseconds, id: id.description)
-            cursor = page.isBefore ? .before(place) : .after(place)
+            cursor = SearchPlace(found).position
         }
-        let query = AggregateQuery(
-            group: group, kind: kind, owner: name, cursor: cursor,
-            createdFrom: page.createdFrom.map { $0.multipliedOrSaturated(by: 1000) },
-            createdThrough: page.createdThrough.map {
-                $0.multipliedOrSaturated(by: 1000, plus: 999)
-            }, limit: page.limit + 1)
-        let (rows, hasMore) = await list(query).page(page.limit, isBefore: page.isBefore)
-        let ids: [BalanceTransactionID] = rows.compactMap { row in
-            switch row {
-            case .money(.transaction(let line)), .money(.share(let line)): line.id
-            default: nil
-            }
+        let walk = ListWalk(
+            from: page.createdFrom, through: page.createdThrough, cursor: cursor,
+            isUpwards: page.isBefore)
+        let filters = ListFilter.ofTransactions(type: page.type, page.currency)
+        let found = await scan.page(
+            of: SearchList(kind, owner: name), walk, limit: page.limit,
+            filter: SearchFilter(filters)
+        ) { object -> [BalanceTransaction] in
+            guard case .transaction(let one) = object, filters.allSatisfy(one.filters.contains)
+            else { return [] }
+            return [one]
         }
-        await prefetch(ids.map { .payment(PaymentID(stem: $0.stem), in: group) })
-        var found: [BalanceTransaction] = []
-        for id in ids {
-            if let transaction = await transaction(id) { found.append(transaction) }
-        }
-        return .transactions(found, hasMore: hasMore)
+        return found.map { .transactions($0.matches, hasMore: $0.hasMore) }
+            ?? .failure(.unavailable)
+    }
+}
+
+extension BalanceTransaction {
+    /// Those that list it.
+    var filters: [ListFilter] { ListFilter.ofTransactions(type: words.type, source.currency) }
+}
+
+extension ListFilter {
+    fileprivate static func ofTransactions(type: String?, _ currency: Currency?) -> [ListFilter] {
+        all(["type": type, "currency": currency?.code])
     }
 }

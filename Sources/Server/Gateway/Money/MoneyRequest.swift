@@ -36,6 +36,9 @@ public struct TransactionPage: Hashable, Sendable {
     /// Seconds since the Unix epoch, both inclusive; nil for an open end.
     public let createdFrom: Int64?
     public let createdThrough: Int64?
+    /// The filters; nil lets all pass. They need version 8 of the cluster.
+    public var type: String?
+    public var currency: Currency?
 
     public init(
         payout: PayoutID?, limit: Int, cursor: BalanceTransactionID?, isBefore: Bool,
@@ -96,7 +99,9 @@ extension MoneyQuery: BinaryCodable {
         case .file(let id): writer.fields(3, id)
         case .contents(let id, let piece): writer.fields(4, id, piece)
         case .transaction(let id): writer.fields(5, id)
-        case .transactions(let page): writer.fields(6, page)
+        case .transactions(let page) where page.type == nil && page.currency == nil:
+            writer.fields(6, page)
+        case .transactions(let page): writer.fields(7, page, page.type, page.currency)
         }
     }
 
@@ -110,6 +115,14 @@ extension MoneyQuery: BinaryCodable {
         case 4: self = .contents(try reader.field(), piece: try reader.field())
         case 5: self = .transaction(try reader.field())
         case 6: self = .transactions(try reader.field())
+        case 7:
+            var page: TransactionPage = try reader.field()
+            page.type = try reader.field()
+            page.currency = try reader.field()
+            guard page.type != nil || page.currency != nil else {
+                throw .invalid(what: "filter of transactions", offset: start)
+            }
+            self = .transactions(page)
         default: throw .invalid(what: "query about money", offset: start)
         }
     }
@@ -123,7 +136,11 @@ extension TransactionPage: BinaryCodable {
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         payout = try reader.field()
+        let start = reader.offset
         limit = try reader.field()
+        guard (1...100).contains(limit) else {
+            throw .invalid(what: "limit of a page", offset: start)
+        }
         cursor = try reader.field()
         isBefore = try reader.field()
         createdFrom = try reader.field()

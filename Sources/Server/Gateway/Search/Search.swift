@@ -35,101 +35,65 @@ public struct SearchPage: Hashable, Sendable {
         self.limit = limit
         self.cursor = cursor
     }
-
-    /// Objects that are read for one page: a second's work or two.
-    static let readCountMax = 50_000
-    /// Objects that are read at a time: payments wait for the same thread.
-    static let readLimit = SearchIndex.stretchBlockCountMax * SearchIndex.blockSize
 }
 
-extension Replica where Machine == GatewayMachine {
-    /// Without an index: reads every object from the newest on.
-    func answer(_ page: SearchPage, by asker: MerchantAsker) async -> QueryReply {
-        await answer(page, by: asker) { .read(ListPosition.first..<$0) }
-    }
-
-    /// Reads the stretches that `next` names below a position, and compares their objects.
-    func answer(
-        _ page: SearchPage, by asker: MerchantAsker, next: (ListPosition) -> SearchIndex.Step
-    ) async -> QueryReply {
-        let list = SearchList(page.kind, of: MerchantMode(asker))
-        var (oldest, upper) = page.bounds
-        var found: [SearchMatch] = []
+extension ListScan {
+    func answer(_ page: SearchPage, of owner: MerchantMode) async -> QueryReply {
+        let list = SearchList(page.kind == .customers ? .customer : .payment, of: owner)
+        var (start, known): (ListPosition?, [SearchMatch]) = (nil, [])
         if let cursor = page.cursor {
-            guard let last = await fetch(list.key(cursor.stem, in: group)),
+            let key = AggregateKey(
+                group: replica.group, kind: list.kind, name: AggregateName(cursor.stem))
+            guard let last = await replica.fetch(key), let object = ListedObject(last),
                 let place = SearchPlace(last), place.list == list
             else { return .noSuchObject }
-            found = page.matches(in: last, before: cursor.number)
-            upper = min(upper, place.position)
+            (start, known) = (place.position, page.matches(in: object, before: cursor.number))
         }
-        var readCount = 0
-        while found.count <= page.limit, upper > oldest {
-            guard readCount < SearchPage.readCountMax else {
-                return found.isEmpty ? .failure(.searchTooWide) : page.reply(found, hasMore: true)
-            }
-            switch next(upper) {
-            case .skip(let position):
-                upper = position
-                await host.loop.sleep(for: .zero)
-            case .read(let stretch):
-                let part = await read(list, stretch, limit: SearchPage.readLimit) { objects, end in
-                    (objects.flatMap { page.matches(in: $0.aggregate) }, objects.count, end)
-                }
-                guard let (matches, count, end) = part else { return .failure(.unavailable) }
-                found += matches
-                readCount += count
-                upper = end
-            }
-        }
-        return page.reply(found.prefix(page.limit), hasMore: found.count > page.limit)
+        let (from, through) = page.query.creationRange
+        // A payment may be older than its charges.
+        let walk = ListWalk(
+            from: page.kind == .charges ? nil : from, through: through, cursor: start)
+        let filter = SearchFilter(page.query, page.kind)
+        if filter != nil { await indexes?.keep(list) }
+        let found = await self.page(
+            of: list, walk, limit: page.limit, known: known, filter: filter
+        ) { page.matches(in: $0) }
+        // Without an index, a retry would get no further.
+        guard let found else { return .failure(filter == nil ? .searchTooWide : .unavailable) }
+        return page.reply(found.matches, hasMore: found.hasMore)
     }
 }
 
 /// A payment, a charge or a customer.
 private struct SearchMatch: Sendable {
-    let aggregate: GatewayAggregate
+    let object: ListedObject
     /// That of a charge within its payment.
     var number = 0
 }
 
 extension SearchPage {
-    /// The positions that `created` leaves, without the upper one.
-    fileprivate var bounds: (ListPosition, ListPosition) {
-        func position(_ seconds: Int64, plus rest: Int64) -> ListPosition {
-            ListPosition(created: seconds.multipliedOrSaturated(by: 1000, plus: rest), id: "")
-        }
-        let (from, through) = query.creationRange
-        // A payment may be older than its charges.
-        return (
-            (kind == .charges ? nil : from).map { position($0, plus: 0) } ?? .first,
-            through.map { position($0, plus: 1000) } ?? .last
-        )
-    }
-
     /// The object, or its charges of a lower number from the newest on, as far as they match.
-    fileprivate func matches(in object: GatewayAggregate, before number: Int = .max)
-        -> [SearchMatch]
-    {
+    fileprivate func matches(in object: ListedObject, before number: Int = .max) -> [SearchMatch] {
         switch (kind, object) {
-        case (.charges, .payment(let recorded)):
-            recorded.payment.attempts.reversed().compactMap {
-                $0.number < number && $0.isCharge && query.matches($0, of: recorded.payment)
-                    ? SearchMatch(aggregate: object, number: $0.number) : nil
+        case (.charges, .payment(let payment)):
+            payment.attempts.reversed().compactMap {
+                $0.number < number && $0.isCharge && query.matches($0, of: payment)
+                    ? SearchMatch(object: object, number: $0.number) : nil
             }
-        case (.payments, .payment(let recorded)) where number > 0:
-            query.matches(recorded.payment) ? [SearchMatch(aggregate: object)] : []
-        case (.customers, .record(.customer(let customer))) where number > 0:
-            query.matches(customer) ? [SearchMatch(aggregate: object)] : []
+        case (.payments, .payment(let payment)) where number > 0:
+            query.matches(payment) ? [SearchMatch(object: object)] : []
+        case (.customers, .customer(let customer)) where number > 0:
+            query.matches(customer) ? [SearchMatch(object: object)] : []
         default: []
         }
     }
 
-    fileprivate func reply(_ found: some Sequence<SearchMatch>, hasMore: Bool) -> QueryReply {
+    fileprivate func reply(_ found: [SearchMatch], hasMore: Bool) -> QueryReply {
         var (parts, records): ([PaymentPart], [MerchantRecord]) = ([], [])
         for match in found {
-            if case .record(let record) = match.aggregate { records.append(record) }
-            guard case .payment(let recorded) = match.aggregate else { continue }
-            parts.append(PaymentPart(payment: recorded.payment, number: match.number))
+            if case .customer(let customer) = match.object { records.append(.customer(customer)) }
+            guard case .payment(let payment) = match.object else { continue }
+            parts.append(PaymentPart(payment: payment, number: match.number))
         }
         return switch kind {
         case .payments: .payments(parts.map(\.payment), hasMore: hasMore)

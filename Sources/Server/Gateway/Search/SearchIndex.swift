@@ -18,9 +18,9 @@ package struct SearchIndex: Sendable {
     }
 
     package enum Step: Hashable, Sendable {
-        /// Nothing above this stretch matches.
+        /// Nothing before this stretch matches.
         case read(Range<ListPosition>)
-        /// Nothing from this position on matches.
+        /// Nothing on the way to this position matches.
         case skip(to: ListPosition)
     }
 
@@ -57,6 +57,19 @@ package struct SearchIndex: Sendable {
         let more = blocks[(found + 1)...].prefix(Self.stretchBlockCountMax - 1)
         let last = found + more.prefix { $0.admits(filter) }.count
         return .read(blocks[last].start..<min(upper, self.end(of: found)))
+    }
+
+    /// The same towards newer objects.
+    package func step(from lower: ListPosition, for filter: SearchFilter) -> Step {
+        let first = blocks.partitionPoint { $0.start > lower }
+        guard first < blocks.count else { return .read(lower..<end(of: first)) }
+        let newest = max(0, first + 1 - Self.stepBlockCountMax)
+        guard let found = blocks[newest...first].lastIndex(where: { $0.admits(filter) }) else {
+            return .skip(to: end(of: newest))
+        }
+        let more = blocks[..<found].suffix(Self.stretchBlockCountMax - 1).reversed()
+        let last = found - more.prefix { $0.admits(filter) }.count
+        return .read(max(lower, blocks[found].start)..<end(of: last))
     }
 
     private func end(of place: Int) -> ListPosition { place == 0 ? .last : blocks[place - 1].start }

@@ -4,8 +4,9 @@ import Payments
 import Primitives
 import StateStore
 
-/// Keeps an index for each list of a shard that is searched, in the memory of its leader and for
-/// one term. Commits only mark blocks as unknown; one task reads those, a stretch at a time.
+/// Keeps an index for each list of a shard that is searched or filtered, in the memory of its
+/// leader and for one term. Commits only mark blocks as unknown; one task reads those, a stretch at
+/// a time.
 actor SearchKeeper: LoopActor {
     private struct Kept {
         var index = SearchIndex()
@@ -17,11 +18,15 @@ actor SearchKeeper: LoopActor {
 
     private let replica: Replica<GatewayMachine>
     private var kept: [SearchList: Kept] = [:]
+    private var feeds: [MerchantMode: (index: FeedIndex, notedAt: MonotonicInstant)] = [:]
+    private var feedByteCount = 0
     private var isIndexing = false
     private var isOver = false
 
     /// Some three million payments.
     private static let byteCountMax = 128 << 20
+    /// Some 130 million events.
+    private static let feedByteCountMax = 32 << 20
     /// Each is looked at every second.
     private static let listCountMax = 256
     /// Outlasts a weekend.
@@ -36,15 +41,29 @@ actor SearchKeeper: LoopActor {
         loop = replica.host.loop
     }
 
-    func answer(_ page: SearchPage, by asker: MerchantAsker) async -> QueryReply {
-        guard !isOver, let filter = SearchFilter(page.query, page.kind) else {
-            return await replica.answer(page, by: asker)
-        }
-        let list = SearchList(page.kind, of: MerchantMode(asker))
-        keep(list)
-        return await replica.answer(page, by: asker) { upper in
-            kept[list]?.index.step(below: upper, for: filter) ?? .read(ListPosition.first..<upper)
-        }
+    /// To be used at once: the next commit outdates it.
+    func index(of list: SearchList, mayBegin: Bool) -> SearchIndex? {
+        if mayBegin || kept[list] != nil { keep(list) }
+        return kept[list]?.index
+    }
+
+    func index(ofFeed owner: MerchantMode) -> FeedIndex? { feeds[owner]?.index }
+
+    func note(_ summary: FeedIndex.Summary, ofFullPage page: UInt64, of owner: MerchantMode) {
+        guard !isOver else { return }
+        var index = feeds.removeValue(forKey: owner)?.index ?? FeedIndex()
+        feedByteCount -= index.byteCount
+        index.note(summary, ofFullPage: page)
+        feedByteCount += index.byteCount
+        feeds[owner] = (index, loop.now)
+        guard feedByteCount > Self.feedByteCountMax,
+            let idlest = feeds.min(by: {
+                ($0.value.notedAt, $0.key.text) < ($1.value.notedAt, $1.key.text)
+            })?.key
+        else { return }
+        feeds[idlest]?.index.dropOldest()
+        feedByteCount -= FeedIndex.chunkByteCount
+        if feeds[idlest]?.index.byteCount == 0 { feeds[idlest] = nil }
     }
 
     /// Must follow every commit of the term, before its caller gets an answer.
@@ -53,13 +72,16 @@ actor SearchKeeper: LoopActor {
         for event in events {
             switch event {
             case .payment(let scope, _, _):
-                guard kept[SearchList(.payments, of: MerchantMode(scope))] != nil else { continue }
+                let owner = MerchantMode(scope)
+                guard isKept(.payment, of: owner) || isKept(.transaction, of: owner) else {
+                    continue
+                }
                 noteChange(of: .payment(scope.payment, in: replica.group))
             case .recordChanged(let record, _), .recordCarried(let record):
                 noteChange(of: .record(record))
             case .erased(let rows):
                 for key in rows.map({ $0.key(in: replica.group) })
-                where key.kind == .payment || key.kind == .customer {
+                where key.kind == .payment || key.kind == .customer || key.kind == .session {
                     noteChange(of: key)
                 }
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
@@ -71,6 +93,7 @@ actor SearchKeeper: LoopActor {
     }
 
     fileprivate func add(to figures: inout SearchFigures) {
+        figures.byteCount += feedByteCount
         for one in kept.values {
             figures.byteCount += one.index.byteCount
             if !one.index.isWarm { figures.warmingCount += 1 }
@@ -80,6 +103,11 @@ actor SearchKeeper: LoopActor {
     func end() {
         isOver = true
         kept.removeAll()
+        (feeds, feedByteCount) = ([:], 0)
+    }
+
+    private func isKept(_ kind: AggregateKind, of owner: MerchantMode) -> Bool {
+        kept[SearchList(kind, of: owner)] != nil
     }
 
     private func noteChange(of key: AggregateKey) {
@@ -89,11 +117,18 @@ actor SearchKeeper: LoopActor {
     }
 
     private func noteChange(of aggregate: GatewayAggregate) {
-        guard let place = SearchPlace(aggregate) else { return }
+        if let place = SearchPlace(aggregate) { noteChange(at: place) }
+        // A payout's own list of transactions is whole once the payout exists.
+        for transaction in aggregate.transactions { noteChange(at: SearchPlace(transaction)) }
+    }
+
+    private func noteChange(at place: SearchPlace) {
         kept[place.list]?.index.noteChange(at: place.position)
     }
 
-    private func keep(_ list: SearchList) {
+    /// Begins the list's index, or keeps it for longer.
+    func keep(_ list: SearchList) {
+        guard !isOver else { return }
         if kept[list] == nil, kept.count >= Self.listCountMax {
             // The smallest is made again soonest.
             kept[listsBySize[0]] = nil
@@ -129,7 +164,7 @@ actor SearchKeeper: LoopActor {
         let begun = loop.now
         let blocks = await replica.read(list, stretch, limit: Self.readLimit) { objects, start in
             SearchIndex.blocks(
-                of: objects.map { ($0.position, SearchTerm.all(of: $0.aggregate)) }, from: start)
+                of: objects.map { ($0.position, SearchTerm.all(of: $0.object)) }, from: start)
         }
         guard let blocks else { return false }
         kept[list]?.index.finish(with: blocks)

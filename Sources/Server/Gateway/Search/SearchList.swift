@@ -3,80 +3,166 @@ import Payments
 import Primitives
 import StateStore
 
-/// The payments or the customers of a merchant in one mode. Charges are found by their payments.
+/// A list of a merchant in one mode that is searched or filtered. Charges are found by their
+/// payments.
 struct SearchList: Hashable, Comparable, Sendable {
-    private let owner: MerchantMode
-    private let kind: AggregateKind
+    let kind: AggregateKind
+    /// The owner column of its rows.
+    let owner: String
 
-    init(_ kind: SearchPage.Kind, of owner: MerchantMode) {
+    init(_ kind: AggregateKind, owner: String) {
+        self.kind = kind
         self.owner = owner
-        self.kind = kind == .customers ? .customer : .payment
     }
 
-    func key(_ stem: IdentifierStem, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: kind, name: AggregateName(stem))
-    }
-
-    fileprivate func query(
-        _ stretch: Range<ListPosition>, limit: Int, in group: GroupID
-    ) -> AggregateQuery {
-        AggregateQuery(
-            group: group, kind: kind, owner: objectOwner(owner.merchant, isLive: owner.isLive),
-            cursor: .after(stretch.upperBound), createdFrom: stretch.lowerBound.created,
-            limit: limit)
-    }
+    init(_ kind: AggregateKind, of owner: MerchantMode) { self.init(kind, owner: owner.listText) }
 
     /// Any fixed order, so that simulations repeat.
     static func < (left: SearchList, right: SearchList) -> Bool {
-        (left.kind.rawValue, left.owner.text) < (right.kind.rawValue, right.owner.text)
+        (left.kind.rawValue, left.owner) < (right.kind.rawValue, right.owner)
     }
 }
 
-/// An object's list and its position there. Neither ever changes.
+/// An object of such a list.
+enum ListedObject: Sendable {
+    case payment(Payment)
+    case customer(Customer)
+    case checkout(CheckoutRecord)
+    case transaction(BalanceTransaction)
+
+    init?(_ aggregate: GatewayAggregate) {
+        switch aggregate {
+        case .payment(let recorded): self = .payment(recorded.payment)
+        case .record(.customer(let customer)): self = .customer(customer)
+        case .record(.checkout(let record)): self = .checkout(record)
+        default: return nil
+        }
+    }
+}
+
+/// A row's list and its position there. Neither ever changes.
 struct SearchPlace {
     let list: SearchList
-    let created: Int64
-    private let stem: IdentifierStem
+    let position: ListPosition
 
-    /// Nil for objects that cannot be searched.
+    /// Nil for rows of other lists.
     init?(_ aggregate: GatewayAggregate) {
         switch aggregate {
         case .payment(let recorded):
             let payment = recorded.payment
             let owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
-            (list, stem) = (SearchList(.payments, of: owner), payment.id.stem)
-            created = payment.created.milliseconds
+            self.init(SearchList(.payment, of: owner), payment.created, payment.id.stem.text)
         case .record(.customer(let customer)):
             let owner = MerchantMode(merchant: customer.merchant, isLive: customer.isLive)
-            (list, stem) = (SearchList(.customers, of: owner), customer.id.stem)
-            created = customer.created.milliseconds
+            self.init(SearchList(.customer, of: owner), customer.created, customer.id.stem.text)
+        case .record(.checkout(let record)):
+            let kind: AggregateKind = if case .link = record { .paymentLink } else { .session }
+            self.init(SearchList(kind, of: record.owner), record.created, record.stem.text)
+        case .money(.transaction(let line)):
+            self.init(SearchList(.transaction, owner: line.list), line.created, "\(line.id)")
+        case .money(.share(let line)):
+            self.init(SearchList(.share, owner: line.list), line.created, "\(line.id)")
         default: return nil
         }
     }
 
-    var position: ListPosition { ListPosition(created: created, id: stem.text) }
+    /// In the list of all its merchant's transactions.
+    init(_ transaction: BalanceTransaction) {
+        self.init(
+            SearchList(.transaction, of: transaction.source.owner), transaction.entry.at,
+            transaction.id.description)
+    }
+
+    private init(_ list: SearchList, _ created: Timestamp, _ id: String) {
+        self.list = list
+        position = ListPosition(created: created.milliseconds, id: id)
+    }
 }
 
-typealias ListedObject = (position: ListPosition, aggregate: GatewayAggregate)
+typealias PlacedObject = (position: ListPosition, object: ListedObject)
+private typealias PlacedRow = (position: ListPosition, row: GatewayAggregate)
 
 extension Replica where Machine == GatewayMachine {
-    /// Reads up to `limit` objects from the newest end of a stretch. `transform` gets them on the
-    /// reading thread, newest first, with the position down to which they are all there are. Nil
-    /// when the node ends.
+    /// Reads up to `limit` objects from the newest end of a stretch, or upwards from its oldest.
+    /// `transform` gets them on the reading thread, in that order, with the position up to which
+    /// they are all there are. Nil when the node ends.
     func read<Output: Sendable>(
-        _ list: SearchList, _ stretch: Range<ListPosition>, limit: Int,
-        _ transform: @escaping @Sendable ([ListedObject], ListPosition) -> Output
+        _ list: SearchList, _ stretch: Range<ListPosition>, limit: Int, isUpwards: Bool = false,
+        _ transform: @escaping @Sendable ([PlacedObject], ListPosition) -> Output
     ) async -> Output? {
-        let times = stretch.lowerBound.created...stretch.upperBound.created
-        return await self.list(list.query(stretch, limit: limit, in: group)) { aggregate in
-            SearchPlace(aggregate).map { times.contains($0.created) && $0.list == list } ?? false
+        guard list.kind == .transaction || list.kind == .share else {
+            return await readRows(list, stretch, limit, isUpwards) { rows, end in
+                let objects: [PlacedObject] = rows.compactMap { position, row in
+                    ListedObject(row).map { (position, $0) }
+                }
+                return transform(objects, end)
+            }
+        }
+        guard let (rows, end) = await readRows(list, stretch, limit, isUpwards, { ($0, $1) }) else {
+            return nil
+        }
+        // A line has only the id of its transaction, which lies in a payment or a payout.
+        let lines: [(position: ListPosition, id: BalanceTransactionID)] = rows.compactMap {
+            switch $0.row {
+            case .money(.transaction(let line)), .money(.share(let line)): ($0.position, line.id)
+            default: nil
+            }
+        }
+        let keys = lines.flatMap { AggregateKey.sources(of: $0.id, in: group) }
+        return await read(keys) { [group] sources in
+            let objects: [PlacedObject] = lines.compactMap { position, id in
+                AggregateKey.sources(of: id, in: group)
+                    .flatMap { sources[$0]?.transactions ?? [] }.first { $0.id == id }
+                    .map { (position, .transaction($0)) }
+            }
+            return transform(objects, end)
+        }
+    }
+
+    private func readRows<Output: Sendable>(
+        _ list: SearchList, _ stretch: Range<ListPosition>, _ limit: Int, _ isUpwards: Bool,
+        _ transform: @escaping @Sendable ([PlacedRow], ListPosition) -> Output
+    ) async -> Output? {
+        let (lower, upper) = (stretch.lowerBound, stretch.upperBound)
+        let query = AggregateQuery(
+            group: group, kind: list.kind, owner: list.owner,
+            cursor: isUpwards ? .before(lower.justBelow) : .after(upper),
+            createdFrom: lower.created, createdThrough: upper.created, limit: limit)
+        return await self.list(query) { aggregate in
+            SearchPlace(aggregate).map { $0.list == list && stretch.contains($0.position) } ?? false
         } _: { aggregates in
-            let objects: [ListedObject] = aggregates.compactMap { aggregate in
+            let rows: [PlacedRow] = aggregates.compactMap { aggregate in
                 SearchPlace(aggregate).map { ($0.position, aggregate) }
-            }.filter { stretch.contains($0.position) }.sorted { $0.position > $1.position }
-            return transform(
-                Array(objects.prefix(limit)),
-                objects.count < limit ? stretch.lowerBound : objects[limit - 1].position)
+            }.filter { stretch.contains($0.position) }.sorted {
+                isUpwards ? $0.position < $1.position : $0.position > $1.position
+            }
+            guard rows.count >= limit else { return transform(rows, isUpwards ? upper : lower) }
+            let last = rows[limit - 1].position
+            return transform(Array(rows.prefix(limit)), isUpwards ? last.justAbove : last)
+        }
+    }
+}
+
+extension AggregateKey {
+    /// The rows of which one has the transaction.
+    fileprivate static func sources(of id: BalanceTransactionID, in group: GroupID)
+        -> [AggregateKey]
+    {
+        [AggregateKind.payment, .payout].map {
+            AggregateKey(group: group, kind: $0, name: AggregateName(id.stem))
+        }
+    }
+}
+
+extension GatewayAggregate {
+    /// Those of a payment or a payout.
+    var transactions: [BalanceTransaction] {
+        switch self {
+        case .payment(let recorded):
+            BalanceTransaction.Source.payment(recorded.payment).transactions
+        case .record(.money(.payout(let payout))):
+            BalanceTransaction.Source.payout(payout).transactions
+        default: []
         }
     }
 }

@@ -16,6 +16,17 @@ package struct SearchTerm: Hashable, Sendable {
         bits = UInt32(hash.finished >> 32) & ~0xFF
     }
 
+    /// Of a list's filter, by the name of its parameter.
+    package init(_ filter: ListFilter) { self.init(.metadata(filter.name), filter.value) }
+
+    /// One for each word of a field that is compared by words; otherwise one for the value.
+    fileprivate static func all(
+        _ field: SearchQuery.Field, _ value: String, ofCharge: Bool
+    ) -> [SearchTerm] {
+        let words = field.hasWords ? SearchQuery.words(of: value).map(String.init) : []
+        return (words.isEmpty ? [value] : words).map { SearchTerm(field, $0, ofCharge: ofCharge) }
+    }
+
     /// Lists are in the order of `created`, which so needs no terms.
     fileprivate static let fields = SearchQuery.Field.plain.filter { $0 != .created }
 
@@ -32,11 +43,12 @@ package struct SearchTerm: Hashable, Sendable {
         all(customer.details?.metadata ?? []) { customer.searchValue($0) }
     }
 
-    static func all(of aggregate: GatewayAggregate) -> [SearchTerm] {
-        switch aggregate {
-        case .payment(let recorded): all(of: recorded.payment)
-        case .record(.customer(let customer)): all(of: customer)
-        default: []
+    static func all(of object: ListedObject) -> [SearchTerm] {
+        switch object {
+        case .payment(let payment): all(of: payment)
+        case .customer(let customer): all(of: customer)
+        case .checkout(let record): record.filters.map { SearchTerm($0) }
+        case .transaction(let transaction): transaction.filters.map { SearchTerm($0) }
         }
     }
 
@@ -44,8 +56,8 @@ package struct SearchTerm: Hashable, Sendable {
         _ metadata: Metadata, ofCharge: Bool = false, _ value: (SearchQuery.Field) -> String?
     ) -> [SearchTerm] {
         metadata.map { SearchTerm(.metadata($0.key), $0.value) }
-            + fields.compactMap { field in
-                value(field).map { SearchTerm(field, $0, ofCharge: ofCharge) }
+            + fields.flatMap { field in
+                value(field).map { all(field, $0, ofCharge: ofCharge) } ?? []
             }
     }
 }
@@ -57,14 +69,39 @@ package struct SearchFilter: Hashable, Sendable {
 
     /// Nil when an object without any of the query's terms may match.
     package init?(_ query: SearchQuery, _ kind: SearchPage.Kind) {
-        terms = query.conditions.compactMap { condition in
+        let groups: [[SearchTerm]] = query.conditions.compactMap { condition in
             guard [.equal, .same].contains(condition.comparison), !condition.isNegated,
                 condition.field != .created, let value = condition.value
             else { return nil }
-            return SearchTerm(condition.field, value, ofCharge: kind == .charges)
+            return SearchTerm.all(condition.field, value, ofCharge: kind == .charges)
         }
         needsAll = query.needsAll
-        guard needsAll ? !terms.isEmpty : terms.count == query.conditions.count else { return nil }
+        guard needsAll ? !groups.isEmpty : groups.count == query.conditions.count else {
+            return nil
+        }
+        // The last words of names are the rarer ones.
+        let wordCount = needsAll ? Self.wordCountMax : 1
+        terms = groups.flatMap { $0.suffix(wordCount) }
+    }
+
+    /// Nil without any filter.
+    package init?(_ filters: [ListFilter]) {
+        guard !filters.isEmpty else { return nil }
+        (terms, needsAll) = (filters.map { SearchTerm($0) }, true)
+    }
+
+    /// Of one condition. Further words hardly exclude another block, and each costs a look at all.
+    private static let wordCountMax = 3
+}
+
+/// A parameter of a list with its value. An object is listed if it has all that were asked for.
+package struct ListFilter: Hashable, Sendable {
+    let name: String
+    let value: String
+
+    /// Those that have a value.
+    package static func all(_ pairs: KeyValuePairs<String, String?>) -> [ListFilter] {
+        pairs.compactMap { name, value in value.map { ListFilter(name: name, value: $0) } }
     }
 }
 

@@ -69,17 +69,22 @@ extension MerchantService {
         var payout: Payout?
         if let payoutText { payout = try await self.payout(payoutText, asker) }
         guard let few = try await transactions(of: source, payout, asker) else {
-            return try await filtered(limit, isBefore: before != nil, isWanted) {
-                (last, count) async throws(APIError) in
-                let page = TransactionPage(
+            let leaderFilters = gateway.clusterVersion >= .eighth && source == nil
+            func next(_ last: BalanceTransaction?, _ count: Int) async throws(APIError)
+                -> ([BalanceTransaction], Bool)
+            {
+                var page = TransactionPage(
                     payout: payout?.id, limit: count, cursor: last?.id ?? after ?? before,
                     isBefore: before != nil, createdFrom: from, createdThrough: through)
+                if leaderFilters { (page.type, page.currency) = (type, currency) }
                 guard
                     case .transactions(let found, let hasMore) = try await ask(
                         .money(.transactions(page)), asker)
                 else { throw missing }
                 return (found, hasMore)
             }
+            if leaderFilters { return try await next(nil, limit) }
+            return try await filtered(limit, isBefore: before != nil, isWanted, next: next)
         }
         let place = few.firstIndex { $0.id == after ?? before }
         guard place != nil || after ?? before == nil else { throw missing }
@@ -163,8 +168,8 @@ extension MerchantService {
         }
     }
 
-    /// Pages that one request looks through for rare objects: 25,000 of them.
-    private static let searchedPageCountMax = 250
+    /// After so many pages, 25,000 objects, a page with any match is given short.
+    private static let patience = 250
 
     /// A page of the wanted objects of a list.
     ///
@@ -176,13 +181,15 @@ extension MerchantService {
         var found: [Item] = []
         var last: Item?
         var hasMore = true
-        for _ in 0..<Self.searchedPageCountMax where hasMore && found.count <= limit {
+        var pageCount = 0
+        // The request's deadline ends a search that finds nothing.
+        while hasMore, found.count <= limit, found.isEmpty || pageCount < Self.patience {
             let (page, continues) = try await next(last, last == nil ? min(100, limit + 1) : 100)
             let nearestFirst = isBefore ? page.reversed() : page
             found += nearestFirst.filter(isWanted)
             (last, hasMore) = (nearestFirst.last, continues)
+            pageCount += 1
         }
-        guard !found.isEmpty || !hasMore else { throw APIError(.searchTooWide, key: nil) }
         let shown = Array(found.prefix(limit))
         return (isBefore ? shown.reversed() : shown, hasMore || found.count > limit)
     }

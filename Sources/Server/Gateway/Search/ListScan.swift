@@ -1,0 +1,177 @@
+import Cluster
+import Environment
+import Payments
+import Primitives
+import StateStore
+
+/// Reads lists for the few objects that one request wants, however far back they are. The indexes
+/// say what need not be read. While one is being made, a very long list may outlast the request,
+/// whose retry finds the index further.
+struct ListScan {
+    typealias Page<Match> = (matches: [Match], hasMore: Bool)
+    typealias NumberedLine = (number: UInt64, line: EventLine)
+
+    let replica: Replica<GatewayMachine>
+    /// Nil while the term begins.
+    let indexes: SearchKeeper?
+    let deadline: MonotonicInstant
+
+    /// Objects that are read at a time: payments wait for the same thread.
+    private static let readLimit = SearchIndex.stretchBlockCountMax * SearchIndex.blockSize
+    /// The same for pages of a feed.
+    private static let feedReadLimit = 16
+    /// A page of a feed is about as much work as so many objects.
+    private static let feedPageWeight = 8
+    /// For the answer's way to its caller.
+    private static let margin = Duration.seconds(1)
+
+    private var loop: any NodeLoop { replica.host.loop }
+
+    /// Up to `limit` matches, newest first; nil when there was no time to find any.
+    ///
+    /// - Parameters:
+    ///   - known: matches that come before those of the walk.
+    ///   - filter: the terms that every match has.
+    func page<Match: Sendable>(
+        of list: SearchList, _ walk: ListWalk, limit: Int, known: [Match] = [],
+        filter: SearchFilter?, matches: @escaping @Sendable (ListedObject) -> [Match]
+    ) async -> Page<Match>? {
+        var (walk, found, budget) = (walk, known, PageBudget(limit: limit))
+        while true {
+            switch verdict(of: budget, foundCount: found.count, isAtEnd: walk.isAtEnd) {
+            case .goOn: break
+            case .tooLate: return nil
+            case .page(let hasMore):
+                let shown = Array(found.prefix(limit))
+                return (walk.isUpwards ? shown.reversed() : shown, hasMore)
+            }
+            // A page that the first reading fills needs no index.
+            let isFirst = budget.readCount == 0
+            let keeper = filter == nil ? nil : indexes
+            let next = walk.next(by: await keeper?.index(of: list, mayBegin: !isFirst), filter)
+            guard let stretch = next else {
+                await loop.sleep(for: .zero)
+                continue
+            }
+            let begun = loop.now
+            let part = await replica.read(
+                list, stretch, limit: isFirst && filter == nil ? limit + 1 : Self.readLimit,
+                isUpwards: walk.isUpwards
+            ) { objects, end in (objects.flatMap { matches($0.object) }, objects.count, end) }
+            guard let (matching, count, end) = part else { return nil }
+            found += matching
+            budget.noteReading(of: count)
+            walk.pass(to: end)
+            await pause(budget, since: begun)
+        }
+    }
+
+    /// The same for the lines of events.
+    func lines(_ page: EventPage, of owner: MerchantMode) async -> Page<NumberedLine>? {
+        let newest = await replica.feed(owner)
+        let (numbers, isUpwards) = page.numbers(below: newest.next)
+        guard let first = numbers.first, let last = numbers.last else { return ([], false) }
+        var rest = FeedPage.index(of: first)..<FeedPage.index(of: last) + 1
+        let wanted = FeedIndex.Summary(
+            page.wantedTypes, from: page.createdFrom, through: page.createdThrough)
+        var (found, budget) = ([NumberedLine](), PageBudget(limit: page.limit))
+        while true {
+            switch verdict(of: budget, foundCount: found.count, isAtEnd: rest.isEmpty) {
+            case .goOn: break
+            case .tooLate: return nil
+            case .page(let hasMore):
+                let shown = Array(found.prefix(page.limit))
+                return (isUpwards ? shown.reversed() : shown, hasMore)
+            }
+            // Most lists end within two pages, and need no index.
+            let isLong = budget.readCount >= 2 * Self.feedPageWeight
+            let pages = (await indexes?.index(ofFeed: owner) ?? FeedIndex()).take(
+                from: &rest, isUpwards: isUpwards, for: wanted,
+                countMax: isLong ? Self.feedReadLimit : 1)
+            let begun = loop.now
+            guard let parts = await read(pages, of: owner, newest, page, numbers) else {
+                return nil
+            }
+            for part in parts {
+                found += isUpwards ? part.matches : part.matches.reversed()
+                if isLong, part.isFull {
+                    await indexes?.note(part.summary, ofFullPage: part.index, of: owner)
+                }
+                if !isUpwards, part.summary.isBefore(wanted) { rest = 0..<0 }
+            }
+            // A page that is gone is too old, and so are those before it.
+            if parts.count < pages.count { rest = 0..<0 }
+            budget.noteReading(of: parts.count * Self.feedPageWeight)
+            await pause(budget, since: begun)
+        }
+    }
+
+    private struct FeedPart: Sendable {
+        let index: UInt64
+        let isFull: Bool
+        let summary: FeedIndex.Summary
+        /// The oldest first.
+        let matches: [NumberedLine]
+    }
+
+    /// The pages up to the first that is gone; nil when the node ends.
+    private func read(
+        _ pages: [UInt64], of owner: MerchantMode, _ newest: FeedPage, _ page: EventPage,
+        _ numbers: Range<UInt64>
+    ) async -> [FeedPart]? {
+        let keys = pages.map { AggregateKey.feedPage(owner, $0, in: replica.group) }
+        let types = Set(page.wantedTypes)
+        let times = (from: page.createdFrom ?? .min, through: page.createdThrough ?? .max)
+        return await replica.read(keys) { stored in
+            var parts: [FeedPart] = []
+            for (index, key) in zip(pages, keys) {
+                var part = index == FeedPage.index(of: newest.first) ? newest : nil
+                if case .feed(let full)? = stored[key] { part = full }
+                guard let part, let lines = try? part.lines() else { break }
+                let matches = zip(part.first..., lines).filter { number, line in
+                    numbers.contains(number) && types.contains(line.type)
+                        && line.at.seconds >= times.from && line.at.seconds <= times.through
+                }
+                parts.append(
+                    FeedPart(
+                        index: index, isFull: part.isFull, summary: FeedIndex.Summary(lines),
+                        matches: matches.map { (number: $0.0, line: $0.1) }))
+            }
+            return parts
+        }
+    }
+
+    private func verdict(of budget: PageBudget, foundCount: Int, isAtEnd: Bool)
+        -> PageBudget.Verdict
+    {
+        let isLate = budget.readCount > 0 && loop.now + Self.margin >= deadline
+        return budget.verdict(foundCount: foundCount, isAtEnd: isAtEnd, isLate: isLate)
+    }
+
+    /// A long scan leaves a third of the time to others.
+    private func pause(_ budget: PageBudget, since begun: MonotonicInstant) async {
+        guard budget.readCount >= PageBudget.patience else { return }
+        await loop.sleep(for: (loop.now - begun) / 2)
+    }
+}
+
+extension EventPage {
+    /// The events beyond its cursor, in a feed whose next one has this number.
+    fileprivate func numbers(below next: UInt64) -> (Range<UInt64>, isUpwards: Bool) {
+        switch cursor {
+        case nil: (1..<next, false)
+        case .after(let number): (1..<(number <= next ? max(1, number) : 1), false)
+        case .before(let number): ((number < next ? number + 1 : next)..<next, true)
+        }
+    }
+
+    /// `charge.*` stands for all types that begin so.
+    fileprivate var wantedTypes: [EventType] {
+        EventType.allCases.filter { type in
+            types.isEmpty
+                || types.contains {
+                    $0.hasSuffix("*") ? type.name.hasPrefix($0.dropLast()) : $0 == type.name
+                }
+        }
+    }
+}
