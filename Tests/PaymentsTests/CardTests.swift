@@ -66,11 +66,33 @@ struct CardTests {
             ("6299", .unionpay), ("8100", .unionpay), ("8200", .unknown), ("0000", .unknown),
         ]
         for (prefix, brand) in edges {
-            #expect(CardBrand(numberDigits: digits(prefix + "00000000")) == brand, "\(prefix)")
+            let found = CardBrand(numberDigits: digits(prefix + "00000000"), in: .seventh)
+            #expect(found == brand, "\(prefix)")
         }
         #expect(CardBrand(numberDigits: []) == .unknown)
         #expect(CardBrand.allCases.count { $0.verificationCodeDigitCount == 4 } == 1)
         #expect(Set(CardBrand.allCases.map(\.name)).count == CardBrand.allCases.count)
+    }
+
+    @Test(
+        "version 8 adds brands, which an older cluster must not store",
+        arguments: [
+            ("500000", .maestro, .unknown), ("506698", .maestro, .unknown),
+            ("506699", .elo, .unknown), ("506778", .elo, .unknown), ("506779", .maestro, .unknown),
+            ("509999", .elo, .unknown), ("560000", .maestro, .unknown),
+            ("599999", .maestro, .unknown), ("636368", .elo, .unknown),
+            ("639002", .maestro, .unknown), ("675964", .maestro, .unknown), ("401178", .elo, .visa),
+            ("401177", .visa, .visa), ("627780", .elo, .unionpay), ("650033", .elo, .discover),
+            ("650034", .discover, .discover), ("220000", .mir, .unknown),
+            ("220499", .mir, .unknown), ("220500", .unknown, .unknown), ("979200", .troy, .unknown),
+            ("979300", .unknown, .unknown), ("510000", .mastercard, .mastercard),
+        ] as [(String, CardBrand, CardBrand)])
+    func laterBrands(prefix: String, brand: CardBrand, before: CardBrand) throws {
+        let texts = (0...9).map { prefix + "123456789\($0)" }
+        let text = try #require(texts.first { CardNumber.passesLuhn(digits($0)) })
+        #expect(try CardNumber(text.utf8, in: .eighth).brand == brand)
+        #expect(try CardNumber(text.utf8, in: .seventh).brand == before)
+        #expect(CardNumber.appears(in: "card \(text)") == (brand != .unknown))
     }
 
     @Test("a card is good until its month is over in UTC")
@@ -106,8 +128,8 @@ struct CardTests {
         #expect(TestCards.allNumbers.count >= 30)
         for text in TestCards.allNumbers {
             let number = try CardNumber(text.utf8)
-            // Those of schemes that are not taken: Carnet, and a part of Discover's ranges.
-            let isOther = ["5062210000000009", "6026507838377928"].contains(text)
+            // A part of Discover's ranges is not taken.
+            let isOther = text == "6026507838377928"
             #expect((number.brand == .unknown) == isOther, "\(text)")
             #expect(TestCards.contains(number))
         }

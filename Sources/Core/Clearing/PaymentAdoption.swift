@@ -146,8 +146,11 @@ public struct PaymentAdoption {
 extension AcquirerRecord {
     /// The lost payment, as far as the acquirer knows it. Its card has no number and no real
     /// expiry.
+    ///
+    /// - Parameter version: that of the cluster, which limits the brands.
     public func creation(
-        for owner: MerchantMode, in context: DecisionContext, random: any RandomSource
+        for owner: MerchantMode, in context: DecisionContext, random: any RandomSource,
+        version: ClusterVersion = .first
     ) throws(ClearingError) -> PaymentCreated {
         guard let first = movements.first, let currency = Currency(number: currency),
             let amount = context.currencies.scale(of: currency).amount(ofUnits: first.amount),
@@ -155,7 +158,8 @@ extension AcquirerRecord {
         else { throw ClearingError("it has no amount in a known currency") }
         let slot = owner.merchant.stem.slot
         let card = CardFacts(
-            brand: CardBrand(numberDigits: maskedNumber.utf8.prefix(6).map { $0 & 15 }),
+            brand: CardBrand(
+                numberDigits: maskedNumber.utf8.prefix(6).map { $0 & 15 }, in: version),
             lastFour: String(("0000" + maskedNumber).suffix(4)),
             expiry: CardExpiry(month: 1, year: 2000)!, funding: .unknown,
             fingerprint: Base62.random(16, from: random), hasVerificationCode: false)

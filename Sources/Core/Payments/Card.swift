@@ -4,6 +4,9 @@ public import Primitives
 public enum CardBrand: UInt8, Sendable, CaseIterable {
     case unknown = 0
     case visa, mastercard, amex, discover, diners, jcb, unionpay
+    /// This and later cases need version 8.
+    case maestro
+    case elo, mir, troy
 
     /// The brand's name in responses.
     public var name: String {
@@ -16,36 +19,41 @@ public enum CardBrand: UInt8, Sendable, CaseIterable {
         case .diners: "diners"
         case .jcb: "jcb"
         case .unionpay: "unionpay"
+        case .maestro: "maestro"
+        case .elo: "elo"
+        case .mir: "mir"
+        case .troy: "troy"
         }
     }
 
     /// The digits of the card verification code.
-    public var verificationCodeDigitCount: Int {
-        switch self {
-        case .amex: 4
-        case .unknown, .visa, .mastercard, .discover, .diners, .jcb, .unionpay: 3
-        }
-    }
+    public var verificationCodeDigitCount: Int { self == .amex ? 4 : 3 }
 
-    /// The lengths of the brand's present numbers.
+    /// The lengths of the brand's present numbers, by which they are found in free text.
     var numberDigitCounts: [Int] {
         switch self {
         case .unknown: []
-        case .visa: [16, 19]
-        case .mastercard: [16]
+        case .visa: [16, 18, 19]
+        case .mastercard, .elo, .troy: [16]
         case .amex: [15]
         case .discover: [16, 19]
         case .diners: [14, 16, 19]
-        case .jcb: [16, 19]
-        case .unionpay: [16, 17, 18, 19]
+        case .jcb, .mir: [16, 17, 18, 19]
+        case .unionpay: [14, 15, 16, 17, 18, 19]
+        case .maestro: [12, 13, 14, 15, 16, 17, 18, 19]
         }
     }
 
     /// The brand of a number by its issuer range (ISO/IEC 7812 prefixes as the schemes publish
-    /// them).
-    public init(numberDigits digits: some Collection<UInt8>) {
+    /// them), among the brands that a cluster of this version can store.
+    public init(numberDigits digits: some Collection<UInt8>, in version: ClusterVersion = .eighth) {
         func prefix(_ count: Int) -> Int {
             digits.prefix(count).reduce(0) { $0 * 10 + Int($1) }
+        }
+        let hasNewBrands = version >= .eighth
+        if hasNewBrands, Self.isElo(prefix(6)) {
+            self = .elo
+            return
         }
         switch (prefix(1), prefix(2), prefix(3), prefix(4)) {
         case (4, _, _, _): self = .visa
@@ -55,7 +63,24 @@ public enum CardBrand: UInt8, Sendable, CaseIterable {
         case (_, _, 300...305, _), (_, 36, _, _), (_, 38, _, _), (_, 39, _, _): self = .diners
         case (_, _, _, 3528...3589): self = .jcb
         case (_, 62, _, _), (_, 81, _, _): self = .unionpay
+        case _ where !hasNewBrands: self = .unknown
+        case (_, 50, _, _), (_, 56...59, _, _), (_, 63, _, _), (_, 67, _, _): self = .maestro
+        case (_, _, _, 2200...2204): self = .mir
+        case (_, _, _, 9792): self = .troy
         default: self = .unknown
+        }
+    }
+
+    /// Elo's ranges of six digits lie inside those of other brands.
+    private static func isElo(_ prefix: Int) -> Bool {
+        switch prefix {
+        case 401_178, 401_179, 431_274, 438_935, 451_416, 457_393, 457_631, 457_632, 504_175,
+            506_699...506_778, 509_000...509_999, 627_780, 636_297, 636_368, 650_031...650_033,
+            650_035...650_051, 650_405...650_439, 650_485...650_538, 650_541...650_598,
+            650_700...650_718, 650_720...650_727, 650_901...650_978, 651_652...651_679,
+            655_000...655_019, 655_021...655_058:
+            true
+        default: false
         }
     }
 }
@@ -64,6 +89,7 @@ public enum CardBrand: UInt8, Sendable, CaseIterable {
 public struct CardNumber: Sendable, CustomStringConvertible {
     /// Digits as values 0 to 9; wiped when the last copy of the number goes.
     let digits: SensitiveBytes
+    public let brand: CardBrand
 
     /// Reasons to reject a text as a card number.
     public enum Fault: Error, Sendable {
@@ -74,9 +100,13 @@ public struct CardNumber: Sendable, CustomStringConvertible {
     }
 
     /// Reads ASCII digits; blanks and hyphens between them are allowed, as people type them.
+    ///
+    /// - Parameter version: that of the cluster, where the brand is to be stored.
     @_specialize(where Text == String.UTF8View)
     @_specialize(where Text == UnsafeBufferPointer<UInt8>)
-    public init<Text: Sequence<UInt8>>(_ text: Text) throws(Fault) {
+    public init<Text: Sequence<UInt8>>(
+        _ text: Text, in version: ClusterVersion = .eighth
+    ) throws(Fault) {
         let digits = SensitiveBytes(capacity: 20)
         for byte in text {
             switch byte {
@@ -90,9 +120,8 @@ public struct CardNumber: Sendable, CustomStringConvertible {
         guard digits.count >= 12 else { throw .malformed }
         guard digits.read({ CardNumber.passesLuhn($0) }) else { throw .checkDigit }
         self.digits = digits
+        brand = digits.read { CardBrand(numberDigits: $0, in: version) }
     }
-
-    public var brand: CardBrand { digits.read { CardBrand(numberDigits: $0) } }
 
     /// The last four digits, which may be shown.
     public var lastFour: String {

@@ -8,7 +8,7 @@
 //     in printed groups: 4-4-4-4, 4-4-4-4-3, 4-6-5, 4-6-4         card        card      card
 //     16 in a row, or 15 of American Express                      card        –         card
 //     the same with a date of the 2020s at the front              card        –         –
-//     13, 14 or 17 to 19 in a row                                 card        –         –
+//     another length of its brand in a row, or Maestro's          card        –         –
 //
 // Only whole runs of digits count, never a stretch of a longer one. The nearest word decides, and
 // the name of the field where the text has none. `Tests/PaymentsTests/OrderNumberTests.swift`
@@ -104,13 +104,13 @@ private struct CardNumberSearch {
     }
 
     /// The lengths that nearly all cards of a brand have. UnionPay's are in 62; of the other ranges
-    /// that it was given, order numbers make more use than cards.
+    /// that it was given, and of Maestro's, order numbers make more use than cards.
     private static func isUsual(_ digits: [UInt8], of brand: CardBrand) -> Bool {
         switch brand {
-        case .visa, .mastercard, .discover, .jcb: digits.count == 16
+        case .visa, .mastercard, .discover, .jcb, .elo, .mir, .troy: digits.count == 16
         case .unionpay: digits.count == 16 && digits[0] == 6
         case .amex: digits.count == 15
-        case .diners, .unknown: false
+        case .diners, .maestro, .unknown: false
         }
     }
 

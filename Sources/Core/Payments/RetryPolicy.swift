@@ -70,10 +70,10 @@ public enum RetryPolicy {
         }
         guard count(within: period, where: { $0.category == .never }) == 0 else { return false }
         switch brand {
-        case .mastercard:
+        case .mastercard, .maestro:
             return count(within: day) { $0.amount == amount } < mastercardDayCountMax
                 && count(within: period) { $0.amount == amount } < mastercardMonthCountMax
-        case .visa, .amex, .discover, .diners, .jcb, .unionpay, .unknown:
+        case .visa, .amex, .discover, .diners, .jcb, .unionpay, .elo, .mir, .troy, .unknown:
             // The other schemes publish no lower bound: Visa's is kept for all.
             return count(within: period) { _ in true } < visaCountMax
         }

@@ -69,7 +69,8 @@ public struct RoutingSimulation: Sendable {
         func unit() -> Double { Double(random.next() >> 11) / Double(UInt64(1) << 53) }
         let spread = Double(spreadPoints) / 100
         func points(_ count: Int) -> [Double] { (0..<count).map { _ in (2 * unit() - 1) * spread } }
-        let brandCount = CardBrand.allCases.count
+        // Fixed, so that a seed keeps its world when a brand is added.
+        let brandCount = 8
         let acquirers = Self.links.map { _ in
             Acquirer(
                 level: points(1)[0], brands: points(brandCount), countries: points(4),

@@ -103,7 +103,7 @@ struct CardDraft: Sendable {
         let number: CardNumber
         do {
             number = try written.read { (digits) throws(CardNumber.Fault) in
-                try CardNumber(digits)
+                try CardNumber(digits, in: context.clusterVersion)
             }
         } catch {
             switch error {

@@ -1,4 +1,5 @@
 import Payments
+import Primitives
 
 extension Parameters {
     /// A parameter's text; nil when it was not sent. Empty text is refused, as is text of more than
@@ -88,6 +89,17 @@ extension Parameters {
         return address
     }
 
+    /// An address for the payment page, where the payer cannot correct `name@gmail`.
+    mutating func payerEmailAddress(_ name: String) throws(APIError) -> String? {
+        guard let address = try emailAddress(name) else { return nil }
+        guard address.hasDomainEnding else {
+            throw .invalid(
+                "Invalid email address: \(APIError.shown(address)). It needs a whole domain, as in "
+                    + "name@example.com.", code: "email_invalid", param: name)
+        }
+        return address
+    }
+
     /// Up to 50 pairs, sorted by key. Pairs with an empty value are dropped: that is how a key is
     /// unset.
     mutating func metadata(_ name: String = "metadata") throws(APIError) -> Metadata {
@@ -166,5 +178,22 @@ extension APIError {
         invalid(
             "This value must be greater than or equal to 1.", code: "parameter_invalid_integer",
             param: name)
+    }
+}
+
+extension String {
+    /// Whether an e-mail address ends in a domain that mail can reach: `example.com`, and neither
+    /// `example`, `example.c` nor `example..com`.
+    var hasDomainEnding: Bool {
+        guard let sign = lastIndex(of: "@") else { return false }
+        let labels = self[sign...].dropFirst().unicodeScalars
+            .split(separator: ".", omittingEmptySubsequences: false)
+        guard labels.count >= 2, let ending = labels.last, ending.count >= 2 else { return false }
+        return labels.allSatisfy { label in
+            !label.isEmpty
+                && label.allSatisfy {
+                    !$0.isASCII || $0 == "-" || Base62.value(of: UInt8(ascii: $0)) != nil
+                }
+        }
     }
 }

@@ -53,6 +53,10 @@ extension CardBrand {
         case .diners: "Diners Club"
         case .jcb: "JCB"
         case .unionpay: "UnionPay"
+        case .maestro: "Maestro"
+        case .elo: "Elo"
+        case .mir: "Mir"
+        case .troy: "Troy"
         }
     }
 }

@@ -51,6 +51,11 @@ enum PageState {
     }
 }
 
+extension CheckoutView {
+    /// The address that the page does not ask for. The payer has to correct one that is incomplete.
+    var fixedEmail: String? { knownEmail?.hasDomainEnding == true ? knownEmail : nil }
+}
+
 extension CheckoutSession {
     /// `success_url` with the session's id, in ASCII as a header needs it.
     fileprivate var shopAddress: String? {
@@ -82,6 +87,10 @@ extension CardBrand {
         case .diners: "Diners Club"
         case .jcb: "JCB"
         case .unionpay: "UnionPay"
+        case .maestro: "Maestro"
+        case .elo: "Elo"
+        case .mir: "Mir"
+        case .troy: "Troy"
         }
     }
 }
