@@ -134,7 +134,7 @@ extension LinkReply {
     var outcome: String {
         switch self {
         case .answered(let answer, _):
-            answer.responseCode?.isApproved == true ? "approved" : "declined"
+            LinkMessages.isSuccess(answer) ? "approved" : "declined"
         case .unanswered: "unanswered"
         case .notSent: "not_sent"
         }
