@@ -1,15 +1,7 @@
 // Adds to the form of the payment page, which works without it: checks while typing, and sending
 // without leaving the page, so that a mistake or a lost connection costs no entry.
 
-import {
-  brandOf,
-  checkExpiry,
-  digitsOf,
-  formatExpiry,
-  formatNumber,
-  isNumber,
-  longestNumber,
-} from "./card";
+import { brandOf, checkExpiry, digitsOf, formatExpiry, formatNumber, isNumber } from "./card";
 import { watchRhythm } from "./rhythm";
 
 /** The server's answer to a form: the next page, or the reason to stay. */
@@ -97,7 +89,7 @@ function enhance(form: HTMLFormElement): void {
       isGood = length ? digits.length === length : digits.length >= 3;
     }
     if (input === expiry) {
-      const verdict = checkExpiry(digits, new Date());
+      const verdict = checkExpiry(input.value, new Date());
       if (verdict === "past") return input.dataset.past;
       isGood = verdict === "good";
     }
@@ -107,8 +99,8 @@ function enhance(form: HTMLFormElement): void {
   /** Whether more typing cannot make the entry right. */
   function isFull(input: HTMLInputElement): boolean {
     const digits = digitsOf(input.value);
-    if (input === number) return digits.length >= Math.min(16, longestNumber(digits));
-    return input === expiry && digits.length === 4 && !digits.endsWith("20");
+    if (input === number) return digits.length >= (brandOf(digits)?.longest ?? 19);
+    return input === expiry && digits.length === 4 && !/^20|20$/.test(digits);
   }
 
   function typed(input: HTMLInputElement): void {

@@ -7,6 +7,8 @@ enum PageProblem: String, Error, Sendable {
     case declined, funds, retry, authentication, testCard, tooMany
     /// The result is not known: sending the same form again finds it.
     case busy
+    /// The gateway has no acquirer in this mode: no retry and no other card can help.
+    case unavailable
 
     /// The id of the field at fault; nil where it is none.
     var field: String? {
@@ -14,7 +16,7 @@ enum PageProblem: String, Error, Sendable {
         case .email, .number, .expiry, .code, .name: rawValue
         case .expired: "expiry"
         case .testCard: "number"
-        case .declined, .funds, .retry, .authentication, .tooMany, .busy: nil
+        case .declined, .funds, .retry, .authentication, .tooMany, .busy, .unavailable: nil
         }
     }
 
@@ -79,14 +81,16 @@ struct CardEntry {
     ///
     /// - Parameter email: the address that the page has not asked for.
     func card(email: String?, in context: ReadingContext) throws(PageProblem) -> CardDraft {
-        let (address, holder) = (email ?? text("email"), text("name"))
-        guard !address.isEmpty else { throw .email }
+        let (address, holder) = (email ?? TypedText.address(text("email")), text("name"))
+        guard address.hasDomainEnding else { throw .email }
         guard let number = digits("card[number]") else { throw .number }
         defer { number.wipe() }
-        let (month, year) = try expiry()
+        guard let (month, year) = TypedText.expiry(text("expiry")) else { throw .expiry }
         guard let code = digits("card[cvc]") else { throw .code }
         defer { code.wipe() }
-        guard (1...200).contains(holder.unicodeScalars.count) else { throw .name }
+        guard (1...200).contains(holder.unicodeScalars.count),
+            !CardNumber.appears(in: TypedText.withASCIIDigits(holder))
+        else { throw .name }
         do throws(APIError) {
             var parameters = try Parameters([
                 Parameters.Entry(path: ["type"], value: "card"),
@@ -102,55 +106,13 @@ struct CardEntry {
         } catch { throw PageProblem(error) }
     }
 
-    /// Without blanks at its ends.
     private func text(_ name: String) -> String {
-        let value = fields.entries.first { $0.name == name }?.value ?? ""
-        return String(
-            value.drop { $0.isWhitespace }.reversed().drop { $0.isWhitespace }.reversed())
+        TypedText.line(fields.entries.first { $0.name == name }?.value ?? "")
     }
 
-    /// `4/31`, `04 / 2031`, `0431`, and the like.
-    private func expiry() throws(PageProblem) -> (month: Int, year: Int) {
-        var written: [UInt8] = []
-        Self.westernize(Array(text("expiry").utf8)) { written.append($0) }
-        var parts = written.split { !(0x30...0x39).contains($0) }
-        if parts.count == 1, [4, 6].contains(parts[0].count) {
-            parts = [parts[0].prefix(2), parts[0].dropFirst(2)]
-        }
-        let numbers = parts.compactMap { Int(String(decoding: $0, as: UTF8.self)) }
-        guard parts.count == 2, numbers.count == 2, (1...12).contains(numbers[0]),
-            [2, 4].contains(parts[1].count)
-        else { throw .expiry }
-        return (numbers[0], numbers[1])
-    }
-
-    /// A copy of a secret field in ASCII, without blanks; nil where that is empty.
+    /// A copy of the digits of a secret field; nil where it has none.
     private func digits(_ name: String) -> SensitiveBytes? {
-        guard let secret = fields.entries.first(where: { $0.name == name })?.secret else {
-            return nil
-        }
-        let copy = SensitiveBytes(capacity: secret.count)
-        secret.read { bytes in
-            Self.westernize(bytes) { if $0 != 0x20 { copy.append(CollectionOfOne($0)) } }
-        }
-        return copy.isEmpty ? nil : copy
-    }
-
-    /// Passes on UTF-8 with ASCII in the place of the digits that Arabic, Persian and East Asian
-    /// keyboards type.
-    private static func westernize(_ bytes: some Collection<UInt8>, _ emit: (UInt8) -> Void) {
-        let zeros: [(lead: [UInt8], zero: UInt8)] = [
-            ([0xD9], 0xA0), ([0xDB], 0xB0), ([0xEF, 0xBC], 0x90),
-        ]
-        var rest = bytes[...]
-        while let first = rest.first {
-            var (byte, count) = (first, 1)
-            for (lead, zero) in zeros where rest.starts(with: lead) {
-                guard let last = rest.dropFirst(lead.count).first, last &- zero < 10 else { break }
-                (byte, count) = (0x30 + (last - zero), lead.count + 1)
-            }
-            emit(byte)
-            rest = rest.dropFirst(count)
-        }
+        let copy = fields.entries.first { $0.name == name }?.secret.map(TypedText.digits)
+        return copy?.isEmpty == false ? copy : nil
     }
 }

@@ -154,10 +154,13 @@ struct HostedPage {
         func field(_ kind: PageProblem, _ label: String, _ attributes: HTMLText) -> HTMLText {
             self.field(kind, label, attributes, problem)
         }
+        // With `type="email"` browsers reject accents, wide characters and pasted spaces.
         let email: HTMLText = """
-            name="email" type="email" autocomplete="email" dir="ltr" maxlength="512" \
-            value="\(view.knownEmail ?? payer.email ?? query.email ?? "")"\
-            \(view.knownEmail == nil ? "" : " readonly")
+            name="email" inputmode="email" autocomplete="email" autocapitalize="none" \
+            spellcheck="false" dir="ltr" maxlength="512" pattern=".+[@＠].+[.．。].{2,}" \
+            title="\(texts.badEmail)" \
+            value="\(view.fixedEmail ?? payer.email ?? view.knownEmail ?? query.email ?? "")"\
+            \(view.fixedEmail == nil ? "" : " readonly")
             """
         // Chromium keeps fields without `autocomplete="off"` in the tab's history.
         let digits: HTMLText =
@@ -167,7 +170,7 @@ struct HostedPage {
             name="expiry" data-purpose="cc-exp" placeholder="\(texts.expiryHint)" \
             data-past="\(texts.expiredCard)" \(digits)
             """
-        let code: HTMLText = #"name="card[cvc]" data-purpose="cc-csc" maxlength="4" \#(digits)"#
+        let code: HTMLText = #"name="card[cvc]" data-purpose="cc-csc" \#(digits)"#
         let holder: HTMLText = """
             name="name" autocomplete="cc-name" maxlength="200" spellcheck="false" \
             value="\(payer.name ?? "")"

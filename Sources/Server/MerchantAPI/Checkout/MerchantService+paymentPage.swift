@@ -162,7 +162,7 @@ extension MerchantService {
             isLive: owner.isLive, merchantName: view.merchantName,
             now: gateway.agreedTime ?? loop.wallTime, clusterVersion: gateway.clusterVersion,
             random: random)
-        let card = try entry.card(email: view.knownEmail, in: context)
+        let card = try entry.card(email: view.fixedEmail, in: context)
         entry.wipe()
         guard
             callerLimits.exceededDeclines(of: caller, from: request.remoteAddress, at: loop.now)
@@ -196,6 +196,7 @@ extension MerchantService {
         case .outcome(.refused(.object(.checkout), _), _),
             .outcome(.refused(.unexpectedStatus, _), _):
             break
+        case .outcome(.refused(.noLinkAvailable, _), _): throw .unavailable
         case .outcome(.refused, _): throw .declined
         case .outcome(let outcome, _):
             switch outcome.progress {

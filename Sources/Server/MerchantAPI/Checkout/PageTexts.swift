@@ -7,7 +7,7 @@ struct PageTexts: Sendable {
     let pay, book, donate, save: String
     let privacy, consent: String
     let badEmail, badNumber, badExpiry, expiredCard, badCode, badName: String
-    let declined, funds, retry, authentication, testCard, tooMany, busy: String
+    let declined, funds, retry, authentication, testCard, tooMany, busy, unavailable: String
     let waiting, reloads, confirm, bankAsks, proceed, otherCard: String
     let paid, saved, thanks, ended, missing, askShop: String
     var isRightToLeft = false
@@ -33,6 +33,7 @@ struct PageTexts: Sendable {
         case .testCard: testCard
         case .tooMany: tooMany
         case .busy: busy
+        case .unavailable: unavailable
         }
     }
 
@@ -68,6 +69,7 @@ struct PageTexts: Sendable {
         testCard: "In test mode, only supported test cards work.",
         tooMany: "There were too many attempts. Please contact the shop.",
         busy: "We have no answer yet. Please try again: you will not be charged twice.",
+        unavailable: "This shop cannot take cards at the moment. Please contact it.",
         waiting: "One moment…",
         reloads: "This page updates by itself.",
         confirm: "Confirm with your bank",

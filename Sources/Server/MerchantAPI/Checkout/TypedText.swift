@@ -1,0 +1,86 @@
+package import Primitives
+
+/// Reads what people type, paste and autofill. `Sources/Web/checkout/card.ts` reads alike.
+package enum TypedText {
+    /// The digits of a secret field in ASCII, without spaces and signs. A letter becomes `?`, which
+    /// no number has.
+    package static func digits(of secret: SensitiveBytes) -> SensitiveBytes {
+        let copy = SensitiveBytes(capacity: secret.count)
+        secret.read { bytes in
+            _ = transcode(
+                bytes.makeIterator(), from: UTF8.self, to: UTF32.self, stoppingOnError: false
+            ) { value in
+                guard let scalar = Unicode.Scalar(value) else { return }
+                if let digit = scalar.asciiDigit {
+                    copy.append(CollectionOfOne(digit))
+                } else if scalar.properties.isAlphabetic {
+                    copy.append(CollectionOfOne(UInt8(ascii: "?")))
+                }
+            }
+        }
+        return copy
+    }
+
+    /// `4/31`, `04 / 2031`, `0431`, `2031-04`, `2031-04-30`, `2031年4月`, and the like.
+    package static func expiry(_ text: String) -> (month: Int, year: Int)? {
+        var parts = text.unicodeScalars.filter { !$0.isInvisible }.map { $0.asciiDigit ?? 0 }
+            .split(separator: 0).map { String(decoding: $0, as: UTF8.self)[...] }
+        guard let first = parts.first else { return nil }
+        // No month begins with 20, and February of the years 00 to 09 is over.
+        let isYearFirst = first.hasPrefix("20") && first.count >= 4
+        if parts.count == 1 {
+            let hasShortMonth =
+                first.count == 5 || first.count == 3 && Int(first.prefix(2)) ?? 0 > 12
+            let cut = isYearFirst ? 4 : hasShortMonth ? 1 : 2
+            parts = [first.prefix(cut), first.dropFirst(cut)]
+        }
+        if isYearFirst, parts.count <= 3 { parts = [parts[1], parts[0]] }
+        guard parts.count == 2, parts[0].count <= 2, let month = Int(parts[0]),
+            (1...12).contains(month), let year = Int(parts[1]),
+            parts[1].count == 2 || parts[1].count == 4 && parts[1].hasPrefix("20")
+        else { return nil }
+        return (month, year)
+    }
+
+    /// An e-mail address without the spaces, `mailto:` or `Name <…>` around it, and with ASCII for
+    /// the wide characters of East Asian keyboards.
+    package static func address(_ text: String) -> String {
+        let scalars = text.unicodeScalars.filter { !$0.isInvisible }.map {
+            $0 == "。" ? "." : $0.narrow
+        }
+        var address = line(String(String.UnicodeScalarView(scalars)))[...]
+        if address.last == ">", let start = address.lastIndex(of: "<") {
+            address = address[start...].dropFirst().dropLast()
+        }
+        if address.prefix(7).lowercased() == "mailto:" { address = address.dropFirst(7) }
+        return String(address)
+    }
+
+    /// The words of a text, with one plain space between them.
+    package static func line(_ text: String) -> String {
+        text.unicodeScalars.split { $0.properties.isWhitespace }
+            .filter { !$0.allSatisfy(\.isInvisible) }.map { String($0) }.joined(separator: " ")
+    }
+
+    /// The text with ASCII for the digits of every script.
+    static func withASCIIDigits(_ text: String) -> String {
+        let scalars = text.unicodeScalars.map { $0.asciiDigit.map { Unicode.Scalar($0) } ?? $0 }
+        return String(String.UnicodeScalarView(scalars))
+    }
+}
+
+extension Unicode.Scalar {
+    /// Nil for anything but a decimal digit of some script.
+    var asciiDigit: UInt8? {
+        guard properties.generalCategory == .decimalNumber else { return nil }
+        return properties.numericValue.map { UInt8(ascii: "0") + UInt8($0) }
+    }
+
+    /// The character of ASCII for its fullwidth form; any other as it is.
+    var narrow: Unicode.Scalar {
+        (0xFF01...0xFF5E).contains(value) ? Unicode.Scalar(UInt8(value - 0xFEE0)) : self
+    }
+
+    /// Marks of direction, spaces without width and the like, which come along with copied text.
+    fileprivate var isInvisible: Bool { properties.generalCategory == .format }
+}
