@@ -3,11 +3,12 @@
 import html
 import re
 from concurrent.futures import ThreadPoolExecutor
+from typing import Any
 from urllib.parse import urlsplit
 
 import pytest
 import stripe
-from playwright.sync_api import expect
+from playwright.sync_api import Browser, expect
 from support import cards, checkout
 from support.amounts import next_amount
 from support.balancer import Balancer
@@ -26,7 +27,7 @@ from support.checkout import (
 from support.cluster import Cluster
 from support.console import Person, console_origin
 from support.console_pages import Tab
-from support.demo import address
+from support.demo import Demo, address, run
 from support.money import operate
 from support.site import must
 from support.waiting import eventually
@@ -87,15 +88,19 @@ def test_the_form_helps_while_typing(browser, v1):
         number.fill(cards.AMEX)
         expect(number).to_have_value("3782 822463 10005")
         number.fill("")
+        # Visa's numbers may go on to 19 digits, and Mastercard's end at 16.
         number.press_sequentially("4242424242424241")
+        expect(page.locator("#number-error")).to_have_text("")
+        number.fill("5555555555554443")
         expect(page.locator("#number-error")).to_have_text("Check the card number.")
         for key in ("Home", "ArrowRight", "9", "8"):
             number.press(key)
-        assert number.input_value().startswith("4982 4242")
-        for typed, shown in (("434", "04 / 34"), ("1/34", "01 / 34"), ("١٢٢٠٣٤", "12 / 34")):
+        assert number.input_value().startswith("5985 5555")
+        dates = {"434": "04", "1/34": "01", "١٢٢٠٣٤": "12", "234": "02", "2034-03": "03"}
+        for typed, month in dates.items():
             expiry.fill("")
             expiry.press_sequentially(typed)
-            expect(expiry).to_have_value(shown)
+            expect(expiry).to_have_value(f"{month} / 34")
         expiry.fill("01/21")
         expect(page.locator("#expiry-error")).to_contain_text("expired")
         page.click("#pay")
@@ -113,6 +118,82 @@ def test_the_form_helps_while_typing(browser, v1):
         expect(page.locator("h1")).to_have_text("Payment received")
         inspect(page, "checkout-paid")
     assert status(v1, session) == "complete"
+
+
+@pytest.mark.parametrize("has_script", [True, False])
+def test_the_form_reads_what_is_pasted(browser: Browser, v1: Any, has_script: bool) -> None:
+    # The payer has to complete this address.
+    session = order(v1, customer=v1.customers.create({"email": "zoe@example"}).id)
+    entries = {
+        "#email": "\u00a0zoë\uff20example.com\u200b",
+        "#number": "\u202a४२४२\u00a0৪২৪২\u202f๔๒๔๒\u20134242",
+        "#expiry": "2039-03",
+        "#code": " \U0001d7d9\U0001d7da\U0001d7db ",
+        "#name": "Zoë\u00a0Adams ",
+    }
+    with visitor(browser, java_script_enabled=has_script) as page:
+        page.goto(session.url)
+        for field, text in entries.items():
+            page.fill(field, text)
+        page.click("#pay")
+        expect(page.locator("h1")).to_have_text("Payment received")
+    paid = v1.checkout.sessions.retrieve(session.id, {"expand": ["payment_intent.payment_method"]})
+    card, payer = (paid.payment_intent.payment_method[it] for it in ("card", "billing_details"))
+    assert (card.last4, card.exp_month, card.exp_year) == ("4242", 3, 2039)
+    assert (payer.email, payer.name) == ("zoë@example.com", "Zoë Adams")
+
+
+def with_check_digit(prefix: str, length: int) -> str:
+    body = prefix.ljust(length - 1, "7")
+    total = sum(sum(divmod(int(it) * (2 - place % 2), 10)) for place, it in enumerate(body[::-1]))
+    return f"{body}{-total % 10}"
+
+
+def test_the_script_takes_the_brands_and_lengths_of_the_api(
+    browser: Browser, own_demo: Demo, v1: Any
+) -> None:
+    key = operate(own_demo, "keys", "create", v1.accounts.retrieve_current().id, "--live")
+    live = stripe.StripeClient(key["secret_key"], base_addresses={"api": own_demo.base}).v1
+    kinds = [
+        *(("visa", "41", 13), ("visa", "41", 18), ("jcb", "3530", 17), ("unionpay", "62", 14)),
+        *(("maestro", "50", 12), ("maestro", "6759", 19), ("mir", "2204", 16)),
+        *(("elo", "636368", 16), ("elo", "401178", 16), ("troy", "9792", 16)),
+    ]
+    with visitor(browser) as page:
+        page.goto(order(v1).url)
+        for brand, prefix, length in kinds:
+            number = with_check_digit(prefix, length)
+            card = {"number": number, "exp_month": 12, "exp_year": 2039}
+            assert live.payment_methods.create({"type": "card", "card": card}).card.brand == brand
+            page.fill("#number", number)
+            page.locator("#number").blur()
+            assert page.input_value("#number").replace(" ", "") == number
+            shown = page.inner_text("#brand").lower(), page.inner_text("#number-error")
+            assert shown == (brand, "")
+
+
+def test_a_blocked_card_is_declined_and_not_asked_for_again(v1: Any) -> None:
+    assert send_form(order(v1).url, "4100000000000019").endswith("problem=declined")
+    assert send_form(order(v1).url, "4000000000000119").endswith("problem=retry")
+
+
+@pytest.mark.parametrize("email", ["ada@gmail", "ada@gmail.", "ada@gmail..com", "ada@gmail,com.br"])
+def test_an_address_needs_a_whole_domain(v1: Any, email: str) -> None:
+    assert send_form(order(v1).url, email=email).endswith("problem=email")
+    with pytest.raises(stripe.InvalidRequestError, match="whole domain"):
+        order(v1, customer_email=email)
+
+
+def test_a_statement_has_the_name_in_latin_letters(own_demo: Demo) -> None:
+    refused = run("merchants", "create", "--name", "茶舗", "--dir", own_demo.folder)
+    assert refused.returncode != 0 and "Latin letters" in refused.stderr
+    v1 = merchant(own_demo, "茶舗 Müller")
+    send_form(order(v1).url)
+    assert [it.calculated_statement_descriptor for it in v1.charges.list()] == ["Muller"]
+    account = v1.accounts.retrieve_current()
+    assert account.settings.payments.statement_descriptor == "Muller"
+    shown = run("merchants", "show", account.id, "--dir", own_demo.folder)
+    assert "Card statements show: Muller" in shown.stdout
 
 
 @pytest.mark.parametrize("has_script", [True, False])

@@ -1,3 +1,4 @@
+import MerchantAPI
 package import Node
 import Payments
 import Primitives
@@ -67,6 +68,7 @@ package struct MerchantChange: Sendable {
     package func perform(on node: Node) async -> Result {
         switch action {
         case .create(let jurisdiction, let change):
+            if let refusal = change.refusal { return refusal }
             let chosen = await node.newMerchant(in: jurisdiction)
             guard let id = merchant ?? chosen else {
                 return (404, "no shard is in \(jurisdiction ?? "")\n", nil)
@@ -75,6 +77,7 @@ package struct MerchantChange: Sendable {
             let reply = await node.change(.create(change.applied(to: usual), keys: []), of: id)
             return await Self.answer(reply, nil, node)
         case .update(let change):
+            if let refusal = change.refusal { return refusal }
             guard let merchant else { return (400, "which merchant?\n", nil) }
             guard case .success(let found) = await node.account(merchant) else {
                 return Self.unavailable
@@ -183,6 +186,15 @@ private struct SettingsChange: Sendable {
                 self[keyPath: place] = .everywhere(number)
             }
         }
+    }
+
+    /// Nil unless statements can show nothing of the new name.
+    var refusal: MerchantChange.Result? {
+        guard let name, StatementText.make(name: name) == nil else { return nil }
+        let text =
+            "card statements show only Latin letters, and nothing of this name: add a name in them "
+            + "after a space, as in \"\(name) Corner Shop\"\n"
+        return (400, text, nil)
     }
 
     func applied(to old: AccountSettings) -> AccountSettings {

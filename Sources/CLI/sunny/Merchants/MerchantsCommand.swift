@@ -1,5 +1,6 @@
 import AdminPages
 import ArgumentParser
+import MerchantAPI
 import Settings
 
 struct MerchantsCommand: ParsableCommand {
@@ -90,7 +91,7 @@ struct MerchantsCreateCommand: ParsableCommand {
             mode.
             """)
 
-    @Option(help: "The name, as it stands on statements.")
+    @Option(help: "The name. Statements show its words in Latin letters, without accents.")
     var name: String
 
     @Option(help: "Where its cards stay. [default: any jurisdiction]")
@@ -115,7 +116,7 @@ struct MerchantsCreateCommand: ParsableCommand {
         output.tell(
             Report(merchant: merchant, secretKey: key.text),
             """
-            \(name) is the merchant \(merchant.id).
+            \(name) is the merchant \(merchant.id).\(MerchantText.statementNote(name))
 
             Secret key for test mode, shown this once: \(key.text)
             """)
@@ -173,7 +174,7 @@ struct MerchantsUpdateCommand: ParsableCommand {
     @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
-    @Option(help: "The name, as it stands on statements.")
+    @Option(help: "The name. Statements show its words in Latin letters, without accents.")
     var name: String?
 
     @OptionGroup var settings: MerchantSettingsOptions
@@ -214,7 +215,7 @@ enum MerchantText {
                 key.access.joined(separator: " "), key.created, validity(key))
         }
         return """
-            \(merchant.id)  \(merchant.name)
+            \(merchant.id)  \(merchant.name)\(statementNote(merchant.name))
             fee \(fee(merchant)), for a dispute \(merchant.disputeMinorUnits)
             balance limit: test \(merchant.testBalanceLimit), live \(merchant.liveBalanceLimit)
             declines an hour: of a card \(text(merchant.cardDeclines)), of an address \
@@ -222,6 +223,15 @@ enum MerchantText {
 
             \(table.text)
             """
+    }
+
+    /// A further line, where statements do not show the name as it is.
+    static func statementNote(_ name: String) -> String {
+        guard let shown = StatementText.make(name: name) else {
+            return "\nCard statements show no name: give one in Latin letters with "
+                + "sunny merchants update --name."
+        }
+        return shown == name ? "" : "\nCard statements show: \(shown)"
     }
 
     private static func text(_ limit: Int?) -> String { limit.map { "\($0)" } ?? "usual" }
