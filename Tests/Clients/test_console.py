@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
+from urllib.parse import unquote, urlsplit
 
 import pytest
 import requests
@@ -133,6 +134,7 @@ def test_a_passkey_works_for_this_site_and_this_person_alone(cluster, shop):
         key.get(visitor, ada, origin="https://localhost.example"),
         key.get(visitor, ada, origin="https://notlocalhost"),
         key.get(visitor, ada, topOrigin="https://shop.example"),
+        key.get(visitor, ada, crossOrigin=True),
         key.get(visitor, ada, domain="shop.example"),
         key.get(visitor, ada, type="webauthn.create"),
         key.get(visitor, ada, flags=1),
@@ -144,6 +146,22 @@ def test_a_passkey_works_for_this_site_and_this_person_alone(cluster, shop):
     visitor.must("POST", "/sign_in", key.get(visitor, ada))
     assert "need this passkey" in visitor.send("DELETE", f"/me/passkeys/{key.id}").error["message"]
     Visitor(cluster).must("POST", "/sign_in", ada.credentials(code=ada.recovery_codes[0]))
+
+
+def test_a_passkey_without_a_user_handle_confirms_its_own_session(
+    cluster: Cluster, shop: Merchant, owner: Person
+) -> None:
+    key = Authenticator()
+    ada = Person(cluster, invite(cluster, shop.id), key)
+    for visitor, status in ((Visitor(cluster), 401), (owner, 401), (ada, 200)):
+        form = key.get(visitor, ada) | {"passkey[user]": ""}
+        assert visitor.post("/sign_in", form).status == status
+
+
+def test_an_authenticator_app_is_told_the_account(cluster: Cluster, shop: Merchant) -> None:
+    token = invite(cluster, shop.id, "owner", "maya@example.com").split("#")[1]
+    uri = Visitor(cluster).must("POST", "/invitation", {"token": token})["totp_uri"]
+    assert unquote(urlsplit(uri).path) == f"/Sunny:maya@example.com ({shop.id})"
 
 
 def test_an_invitation_works_once_and_a_newer_one_replaces_it(cluster, shop):
@@ -217,6 +235,7 @@ def needed(route: str) -> set[str]:
         "/v1/payment_intents/:id/capture",
         "/v1/payment_intents/:id/cancel",
         "/v1/charges/:id/capture",
+        "/v1/charges/:id/refunds",
         "/v1/payment_methods/:id/detach",
     )
     return builders | {"support"} if is_support else builders

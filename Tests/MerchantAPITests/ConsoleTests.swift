@@ -23,6 +23,27 @@ struct ConsoleTests {
         #expect(steps == [step, step, step, nil])
     }
 
+    @Test("client data is JSON, with its escapes, spaces and nested members")
+    func clientData() throws {
+        let text = #"""
+            { "more": {"origin": "inner", "list": [-1.5e+3, 0, null, [], {}]},
+              "or\u0069gin" : "https:\/\/a.example", "text": "é\ud83d\ude00\"\\\n", "is": false }
+            """#
+        let object = try #require(JSONObject(Array(text.utf8)))
+        #expect(object.text("origin") == "https://a.example")
+        #expect(object.text("text") == "é😀\"\\\n")
+        #expect(object["is"] == .bool(false) && object["more"] == .other && object["list"] == nil)
+        for count in 0..<text.utf8.count {
+            #expect(JSONObject(Array(text.utf8.prefix(count))) == nil)
+        }
+        let wrong = [
+            "[]", "{} {}", #"{"a":1,"a":2}"#, #"{"a":1,}"#, #"{"a":01}"#, #"{"a":1.}"#,
+            #"{"a":"\x"}"#, #"{"a":"\u+123"}"#, "{\"a\":\"\n\"}",
+            #"{"a":"# + String(repeating: "[", count: 3000),
+        ]
+        for text in wrong { #expect(JSONObject(Array(text.utf8)) == nil, "\(text.prefix(20))") }
+    }
+
     @Test("base64url has the vectors of RFC 4648, and refuses other characters")
     func base64URL() {
         for (plain, text) in [("", ""), ("f", "Zg"), ("fo", "Zm8"), ("foobar", "Zm9vYmFy")] {

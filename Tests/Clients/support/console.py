@@ -102,10 +102,9 @@ class Authenticator:
         challenge = visitor.must("POST", "/challenges")["challenge"]
         fields = {"type": kind, "challenge": challenge, "origin": console_origin(visitor.demo)}
         data = hashlib.sha256(domain.encode()).digest() + bytes([flags])
-        return (
-            json.dumps(fields | client, separators=(",", ":")).encode(),
-            data + self.counter.to_bytes(4, "big"),
-        )
+        # With escaped slashes, as Chrome on Android has sent them.
+        text = json.dumps(fields | client).replace("/", "\\/")
+        return text.encode(), data + self.counter.to_bytes(4, "big")
 
     def _form(self, **parts: bytes) -> dict[str, str]:
         form = {f"passkey[{name}]": base64url(value) for name, value in parts.items()}

@@ -255,6 +255,6 @@ extension JSONWriter {
 
     mutating func totp(_ secret: String, of user: TeamMember) {
         member("totp_secret", secret)
-        member("totp_uri", TOTP.uri(secret: secret, email: user.email))
+        member("totp_uri", TOTP.uri(secret: secret, email: user.email, merchant: user.merchant))
     }
 }

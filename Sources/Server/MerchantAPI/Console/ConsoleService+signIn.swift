@@ -97,16 +97,30 @@ extension ConsoleService {
         _ call: inout ConsoleCall
     ) async throws(APIError) -> (TeamMember, SignInProof) {
         let signature = try call.parameters.binary("passkey[signature]")
-        let names = String(decoding: try call.parameters.binary("passkey[user]"), as: UTF8.self)
-            .split(separator: "/")
+        let holder = try Self.passkeyHolder(&call)
         guard let (response, challenge) = try await passkeyResponse("webauthn.get", &call),
-            names.count == 2, let merchant = MerchantID(names[0]), let id = TeamMemberID(names[1]),
+            let (merchant, id) = holder,
             let member = try await member(.member(id), of: merchant, call),
             let passkey = member.access?.passkeys.first(where: { $0.id == response.id }),
             passkey.hasSigned(response, signature)
         else { throw .wrongSignIn }
         try call.parameters.finish()
         return (member, .passkey(id: passkey.id, challenge: challenge, counter: response.counter))
+    }
+
+    /// The member whom the user handle names. An authenticator that was given a list of passkeys
+    /// may omit it: the cookie then names the member, and the signature is the proof either way.
+    private static func passkeyHolder(
+        _ call: inout ConsoleCall
+    ) throws(APIError) -> (MerchantID, TeamMemberID)? {
+        guard let handle = try call.parameters.clearableText("passkey[user]") else {
+            return SessionCookie(call).map { ($0.merchant, $0.member) }
+        }
+        let names = String(decoding: Base64URL.bytes(handle) ?? [], as: UTF8.self)
+            .split(separator: "/")
+        guard names.count == 2, let merchant = MerchantID(names[0]), let id = TeamMemberID(names[1])
+        else { return nil }
+        return (merchant, id)
     }
 
     private func provePassword(

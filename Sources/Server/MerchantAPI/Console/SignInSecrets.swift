@@ -80,10 +80,11 @@ package enum TOTP {
         }
     }
 
-    /// The address that an authenticator app reads from a QR code.
-    static func uri(secret: String, email: String) -> String {
-        let label = email.utf8.map { byte in
-            Base62.value(of: byte) != nil || ".-@".utf8.contains(byte)
+    /// The address that an authenticator app reads from a QR code. Its label has the account, as
+    /// some apps overwrite an entry of the same label.
+    static func uri(secret: String, email: String, merchant: MerchantID) -> String {
+        let label = "\(email) (\(merchant))".utf8.map { byte in
+            Base62.value(of: byte) != nil || ".-@_".utf8.contains(byte)
                 ? String(UnicodeScalar(byte))
                 : "%" + String(Int(byte) + 256, radix: 16, uppercase: true).dropFirst()
         }

@@ -21,27 +21,19 @@ struct PasskeyResponse {
         id = try parameters.required("passkey[id]")
         let client = try parameters.binary("passkey[client_data]")
         let data = try parameters.binary("passkey[authenticator_data]")
-        let json = String(decoding: client, as: UTF8.self)
         let presentAndVerified: UInt8 = 0b101
         // An id has up to 1,023 bytes.
         guard id.utf8.count <= 1364, Base64URL.bytes(id) != nil,
-            Self.member("type", of: json) == type, Self.member("topOrigin", of: json) == nil,
-            Self.member("origin", of: json).map({ Self.isOrigin($0, of: domain) }) == true,
-            let challenge = Self.member("challenge", of: json).flatMap(Base64URL.bytes),
+            let json = JSONObject(client), json.text("type") == type, json["topOrigin"] == nil,
+            json["crossOrigin"] != .bool(true),
+            json.text("origin").map({ Self.isOrigin($0, of: domain) }) == true,
+            let challenge = json.text("challenge").flatMap(Base64URL.bytes),
             data.count >= 37, data.starts(with: sha256Digest(of: Array(domain.utf8))),
             data[32] & presentAndVerified == presentAndVerified
         else { return nil }
         self.challenge = challenge
         counter = data[33..<37].reduce(0) { $0 << 8 | Int64($1) }
         signed = data + sha256Digest(of: client)
-    }
-
-    /// A text of the client data. Its serialization (section 5.8.1.1) has no blanks, and these
-    /// values need no escapes.
-    private static func member(_ name: String, of json: String) -> String? {
-        let parts = json.split(separator: "\"", omittingEmptySubsequences: false)
-        let place = parts.indices.dropLast(2).first { parts[$0] == name && parts[$0 + 1] == ":" }
-        return place.map { String(parts[$0 + 2]) }
     }
 
     /// The domain or one below it, on any port; only localhost may lack TLS.

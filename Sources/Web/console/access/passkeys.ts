@@ -48,6 +48,10 @@ interface Holder {
   member: { id: string; email: string; passkeys?: { id: string }[] };
 }
 
+function userHandle({ account, member }: Holder): Uint8Array {
+  return new TextEncoder().encode(`${account.id}/${member.id}`);
+}
+
 /** Makes a passkey, and returns the parameters that register it. */
 export async function createPasskey(domain: string, holder: Holder, name: string): Promise<Values> {
   const { account, member } = holder;
@@ -55,7 +59,7 @@ export async function createPasskey(domain: string, holder: Holder, name: string
     challenge: await challenge(),
     rp: { id: domain, name: "Sunny" },
     user: {
-      id: new TextEncoder().encode(`${account.id}/${member.id}`),
+      id: userHandle(holder),
       name: member.email,
       displayName: `${member.email} (${account.name})`,
     },
@@ -80,7 +84,8 @@ export async function createPasskey(domain: string, holder: Holder, name: string
 }
 
 /** Has a passkey sign a challenge, and returns the parameters that sign in. */
-export async function provePasskey(domain: string, among?: { id: string }[]): Promise<Values> {
+export async function provePasskey(domain: string, known?: Holder): Promise<Values> {
+  const among = known?.member.passkeys;
   const publicKey: PublicKeyCredentialRequestOptions = {
     challenge: await challenge(),
     rpId: domain,
@@ -94,6 +99,7 @@ export async function provePasskey(domain: string, among?: { id: string }[]): Pr
     "passkey[client_data]": toText(response.clientDataJSON),
     "passkey[authenticator_data]": toText(response.authenticatorData),
     "passkey[signature]": toText(response.signature),
-    "passkey[user]": toText(response.userHandle),
+    // With `allowCredentials` an authenticator may omit it, and the cookie may be gone by now.
+    "passkey[user]": toText(response.userHandle) || (known && toText(userHandle(known))),
   };
 }
