@@ -280,6 +280,35 @@ def test_a_refund_sent_twice_acts_once_in_the_units_of_its_currency(
     assert [refund.amount for refund in shop.v1.refunds.list()] == [refunded]
 
 
+@pytest.mark.parametrize(
+    ("locale", "currency", "doubtful", "question"),
+    [
+        ("en-US", "kwd", "1,000", "Does 1,000 mean 1 or 1000?"),
+        ("de-DE", "kwd", "1.250", "Does 1.250 mean 1,25 or 1250?"),
+        ("fr-FR", "usd", "1,000", "Does 1,000 mean 1 or 1000?"),
+        ("ar-EG", "usd", "€5", "Write an amount above zero"),
+    ],
+)
+def test_an_amount_is_read_as_it_is_printed_or_asked_about(
+    browser: Browser, shop: Merchant, locale: str, currency: str, doubtful: str, question: str
+) -> None:
+    payment, field = shop.pay(1_234_560, currency=currency), f"Amount in {currency.upper()}"
+    with visitor(browser, viewport=DESK, locale=locale) as page:
+        tab = Tab(page, shop.demo)
+        tab.adopt(join(shop.demo, shop.id))
+        tab.open(f"payments/{payment.id}")
+        printed = tab.heading.inner_text()
+        tab.begin("Refund", {field: doubtful})
+        tab.send()
+        expect(tab.dialog.get_by_role("alert")).to_contain_text(question)
+        tab.fill({field: printed}, tab.dialog)
+        tab.send()
+        expect(tab.dialog).to_have_count(0)
+        tab.search(printed)
+        expect(tab.main.locator(".row-link")).to_have_text([printed])
+    assert [refund.amount for refund in shop.v1.refunds.list()] == [payment.amount]
+
+
 def test_a_search_understands_what_people_type(stocked, open_tab):
     shop, objects = stocked
     tab = open_tab(shop, "viewer")
@@ -288,6 +317,7 @@ def test_a_search_understands_what_people_type(stocked, open_tab):
         "128.50": ["$128.50"],
         "4444": ["$42.00"],
         "5400": ["¥5,400"],
+        "¥5,400": ["¥5,400"],
         "12.34 kwd": ["KWD 12.340"],
         "ADA@example.com": ["$128.50"],
         "order:1042": ["$128.50"],
@@ -532,4 +562,4 @@ def test_the_first_view_is_small_and_asks_no_third_party(stocked, open_tab):
     assert all(name.startswith(tab.base) and size > 0 for name, size in sizes), sizes
     total = sum(size for _, size in sizes)
     print(f"first view: {total} bytes")
-    assert total < 200_000
+    assert 0 < total < 200_000

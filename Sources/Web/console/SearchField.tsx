@@ -1,5 +1,5 @@
 import { FormEvent, useEffect, useState } from "react";
-import { navigate, useParameter } from "../design";
+import { navigate, passesLuhn, useParameter, withAsciiDigits } from "../design";
 import { addressOf, at } from "./addresses";
 import { announce } from "./parts/Toast";
 
@@ -48,10 +48,6 @@ export function SearchField({ of }: { of: keyof typeof EXAMPLES }): JSX.Element 
 
 /** A search goes into the address and the browser's history, where no card number may be. */
 function hasCardNumber(text: string): boolean {
-  const runs = text.replace(/(\d)[ -](?=\d)/g, "$1").match(/\b[2-6]\d{12,18}\b/g) ?? [];
-  const luhnSum = (digits: string): number => [...digits].reverse().reduce((sum, digit, place) => {
-    const value = Number(digit) * (place % 2 + 1);
-    return sum + (value > 9 ? value - 9 : value);
-  }, 0);
-  return runs.some((digits) => luhnSum(digits) % 10 === 0);
+  const joined = withAsciiDigits(text).replace(/(\d)[\s\p{Pd}](?=\d)/gu, "$1");
+  return joined.match(/\b([2-6]\d{12,18}|9792\d{12})\b/g)?.some(passesLuhn) ?? false;
 }

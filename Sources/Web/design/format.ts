@@ -32,20 +32,6 @@ export function formatAmount(minor: number, currency: string, compact = false): 
   return format.format(minor / 10 ** decimals);
 }
 
-/** An amount as it stands in a field: "10.99". */
-export function amountText(minor: number, currency: string): string {
-  const decimals = decimalsOf(currency);
-  return (minor / 10 ** decimals).toFixed(decimals);
-}
-
-/** The minor units of "10.99" or "10,99"; null for anything else, such as grouped digits. */
-export function parseAmount(text: string, currency: string): number | null {
-  const [, whole, fraction = ""] = /^(\d{1,12})(?:[.,](\d+))?$/.exec(text.trim()) ?? [];
-  const decimals = decimalsOf(currency);
-  if (whole === undefined || fraction.length > decimals) return null;
-  return Number(whole + fraction.padEnd(decimals, "0"));
-}
-
 const plain = new Intl.NumberFormat(undefined, { maximumFractionDigits: 1 });
 const short = new Intl.NumberFormat(undefined, { notation: "compact", maximumFractionDigits: 1 });
 const percent = new Intl.NumberFormat(undefined, { style: "percent", maximumFractionDigits: 1 });

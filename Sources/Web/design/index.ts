@@ -1,8 +1,10 @@
 // The design system: docs/design-system.md. Its styles are in base.css.
+export * from "./amountEntry";
 export * from "./Badge";
 export * from "./Button";
 export * from "./Chart";
 export * from "./Dialog";
+export * from "./digits";
 export * from "./Facts";
 export * from "./Field";
 export * from "./format";

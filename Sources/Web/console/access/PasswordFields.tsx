@@ -66,6 +66,6 @@ export function passwordValues(entries: Entries): Values {
   return {
     password: entries.exact("password"),
     totp_secret: entries.text("totp_secret"),
-    code: entries.text("code").replace(/\s/g, ""),
+    code: entries.code(),
   };
 }

@@ -25,7 +25,7 @@ export function SignInForm({ known, onDone }: SignInFormProps): JSX.Element | nu
     account: known?.account.id ?? entries.text("account"),
     email: known?.member.email ?? entries.text("email"),
     password: entries.exact("password") || undefined,
-    code: entries.text("code").replace(/\s/g, ""),
+    code: entries.code(),
   }));
 
   return (
@@ -35,7 +35,7 @@ export function SignInForm({ known, onDone }: SignInFormProps): JSX.Element | nu
           <Button
             kind="primary"
             busy={task.isBusy}
-            onClick={() => signIn(() => provePasskey(domain, known?.member.passkeys))}
+            onClick={() => signIn(() => provePasskey(domain, known))}
           >
             Sign in with a passkey
           </Button>

@@ -1,5 +1,5 @@
 import { FormEvent, useRef, useState } from "react";
-import { asError, amountText, parseAmount } from "../../design";
+import { amountsOf, amountText, asError, withAsciiDigits } from "../../design";
 
 /** The fields of a form, by name. */
 export class Entries {
@@ -29,9 +29,20 @@ export class Entries {
     return value instanceof File && value.name ? value : undefined;
   }
 
+  /** The field `code`, of an authenticator app or for recovery. */
+  code(): string {
+    return withAsciiDigits(this.text("code")).replace(/\s/g, "");
+  }
+
   /** The field `amount` in minor units. */
   amount(currency: string): number {
-    const amount = parseAmount(this.text("amount"), currency);
+    const text = this.text("amount");
+    const [amount, other] = amountsOf(text, currency);
+    if (amount && other) {
+      const [small, large] = [amount, other].map((minor) =>
+        amountText(minor, currency).replace(/[.,]0+$|([.,]\d\d)0$/, "$1"));
+      throw new Error(`Does ${text} mean ${small} or ${large}? Write one of these.`);
+    }
     if (amount) return amount;
     throw new Error(`Write an amount above zero, such as ${amountText(1250, currency)}.`);
   }

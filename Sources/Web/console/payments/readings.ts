@@ -1,6 +1,6 @@
 // Turns what people type into the API's query language (docs/api.md#searches). A text can mean
 // several things, as 4242 is the end of a card and an amount: each is a reading.
-import { parseAmount } from "../../design";
+import { amountsOf, amountText, withAsciiDigits } from "../../design";
 
 export interface Reading {
   label: string;
@@ -42,7 +42,7 @@ const WORDS = new Map<string, Meaning>([
   ["incomplete", { label: "incomplete", payment_intents: 'status:"requires_payment_method"' }],
 ]);
 const STATUS = /^(canceled|processing|requires_(action|capture|confirmation|payment_method))$/;
-const BRAND = /^(visa|mastercard|amex|discover|diners|jcb|unionpay)$/;
+const BRAND = /^(visa|mastercard|amex|discover|diners|jcb|unionpay|maestro|elo|mir|troy)$/;
 const SIGNS = new Map([["€", "eur"], ["£", "gbp"], ["₹", "inr"]]);
 
 function isCurrency(word: string): boolean {
@@ -53,20 +53,31 @@ function isCurrency(word: string): boolean {
 }
 
 function amountMeanings(word: string, named: string | undefined): Meaning[] {
-  const [, sign = "", digits] = /^([$€£¥₹]?)([\d.,]+)$/.exec(word) ?? [];
-  if (!digits) return [];
-  const number = digits.replace(/,(?=\d{3}(,\d{3})*\.)/g, "");
-  const currency = named ?? SIGNS.get(sign);
+  const currency = named ?? SIGNS.get(word.charAt(0));
   // Without a currency, one stands for each number of decimals.
   const units: [string, string][] = currency
     ? [[currency, ""]]
-    : [["usd", ""], /^\d+$/.test(number) ? ["jpy", " without decimals"] : ["kwd", " in mils"]];
-  return units
-    .flatMap(([code, note]) => {
-      const amount = parseAmount(number, code);
-      return amount === null ? [] : [inBoth(`amount ${word}${note}`, `amount:${amount}`)];
-    })
-    .slice(0, /[.,]/.test(number) ? 1 : undefined);
+    : [["usd", ""], ["jpy", " without decimals"]];
+  if (!currency && /[.,٫]\p{Nd}{3}$/u.test(word)) units.push(["kwd", " in mils"]);
+  return distinct(units.flatMap(([code, note]) =>
+    amountsOf(word, code).map((amount, _, all): Amount =>
+      [amount, `${all.length > 1 ? amountText(amount, code) : word}${note}`])))
+    .map(([amount, shown]) => inBoth(`amount ${shown}`, `amount:${amount}`));
+}
+
+/** The whole text as the console prints an amount of any currency, such as "1 234,50 zł". */
+function printedAmounts(text: string): Amount[] {
+  if (!/^\D{0,8}\d[\d\s.,'’٫٬]*\D{0,8}$/.test(withAsciiDigits(text))) return [];
+  const intl = Intl as { supportedValuesOf?: (key: string) => string[] };
+  return distinct(["usd", ...(intl.supportedValuesOf?.("currency") ?? [])].flatMap((code) =>
+    amountsOf(text, code).map((amount): Amount => [amount, amountText(amount, code)])));
+}
+
+/** In minor units, and as its label shows it. */
+type Amount = [minor: number, shown: string];
+
+function distinct(amounts: Amount[]): Amount[] {
+  return amounts.filter(([one], place) => amounts.findIndex(([other]) => other === one) === place);
 }
 
 function meanings(word: string, currency: string | undefined): Meaning[] {
@@ -86,8 +97,9 @@ function meanings(word: string, currency: string | undefined): Meaning[] {
       { label: "cardholder's email", charges: `billing_details.email:${quoted(word)}` },
     ];
   }
-  const lastFour = { label: `card ending in ${word}`, charges: `${card}.last4:"${word}"` };
-  return [...(/^\d{4}$/.test(word) ? [lastFour] : []), ...amountMeanings(word, currency)];
+  const digits = withAsciiDigits(word);
+  const lastFour = { label: `card ending in ${word}`, charges: `${card}.last4:"${digits}"` };
+  return [...(/^\d{4}$/.test(digits) ? [lastFour] : []), ...amountMeanings(word, currency)];
 }
 
 /** The readings in which every word has a meaning, and one source has all of them. */
@@ -114,7 +126,14 @@ export function readingsOf(text: string): [Reading, ...Reading[]] {
     const charges: Reading = { label: "query of charges", source: "charges", query: text };
     return [payments("query of payments", text), charges];
   }
-  const [first, ...others] = readingsOfWords(text.split(/\s+/));
+  // Spaces may stand between the groups of one amount.
+  const isGrouped = /\d\s\d{3}(?!\d)/.test(withAsciiDigits(text));
+  const ofWords = readingsOfWords(text.split(/\s+/));
+  const printed = isGrouped || ofWords.length === 0 ? printedAmounts(text) : [];
+  const [first, ...others] = [
+    ...printed.map(([amount, shown]) => payments(`amount ${shown}`, `amount:${amount}`)),
+    ...ofWords,
+  ];
   if (first) return [first, ...others.slice(0, READINGS_MAX - 1)];
   const metadata = metadataCondition(text);
   const exact = payments("whole description", `description:${quoted(text)}`);
