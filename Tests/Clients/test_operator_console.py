@@ -401,6 +401,21 @@ def test_a_link_that_is_down_shows(page: Page, cluster: Cluster) -> None:
     expect(heading(page, "All is well")).to_be_visible()
 
 
+def test_declines_show_until_payments_succeed_again(browser: Browser, new_demo: Demo) -> None:
+    def pay(card: str, status: int) -> None:
+        sale = {"amount": 1000, "currency": "usd", "confirm": "true", "payment_method": card}
+        for _ in range(10):
+            assert new_demo.post("/v1/payment_intents", sale).status == status
+
+    pay("pm_card_chargeDeclined", 402)
+    with running_console("--dir", new_demo.folder) as console, visitor(browser) as page:
+        page.goto(console.invite())
+        expect(heading(page, "Payments are being declined")).to_be_visible()
+        expect(page.locator(".health")).to_contain_text("acquirer-1 declined 10 of the last 10")
+        pay("pm_card_visa", 200)
+        expect(heading(page, "All is well")).to_be_visible()
+
+
 def test_a_drain_does_what_its_plan_says(page: Page, session: Session, cluster: Cluster) -> None:
     await_rest(cluster)
     before, logged = leaders(cluster), requests_logged(cluster)

@@ -1,5 +1,5 @@
 // Reads a map: the findings that an operator should act on, and the changes between two maps.
-import { Moment, Tone } from "../design";
+import { formatCount, Moment, Tone } from "../design";
 import { AcquirerLink, Cluster, ClusterMap, ClusterNode, Shard } from "./types";
 import { count, linkState, nodeState, sentence, some, State } from "./words";
 
@@ -115,6 +115,19 @@ function ofLinks(cluster: Cluster): Finding[] {
     : [...found, { tone: "bad", what: `Links of ${some(ownerless)}: no owner`, remedy }];
 }
 
+function ofDeclines(cluster: Cluster): Finding[] {
+  return cluster.declines.map(({ link, failed, total }): Finding => {
+    const share = `${formatCount(failed)} of the last ${formatCount(total)}`;
+    if (!link) {
+      const remedy = "Check acquirers, fraud rules and models: sunny payments explain says why.";
+      return { tone: "bad", what: `${share} attempts to pay failed`, remedy };
+    }
+    const isTest = allLinks(cluster).some(({ name, mode }) => name === link && mode === "test");
+    const remedy = isTest ? "Test cards can cause this." : "Ask the acquirer, or drain the link.";
+    return { tone: isTest ? "warn" : "bad", what: `${link} declined ${share} requests`, remedy };
+  });
+}
+
 function ofVersions({ held_back_by, is_upgrading, nodes }: ClusterMap): Finding[] {
   if (is_upgrading) {
     const remedy = "When all is well: sunny cluster upgrade --confirm.";
@@ -137,6 +150,9 @@ export function headline(cluster: Cluster): State {
   if (ofLinks(cluster).some(({ tone }) => tone === "bad")) {
     return ["bad", "Some payments reach no acquirer"];
   }
+  if (ofDeclines(cluster).some(({ tone }) => tone === "bad")) {
+    return ["bad", "Payments are being declined"];
+  }
   return worst === "info"
     ? ["info", "All shards are served"]
     : ["warn", "All shards are served, but the cluster needs attention"];
@@ -145,7 +161,8 @@ export function headline(cluster: Cluster): State {
 /** The worst first. */
 export function findings(cluster: Cluster): Finding[] {
   const { map } = cluster;
-  return [...ofShards(map), ...ofNodes(map), ...ofLinks(cluster), ...ofVersions(map)]
+  return [ofShards(map), ofNodes(map), ofLinks(cluster), ofDeclines(cluster), ofVersions(map)]
+    .flat()
     .sort((one, other) => ORDER.indexOf(one.tone) - ORDER.indexOf(other.tone));
 }
 

@@ -91,6 +91,13 @@ export interface Vitals {
   commit?: string;
 }
 
+/** A link, or else the cluster, at which nearly all recent payments have failed. */
+export interface DeclineStreak {
+  link?: string;
+  failed: number;
+  total: number;
+}
+
 export interface View {
   map?: ClusterMap;
   age_milliseconds: number;
@@ -98,6 +105,7 @@ export interface View {
   addresses: string[];
   links?: RegionLinks[];
   vitals: Vitals[];
+  declines: DeclineStreak[];
   pause_milliseconds: number;
 }
 

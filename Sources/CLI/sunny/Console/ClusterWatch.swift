@@ -29,6 +29,7 @@ final class ClusterWatch: Sendable {
         let addresses: [String]
         let links: [LinksPage.Region]?
         let vitals: [NodeVitals]
+        let declines: [RecentOutcomes.Streak]
         /// When to ask again.
         let pauseMilliseconds: Int64
     }
@@ -46,6 +47,9 @@ final class ClusterWatch: Sendable {
         var identity: String?
         var map: (value: ClusterMap, at: ContinuousClock.Instant)?
         var metrics: [String: (value: Vitals, at: ContinuousClock.Instant)] = [:]
+        var outcomes = RecentOutcomes()
+        /// The last metrics of each node, also of one that has missed a reading since.
+        var counted: [String: Vitals] = [:]
         var changedAt: ContinuousClock.Instant?
         var usualPause = ClusterWatch.pauseMin
         /// Of the nodes that are read by way of another.
@@ -103,6 +107,7 @@ final class ClusterWatch: Sendable {
             isReached: !found.isEmpty, addresses: addresses.map { "\($0)" },
             links: regions,
             vitals: (vitals.last?.value ?? []).filter { answering.contains($0.node) },
+            declines: state.withLock { $0.outcomes.streaks },
             pauseMilliseconds: self.pause.wholeMilliseconds)
     }
 
@@ -211,12 +216,19 @@ final class ClusterWatch: Sendable {
     }
 
     private func readVitals(_ sources: [Source]) -> [NodeVitals] {
+        let names = NodeLoad.metrics + RecentOutcomes.metrics + ["sunny_build_info"]
         let found = Self.each(sources) { source -> (String, Vitals, ContinuousClock.Instant)? in
             let name = source.page.node
             let path = source.isDirect ? "/metrics" : Self.peerPath("metrics", of: name)
             return Self.get(path, at: source.address).map {
-                (name, Vitals($0, only: NodeLoad.metrics + ["sunny_build_info"]), .now)
+                (name, Vitals($0, only: names), .now)
             }
+        }
+        state.withLock { state in
+            let growths = found.map { name, now, _ in
+                now.since(state.counted.updateValue(now, forKey: name) ?? Vitals())
+            }
+            state.outcomes.add(growths, at: .now)
         }
         let earlier = state.withLock { state in
             defer { state.metrics = found.reduce(into: [:]) { $0[$1.0] = ($1.1, $1.2) } }

@@ -22,10 +22,14 @@ struct Vitals {
     }
 
     /// The value of a label of a metric with one series.
-    func label(_ label: String, of name: String) -> String? {
-        let parts = values.keys.first { $0.hasPrefix(name + "{") }?
-            .split(separator: "\"", omittingEmptySubsequences: false)
-        return parts?.drop { !$0.hasSuffix(label + "=") }.dropFirst().first.map(String.init)
+    func label(_ label: String, of name: String) -> String? { labels(label, of: name).first }
+
+    /// The values of a label in each series of a metric.
+    func labels(_ label: String, of name: String) -> [String] {
+        values.keys.filter { $0.hasPrefix(name + "{") }.compactMap { key in
+            key.split(separator: "\"", omittingEmptySubsequences: false)
+                .drop { !$0.hasSuffix(label + "=") }.dropFirst().first.map(String.init)
+        }
     }
 
     /// The sum of a metric's series that have a label.
