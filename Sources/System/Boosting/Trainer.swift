@@ -16,7 +16,13 @@ public enum TrainingFailure: Error, Hashable, Sendable {
 @safe public struct Trainer {
     private let library: UnsafeMutableRawPointer
 
-    public static let libraryName = "libxgboost.so.0"
+    /// Debian's name, then upstream's, which end in the major version.
+    private static let libraryNames = [".0", ".3", ".2", ".1", ""].map { "libxgboost.so" + $0 }
+    /// Margins of all trees.
+    private static let prediction = """
+        {"type": 1, "training": false, "iteration_begin": 0, "iteration_end": 0, \
+        "strict_shape": false}
+        """
 
     private static let treeCount = 100
     private static let parameters: KeyValuePairs<String, String> = [
@@ -32,11 +38,18 @@ public enum TrainingFailure: Error, Hashable, Sendable {
     ]
 
     /// The library stays loaded: its threads' destructors outlive any use.
-    public init(library name: String = libraryName) throws(TrainingFailure) {
-        guard let library = unsafe dlopen(name, RTLD_NOW | RTLD_LOCAL) else {
-            throw .noLibrary(unsafe String(cString: dlerror()))
+    ///
+    /// - Parameter name: nil for the first of the usual names that is installed.
+    public init(library name: String? = nil) throws(TrainingFailure) {
+        var firstError: String?
+        for name in name.map({ [$0] }) ?? Self.libraryNames {
+            if let library = unsafe dlopen(name, RTLD_NOW | RTLD_LOCAL) {
+                unsafe self.library = library
+                return
+            }
+            if firstError == nil { firstError = unsafe String(cString: dlerror()) }
         }
-        unsafe self.library = library
+        throw .noLibrary(firstError ?? "")
     }
 
     /// Trees whose margins equal the library's, to the bit, on all examples.
@@ -87,13 +100,16 @@ public enum TrainingFailure: Error, Hashable, Sendable {
     private func margins(
         of examples: [Example], _ booster: BoosterHandle?
     ) throws(TrainingFailure) -> [Float] {
-        let predict = try unsafe function("XGBoosterPredict", SunnyBoosterPredict.self)
+        let predict = try unsafe function("XGBoosterPredictFromDMatrix", SunnyBoosterPredict.self)
         return try unsafe withMatrix(of: examples) { matrix throws(TrainingFailure) in
-            var count: UInt64 = 0
+            var shape: UnsafePointer<UInt64>? = nil
+            var rank: UInt64 = 0
             var margins: UnsafePointer<Float>? = nil
-            // Option 1 asks for margins; the library owns them until the booster's next call.
-            try check(unsafe predict(booster, matrix, 1, 0, 0, &count, &margins))
-            return unsafe Array(UnsafeBufferPointer(start: margins, count: Int(count)))
+            // The library owns shape and margins until the booster's next call.
+            try check(unsafe predict(booster, matrix, Self.prediction, &shape, &rank, &margins))
+            let count = unsafe UnsafeBufferPointer(start: shape, count: Int(rank)).reduce(1, &*)
+            guard count == examples.count else { throw .unfaithful }
+            return unsafe Array(UnsafeBufferPointer(start: margins, count: examples.count))
         }
     }
 
@@ -102,14 +118,22 @@ public enum TrainingFailure: Error, Hashable, Sendable {
     ) throws(TrainingFailure) -> Value {
         let free = try unsafe function("XGDMatrixFree", SunnyMatrixFree.self)
         let create = try unsafe function("XGDMatrixCreateFromMat", SunnyMatrixCreate.self)
-        let set = try unsafe function("XGDMatrixSetFloatInfo", SunnyMatrixSetInfo.self)
+        let set = try unsafe function("XGDMatrixSetInfoFromInterface", SunnyMatrixSetInfo.self)
         let (rows, columns) = (UInt64(examples.count), UInt64(Feature.count))
         var matrix: DMatrixHandle? = nil
         try check(
             unsafe create(examples.flatMap { $0.features.values }, rows, columns, .nan, &matrix))
         defer { _ = unsafe free(matrix) }
         let labels: [Float] = examples.map { $0.isFraud ? 1 : 0 }
-        try check(unsafe set(matrix, "label", labels, rows))
+        // NumPy's array interface. The library copies the labels within the call.
+        let status = unsafe labels.withUnsafeBufferPointer { buffer in
+            let address = UInt(bitPattern: buffer.baseAddress)
+            let interface = """
+                {"data": [\(address), true], "shape": [\(rows)], "typestr": "<f4", "version": 3}
+                """
+            return unsafe set(matrix, "label", interface)
+        }
+        try check(status)
         return try unsafe body(matrix)
     }
 

@@ -6,11 +6,11 @@
 
 typedef __typeof__(XGBGetLastError) *SunnyLastError;
 typedef __typeof__(XGDMatrixCreateFromMat) *SunnyMatrixCreate;
-typedef __typeof__(XGDMatrixSetFloatInfo) *SunnyMatrixSetInfo;
+typedef __typeof__(XGDMatrixSetInfoFromInterface) *SunnyMatrixSetInfo;
 typedef __typeof__(XGDMatrixFree) *SunnyMatrixFree;
 typedef __typeof__(XGBoosterCreate) *SunnyBoosterCreate;
 typedef __typeof__(XGBoosterSetParam) *SunnyBoosterSetParameter;
 typedef __typeof__(XGBoosterUpdateOneIter) *SunnyBoosterUpdate;
-typedef __typeof__(XGBoosterPredict) *SunnyBoosterPredict;
+typedef __typeof__(XGBoosterPredictFromDMatrix) *SunnyBoosterPredict;
 typedef __typeof__(XGBoosterDumpModelEx) *SunnyBoosterDump;
 typedef __typeof__(XGBoosterFree) *SunnyBoosterFree;

@@ -26,7 +26,7 @@ struct RiskCommand: ParsableCommand {
 func withTrainer<Value>(at place: String? = nil, _ body: (Trainer) throws -> Value) throws -> Value
 {
     do {
-        return try body(Trainer(library: environmentValue("SUNNY_XGBOOST") ?? Trainer.libraryName))
+        return try body(Trainer(library: environmentValue("SUNNY_XGBOOST")))
     } catch let failure as TrainingFailure {
         throw switch failure {
         case .noLibrary(let reason):
