@@ -124,6 +124,51 @@ struct CSVTests {
         #expect(fault?.line == 3 && fault?.what.contains(what) == true, "\(fault as Any)")
     }
 
+    func amount(_ cell: String, _ dialect: CSVDialect = .init()) throws -> [Int64] {
+        let text = "\(Self.semicolons)\n1;2026-01-01;7;8;\(cell);0\n"
+        let wide = text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
+        return try (read(Array(text.utf8), dialect) + read(wide, dialect)).map(\.observation.amount)
+    }
+
+    @Test(arguments: [
+        "#DIV/0!", "Err:502", "38.35k", "1.2M", "3 Mio", "k€ 12", "38 тыс.", "5万", "1万2000",
+        "5 %", "12€50", "12 50", "1½", "99¢", "12.50 CR", "<5", "1.2.345", "1.5,678", "0x10",
+        "ca. 12",
+    ])
+    func aNumberInsideOtherTextIsNoAmount(cell: String) {
+        let fault = #expect(throws: CSVFault.self) { try amount(cell) }
+        #expect(fault?.line == 2 && fault?.what.contains("is not an amount") == true)
+    }
+
+    @Test(arguments: [
+        ("£12.50", Int64(1250)), ("12,50 zł", 1250), ("R$ 12,50", 1250), ("USD $12.50", 1250),
+        ("12.50 eur", 1250), ("Fr. 12.–", 1200), ("12,- kr.", 1200), ("'12.50", 1250),
+        ("($12.50)", -1250), ("12.50-", -1250), ("€ −12,50", -1250), (".5", 50),
+        ("₹1,23,456.00", 12_345_600), ("1\u{202F}234,50\u{A0}€", 123_450),
+        ("1’234.50", 123_450),
+    ])
+    func signsAndCurrenciesStandBesideAnAmount(cell: String, expected: Int64) throws {
+        #expect(try amount(cell) == [expected, expected])
+    }
+
+    @Test func amountsAreMinorUnitsOfTheirCurrency() throws {
+        var won = CSVDialect()
+        won.decimalPlaces = 0
+        #expect(try amount("₩55 000", won) == [55_000, 55_000])
+    }
+
+    @Test(arguments: [
+        ("1,#VALUE!,7,,1,0,", "TX_DATETIME"), ("1,2026-01-01,#REF!,8,1,0,", "CUSTOMER_ID"),
+        ("1,2026-01-01,7,Err:502,1,0,", "TERMINAL_ID"), ("1,2026-01-01,7,8,1,#DIV/0!,", "TX_FRAUD"),
+        ("1,2026-01-01,7,8,1,0,#DIV/0!", "ROBOT_LIKENESS"),
+    ])
+    func aSpreadsheetsErrorIsNamedInEveryColumn(row: String, column: String) {
+        let fault = #expect(throws: CSVFault.self) {
+            try read(Array("\(Self.header),ROBOT_LIKENESS\n\(row)\n".utf8))
+        }
+        #expect(fault?.line == 2 && fault?.what.hasPrefix(column) == true)
+    }
+
     @Test func aMissingColumnIsNamed() {
         let fault = #expect(throws: CSVFault.self) { try read(Array(Self.header.dropLast(9).utf8)) }
         #expect(fault?.what == "no column TX_FRAUD")

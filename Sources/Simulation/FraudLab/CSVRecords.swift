@@ -132,8 +132,12 @@ struct CSVRecords {
         let (first, second) = (pending[position], pending[position + 1])
         let (high, low) = encoding == .bigEndian ? (first, second) : (second, first)
         if high == 0, low < 0x80 { return low }
-        // Three bytes that no rule of the format looks at.
-        bytes += [0xE0 | high >> 4, 0x80 | (high & 15) << 2 | low >> 6]
+        // The unit in UTF-8, whose first bytes no rule of the format looks at.
+        if high < 8 {
+            bytes.append(0xC0 | high << 2 | low >> 6)
+        } else {
+            bytes += [0xE0 | high >> 4, 0x80 | (high & 15) << 2 | low >> 6]
+        }
         return 0x80 | low & 63
     }
 }

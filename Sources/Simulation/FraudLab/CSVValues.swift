@@ -11,6 +11,8 @@ public struct CSVDialect: Hashable, Sendable {
 
     public var dateOrder: DateOrder?
     public var decimalMark: DecimalMark?
+    /// Of the currency's minor unit: 0 to 3.
+    public var decimalPlaces = 2
 
     public init(dateOrder: DateOrder? = nil, decimalMark: DecimalMark? = nil) {
         self.dateOrder = dateOrder
@@ -21,46 +23,51 @@ public struct CSVDialect: Hashable, Sendable {
 enum ValueFault: Error { case unreadable, ambiguous }
 
 extension UInt8 {
-    fileprivate var isDigit: Bool { self &- 48 < 10 }
+    var isDigit: Bool { self &- 48 < 10 }
+    /// A point or a comma.
+    var isMark: Bool { self == 44 || self == 46 }
     var isLetter: Bool { (self | 32) &- 97 < 26 }
 }
 
 extension CSVDialect {
-    /// Hundredths, of `1234.5`, `1.234,50 €`, `$1,234.50`, `(3.00)` or `1.2E+3`. An amount that
+    /// Minor units, of `1234.5`, `1.234,50 €`, `$1,234.50`, `(3.00)` or `1.2E+3`. An amount that
     /// shows its decimal mark settles those that follow.
     mutating func amount(_ field: ArraySlice<UInt8>) throws(ValueFault) -> Int64 {
         let (point, comma) = (UInt8(ascii: "."), UInt8(ascii: ","))
-        guard field.count <= 64, var first = field.firstIndex(where: { $0.isDigit }),
-            let last = field.lastIndex(where: { $0.isDigit })
-        else { throw .unreadable }
-        if first > field.startIndex, field[first - 1] == point || field[first - 1] == comma,
-            first - 1 == field.startIndex || !field[first - 2].isLetter
-        {
-            first -= 1
-        }
-        // Spaces and apostrophes of any kind group digits.
-        var number = field[first...last].filter { $0 != 32 && $0 != 39 && $0 < 0x80 }
+        guard let text = AmountText(field) else { throw .unreadable }
+        var number = text.number
         if let place = number.lastIndex(where: { $0 == point || $0 == comma }) {
             let mark = number[place]
             let isRepeated = number[..<place].contains(mark)
             let groups =
                 number.count - place == 4 && (1...3).contains(place) && number[0] != 48
-                && number[(place + 1)...].allSatisfy { $0.isDigit }
+                && number.count(where: { $0.isDigit }) == number.count - 1
             if !groups || isRepeated {
                 decimalMark = (mark == point) != isRepeated ? .point : .comma
             }
             guard let decimalMark else { throw .ambiguous }
             let (decimal, grouping) = decimalMark == .point ? (point, comma) : (comma, point)
-            let whole = number.prefix { $0 != decimal }.split(separator: grouping)
-            guard whole.count < 2 || whole.last?.count == 3 else { throw .unreadable }
+            let whole = number.prefix { $0 != decimal }
+            let parts = whole.split(separator: grouping, omittingEmptySubsequences: false)
+            // Groups have three digits; in India all but the last have two.
+            guard parts.count < 2 || parts.last?.count == 3,
+                parts.dropFirst().allSatisfy({ (2...3).contains($0.count) }),
+                !number[whole.endIndex...].contains(grouping)
+            else { throw .unreadable }
             number = number.filter { $0 != grouping }.map { $0 == decimal ? point : $0 }
         }
-        guard !number.contains(where: { $0 | 32 == UInt8(ascii: "x") }),
-            let value = Double(String(decoding: number, as: UTF8.self)), value < 1e15
-        else { throw .unreadable }
-        let signs = field[..<first] + field[(last + 1)...]
-        let isNegative = signs.contains { $0 == 45 || $0 == 40 } || signs.starts(with: "−".utf8)
-        return Int64((value * 100).rounded()) * (isNegative ? -1 : 1)
+        guard let value = Double(String(decoding: number, as: UTF8.self)), value < 1e15 else {
+            throw .unreadable
+        }
+        let factor = (0..<decimalPlaces).reduce(1.0) { power, _ in power * 10 }
+        return Int64((value * factor).rounded()) * (text.isNegative ? -1 : 1)
+    }
+
+    /// True for `#DIV/0!`, `#NAME?`, `#N/A`, `Err:502` and `#####`, also in other languages.
+    static func isSpreadsheetError(_ field: ArraySlice<UInt8>) -> Bool {
+        guard field.first == UInt8(ascii: "#") else { return field.starts(with: "Err:".utf8) }
+        return "!?#".utf8.contains { $0 == field.last }
+            || ["#N/A", "#NV", "#N/D", "#N/B"].contains(String(decoding: field, as: UTF8.self))
     }
 
     /// Of ISO 8601 with or without a zone, `24.12.2026 18:00`, `12/24/26 6:00 PM`, `24 Dec 2026`,

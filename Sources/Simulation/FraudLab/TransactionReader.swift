@@ -17,6 +17,7 @@ public struct TransactionReader {
         case rhythm = "ROBOT_LIKENESS"
 
         static let required: [Column] = [.time, .card, .merchant, .amount, .fraud]
+        static let ids: [Column] = [.card, .merchant, .account, .device, .address]
     }
 
     /// The dialect that was given, and what the file has shown since.
@@ -96,6 +97,7 @@ public struct TransactionReader {
         } catch {
             needsDateOrder = error == .ambiguous
             guard !needsDateOrder else { throw fault(.time, "is ambiguous", Self.dateRemedy) }
+            try rejectSpreadsheetError(.time)
             let isHeader = Self.name(field(.time)) == Self.name(Column.time.rawValue.utf8)
             let hasDigits = field(.time).contains { $0 &- 48 < 10 }
             let isNote = id(.merchant) == nil && (id(.card) == nil || !hasDigits)
@@ -112,14 +114,30 @@ public struct TransactionReader {
                 what: "the row has \(records.ends.count) fields, and the header \(fieldCount)",
                 remedy: "quote values that contain the delimiter")
         }
-        let rhythm = Double(String(decoding: field(.rhythm), as: UTF8.self))
+        // A failed look-up leaves an id unknown. Any other error would join strangers under one id.
+        for column in Column.ids where id(column) != nil { try rejectSpreadsheetError(column) }
         let seen = Observation(
             amount: try amount(), card: id(.card), customer: id(.account), address: id(.address),
             device: id(.device), merchant: id(.merchant),
-            rhythm: rhythm.flatMap { (0...100).contains($0) ? Int($0) : nil })
+            rhythm: try rhythm())
         var transaction = Transaction(at: at, observation: seen, isFraud: try flag(.fraud))
         if !field(.declined).isEmpty { transaction.isDeclined = try flag(.declined) }
         return transaction
+    }
+
+    private func rejectSpreadsheetError(_ column: Column) throws(CSVFault) {
+        guard CSVDialect.isSpreadsheetError(field(column)) else { return }
+        throw fault(column, "is a spreadsheet's error", "correct the cell, or remove the row")
+    }
+
+    /// Nil where it is not known, which a number beyond the range also says.
+    private func rhythm() throws(CSVFault) -> Int? {
+        guard id(.rhythm) != nil else { return nil }
+        let text = String(decoding: field(.rhythm).map { $0 == 44 ? 46 : $0 }, as: UTF8.self)
+        guard let value = Double(text) else {
+            throw fault(.rhythm, "is not a number", "write 0 to 100, or leave it empty")
+        }
+        return (0...100).contains(value) ? Int(value) : nil
     }
 
     private mutating func amount() throws(CSVFault) -> Int64 {
