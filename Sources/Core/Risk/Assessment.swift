@@ -12,11 +12,19 @@ public struct Scorers: Hashable, Sendable {
         self.challenger = challenger
     }
 
-    public func assess(_ features: FeatureVector) -> Assessment {
-        Assessment(
-            features: features, champion: champion.map { ModelScore($0, features) },
-            challenger: challenger.map { ModelScore($0, features) },
-            reasons: champion.map { Reason.strongest($0.forest.contributions(to: features)) } ?? [])
+    /// - Parameter unit: of the feature `amount`.
+    public func assess(_ features: FeatureVector, in unit: AmountUnit = .cents) -> Assessment {
+        func score(_ model: RiskModel) -> ModelScore {
+            ModelScore(model, model.comparable(features, in: unit))
+        }
+        let reasons = champion.map { model in
+            var parts = model.forest.contributions(to: model.comparable(features, in: unit))
+            if model.unit != unit { parts[Int(Feature.amount.rawValue)] = 0 }
+            return Reason.strongest(parts)
+        }
+        return Assessment(
+            features: features, champion: champion.map(score), challenger: challenger.map(score),
+            reasons: reasons ?? [])
     }
 }
 

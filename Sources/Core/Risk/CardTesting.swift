@@ -41,8 +41,10 @@ public struct CardTesting: Hashable, Sendable {
 
     /// A run is stopped at this card.
     public static let cardLimit: Int64 = 20
-    /// The largest amount of a probe, in minor units.
-    static let probeAmountMax: Int64 = 200
+
+    /// The largest amount of a probe, in minor units: two dollars, and more in a currency whose
+    /// smallest charge is larger than the dollar's.
+    static func probeAmountMax(chargeMinimum: Int64) -> Int64 { max(200, 4 * chargeMinimum) }
 
     /// Nil where the subject's cards are no run.
     init?(_ profile: Profile?, _ subject: Subject) {

@@ -2,8 +2,9 @@ public import Primitives
 
 /// A payment's features with the truth about it, as far as it is known.
 public struct Example: Sendable {
-    public let features: FeatureVector
+    public private(set) var features: FeatureVector
     public var isFraud: Bool
+    private var unit = AmountUnit.cents
     /// The scores of the time, where it was scored.
     let champion: ModelScore?
     let challenger: ModelScore?
@@ -18,11 +19,24 @@ public struct Example: Sendable {
         challenger = nil
     }
 
-    fileprivate init(_ assessment: Assessment, isFraud: Bool) {
-        features = assessment.features
+    fileprivate init(_ decision: PastDecision, isFraud: Bool) {
+        features = decision.assessment.features
         self.isFraud = isFraud
-        champion = assessment.champion
-        challenger = assessment.challenger
+        unit = decision.unit
+        champion = decision.assessment.champion
+        challenger = decision.assessment.challenger
+    }
+
+    /// Removes the amounts that are not in the most frequent unit, and returns that unit.
+    public static func keepCommonUnit(of examples: inout [Example]) -> AmountUnit {
+        var counts: [AmountUnit: Int] = [:]
+        for example in examples { counts[example.unit, default: 0] += 1 }
+        let common =
+            counts.max { ($0.value, $1.key.currency) < ($1.value, $0.key.currency) }?.key ?? .cents
+        for place in examples.indices where examples[place].unit != common {
+            examples[place].features[.amount] = nil
+        }
+        return common
     }
 }
 
@@ -99,14 +113,14 @@ public struct Evidence: Sendable {
         let known = decision.labels.filter { $0.at <= now }
         guard
             let label = known.max(by: { ($0.source.rawValue, $0.at) < ($1.source.rawValue, $1.at) })
-        else { return silent.add(Example(decision.assessment, isFraud: false)) }
+        else { return silent.add(Example(decision, isFraud: false)) }
         guard label.at.advanced(byMilliseconds: delay(of: label.source)) <= now else {
             return waitingCounts[label.source, default: 0] += 1
         }
         let origin = Origin(merchant: decision.merchant, source: label.source)
         labelCounts[origin, default: 0] += 1
         labelled[origin, default: EvenSample(countMax: Self.capMax)]
-            .add(Example(decision.assessment, isFraud: label.isFraud))
+            .add(Example(decision, isFraud: label.isFraud))
     }
 
     public func examples() -> (examples: [Example], tallies: [Label.Source: Tally]) {

@@ -48,6 +48,13 @@ public struct FeatureVector: Sendable {
         }
     }
 
+    /// For a model of another unit.
+    var withoutAmount: FeatureVector {
+        var copy = self
+        copy[.amount] = nil
+        return copy
+    }
+
     /// The features before the attempt is counted.
     public init(_ profiles: Profiles) {
         self.init()

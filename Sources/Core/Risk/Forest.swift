@@ -24,7 +24,7 @@ public struct Forest: Hashable, Sendable {
 
     public let baseMargin: Float
     public let roots: [UInt16]
-    public let nodes: [Node]
+    public private(set) var nodes: [Node]
 
     /// A model is one entry of a shard's log, and is walked within a request.
     public static let nodeCountMax = 8192
@@ -48,6 +48,17 @@ public struct Forest: Hashable, Sendable {
         self.baseMargin = baseMargin
         self.roots = roots
         self.nodes = nodes
+    }
+
+    /// The same trees, in which a missing amount takes the less suspicious side of each split. The
+    /// trainer's side is arbitrary where it has seen none, and may be that of the largest amounts.
+    var toleratingMissingAmounts: Forest {
+        var copy = self
+        for (place, node) in nodes.enumerated() where node.left != 0 && node.feature == .amount {
+            let left = Int(node.left)
+            copy.nodes[place].missingGoesLeft = nodes[left].value <= nodes[left + 1].value
+        }
+        return copy
     }
 
     /// The log-odds of fraud. Allocates nothing, and adds in the trainer's order and precision:

@@ -32,10 +32,14 @@ public struct PastDecision: Hashable, Sendable {
     public let at: Timestamp
     public let assessment: Assessment
     public var labels: [Label]
+    /// Of the feature `amount`.
+    public var unit: AmountUnit
 
     public init(
-        merchant: String, isLive: Bool, at: Timestamp, assessment: Assessment, labels: [Label]
+        merchant: String, isLive: Bool, at: Timestamp, assessment: Assessment, labels: [Label],
+        unit: AmountUnit = .cents
     ) {
+        self.unit = unit
         self.merchant = merchant
         self.isLive = isLive
         self.at = at
@@ -64,6 +68,8 @@ extension PastDecision: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(merchant, isLive, at)
         writer.fields(assessment, labels)
+        // A decision is a line of its own, and older ones end here.
+        if unit != .cents { writer.writeVarint(UInt64(unit.currency)) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -72,5 +78,7 @@ extension PastDecision: BinaryCodable {
         at = try reader.field()
         assessment = try reader.field()
         labels = try reader.field()
+        unit = AmountUnit(
+            currency: reader.remainingCount > 0 ? try reader.readInteger(UInt32.self) : 0)
     }
 }

@@ -4,6 +4,9 @@ public import Primitives
 ///
 ///     "SUNNYRISK" │ version │ length │ body │ CRC-32C of the body │ signature, if any
 ///     body: names of the features │ facts of the training │ scale │ trees
+///
+/// The name of the first feature has its unit: `amount` for cents, `amount_in_356` for paise. The
+/// second form needs version 8 of the cluster.
 public struct ModelFile: Hashable, Sendable {
     /// An operator's signature over `signedText`.
     public struct Signature: Hashable, Sendable {
@@ -28,6 +31,7 @@ public struct ModelFile: Hashable, Sendable {
 
     public let forest: Forest
     public let scale: ScoreScale
+    public let unit: AmountUnit
     public let trainedAt: Timestamp
     public let exampleCount: Int
     public let fraudCount: Int
@@ -36,19 +40,24 @@ public struct ModelFile: Hashable, Sendable {
 
     private static let magic: [UInt8] = Array("SUNNYRISK".utf8)
     private static let version: UInt64 = 1
+    private static let unitPrefix = "amount_in_"
     /// The largest forest with a signature; in hexadecimal it fits a request to the admin port.
     public static let byteCountMax = 120 << 10
 
     /// A file without a signature, with the scale that the good examples give.
-    public init(_ forest: Forest, trainedOn examples: [Example], at: Timestamp) {
+    public init(
+        _ forest: Forest, trainedOn examples: [Example], in unit: AmountUnit = .cents, at: Timestamp
+    ) {
         self.forest = forest
+        self.unit = unit
+        let served = forest.toleratingMissingAmounts
         scale = ScoreScale(
-            goodMargins: examples.compactMap { $0.isFraud ? nil : forest.margin(of: $0.features) })
+            goodMargins: examples.compactMap { $0.isFraud ? nil : served.margin(of: $0.features) })
         trainedAt = at
         exampleCount = examples.count
         fraudCount = examples.count { $0.isFraud }
         var writer = ByteWriter()
-        writer.fields(Feature.allCases.map { $0.name }, at, exampleCount, fraudCount)
+        writer.fields(Self.featureNames(unit), at, exampleCount, fraudCount)
         for number in [scale.elevatedMargin, scale.highestMargin, forest.baseMargin] {
             writer.writeFixed(number.bitPattern)
         }
@@ -89,7 +98,9 @@ public struct ModelFile: Hashable, Sendable {
         guard CRC32C.checksum(body) == checksum, let names = try? [String](from: &reader) else {
             throw .damaged
         }
-        guard Feature.allCases.map({ $0.name }).starts(with: names) else { throw .otherFeatures }
+        let currency = names.first.flatMap { UInt32($0.dropFirst(Self.unitPrefix.count)) }
+        unit = AmountUnit(currency: currency ?? 0)
+        guard Self.featureNames(unit).starts(with: names) else { throw .otherFeatures }
         do throws(DecodingError) {
             trainedAt = try reader.field()
             exampleCount = try reader.field()
@@ -98,6 +109,12 @@ public struct ModelFile: Hashable, Sendable {
             try reader.finish()
         } catch {
             throw .damaged
+        }
+    }
+
+    private static func featureNames(_ unit: AmountUnit) -> [String] {
+        Feature.allCases.map {
+            $0 == .amount && unit != .cents ? "\(unitPrefix)\(unit.currency)" : $0.name
         }
     }
 
@@ -119,7 +136,7 @@ public struct ModelFile: Hashable, Sendable {
 
     public func model(sha256: ([UInt8]) -> [UInt8]) -> RiskModel {
         let id = sha256(signedText).prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
-        return RiskModel(id: ModelID(id), forest: forest, scale: scale)
+        return RiskModel(id: ModelID(id), forest: forest, scale: scale, unit: unit)
     }
 }
 

@@ -24,7 +24,11 @@ public struct InstalledModel: Hashable, Sendable {
             fraudCount: file.fraudCount, since: at)
     }
 
-    var model: RiskModel { RiskModel(id: card.id, forest: file.forest, scale: file.scale) }
+    public var unit: AmountUnit { file.unit }
+
+    var model: RiskModel {
+        RiskModel(id: card.id, forest: file.forest, scale: file.scale, unit: unit)
+    }
 }
 
 /// A change of a shard's models. Each names its model, so that it can be repeated.

@@ -51,8 +51,11 @@ public struct Profiles: Hashable, Sendable {
     }
 
     /// Counts the attempt, after its features were read.
-    public mutating func observe(isBlocked: Bool = false) {
-        let (seen, isProbe) = (observation, isProbe)
+    ///
+    /// - Parameter chargeMinimum: the smallest charge of its currency, in minor units.
+    public mutating func observe(isBlocked: Bool = false, chargeMinimum: Int64 = 0) {
+        let seen = observation
+        let isProbe = isProbe(upTo: CardTesting.probeAmountMax(chargeMinimum: chargeMinimum))
         change { $0.observe(seen, as: $1, isProbe: isProbe, isBlocked: isBlocked) }
     }
 
@@ -72,12 +75,12 @@ public struct Profiles: Hashable, Sendable {
     }
 
     /// A tiny amount, unless the merchant is known to sell for such amounts.
-    private var isProbe: Bool {
-        guard observation.amount <= CardTesting.probeAmountMax else { return false }
+    private func isProbe(upTo amountMax: Int64) -> Bool {
+        guard observation.amount <= amountMax else { return false }
         guard let spending = merchant?.spending, spending.samples >= 100,
             let usual = spending.usualAmount(in: observation.currency)
         else { return true }
-        return usual > 2 * CardTesting.probeAmountMax
+        return usual > 2 * amountMax
     }
 
     private mutating func change(_ body: (inout Profile, Subject) -> Void) {

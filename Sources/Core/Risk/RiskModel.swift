@@ -4,11 +4,18 @@ public struct RiskModel: Hashable, Sendable {
     public let id: ModelID
     public let forest: Forest
     public let scale: ScoreScale
+    public let unit: AmountUnit
 
-    public init(id: ModelID, forest: Forest, scale: ScoreScale) {
+    public init(id: ModelID, forest: Forest, scale: ScoreScale, unit: AmountUnit = .cents) {
         self.id = id
-        self.forest = forest
+        self.forest = forest.toleratingMissingAmounts
         self.scale = scale
+        self.unit = unit
+    }
+
+    /// The features without an amount that the model cannot compare.
+    func comparable(_ features: FeatureVector, in given: AmountUnit) -> FeatureVector {
+        given == unit ? features : features.withoutAmount
     }
 }
 

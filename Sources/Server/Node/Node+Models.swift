@@ -5,9 +5,11 @@ package import Risk
 
 extension Node {
     /// The models of each shard after a change, or nil for a shard that does not answer. Nil while
-    /// the cluster's version has no models.
+    /// the cluster's version has no models, or cannot store this one.
     package func models(after change: ModelChange? = nil) async -> [ShardModels?]? {
-        cluster.version >= .seventh ? await router.askAll(change) : nil
+        var needed = ClusterVersion.seventh
+        if case .install(let model, _)? = change, model.unit != .cents { needed = .eighth }
+        return cluster.version >= needed ? await router.askAll(change) : nil
     }
 
     /// Like `paymentLines`, for the decisions that models learn from.
@@ -15,6 +17,13 @@ extension Node {
         _ line: @escaping @Sendable (PastDecision) -> [UInt8]
     ) async -> PaymentLines? {
         guard await catchUp() else { return nil }
-        return PaymentLines(router.decisionPortions(line))
+        // A learner would make a model that an older version cannot store.
+        let hasUnits = cluster.version >= .eighth
+        return PaymentLines(
+            router.decisionPortions { decision in
+                var shown = decision
+                if !hasUnits { shown.unit = .cents }
+                return line(shown)
+            })
     }
 }

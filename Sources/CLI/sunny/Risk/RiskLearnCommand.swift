@@ -104,7 +104,8 @@ struct RiskLearnCommand: ParsableCommand {
             throw CommandFailure(
                 .tryAgain, "a shard does not answer now", remedy: "sunny cluster status")
         }
-        let (examples, tallies) = try evidence(page).examples()
+        var (examples, tallies) = try evidence(page).examples()
+        let unit = Example.keepCommonUnit(of: &examples)
         var round = Round(
             payments: examples.count, frauds: examples.count { $0.isFraud },
             labels: Dictionary(
@@ -120,7 +121,7 @@ struct RiskLearnCommand: ParsableCommand {
         let hasRoom = try judge(page, examples, &round)
         if hasRoom, min(round.frauds, round.payments - round.frauds) >= Example.classCountMin {
             var model = ModelFile(
-                try trainer.train(examples), trainedOn: examples, at: CivilClock.now)
+                try trainer.train(examples), trainedOn: examples, in: unit, at: CivilClock.now)
             try folder.sign(&model)
             output.tellProgress(try node.install(model, asChampion: false))
             round.installed = "\(model.id)"

@@ -119,7 +119,9 @@ struct RiskRollbackCommand: ParsableCommand {
         let next = newest?.previous?.id
         output.tell(
             Report(rolledBack: id, champion: next),
-            "\(line): " + (next.map { "model \($0) is the champion" } ?? "rules alone decide"))
+            "\(line): " + (next.map { "model \($0) is the champion" } ?? "rules alone decide"),
+            warning: next == nil
+                ? "merchants' rules over :risk_score: and :risk_level: now match nothing" : nil)
     }
 }
 

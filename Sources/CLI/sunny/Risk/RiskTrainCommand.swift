@@ -2,6 +2,7 @@ import ArgumentParser
 import Boosting
 import FraudLab
 import NodeTLS
+import Payments
 import Primitives
 import Risk
 import Settings
@@ -27,7 +28,8 @@ struct RiskTrainCommand: ParsableCommand {
             EXAMPLE:
               sunny risk train payments.csv --to fraud.model --operator ./ops/ada
 
-            The columns are those of sunny risk replay. Amounts are read as hundredths.
+            The columns are those of sunny risk replay. The model compares amounts in the \
+            file's currency only, and scores other payments without their amount.
             """)
 
     @OptionGroup var input: TransactionFileOption
@@ -62,7 +64,9 @@ struct RiskTrainCommand: ParsableCommand {
                 sample.add(Example(features, isFraud: one.isFraud))
             }
             let examples = sample.examples
-            return ModelFile(try trainer.train(examples), trainedOn: examples, at: CivilClock.now)
+            return ModelFile(
+                try trainer.train(examples), trainedOn: examples,
+                in: AmountUnit(currency: UInt32(input.currency.value.number)), at: CivilClock.now)
         }
         try signer.folder?.sign(&model)
         try model.write(to: to, signedBy: name, output)
@@ -113,6 +117,8 @@ extension ModelFile {
         let examples: Int
         let frauds: Int
         let signedBy: String?
+        /// Those whose amounts the model compares.
+        let currencies: [String]
     }
 
     var id: ModelID { model(sha256: sha256Digest).id }
@@ -136,12 +142,15 @@ extension ModelFile {
         to path: String, signedBy name: String?, _ output: OutputOption
     ) throws(CommandFailure) {
         try Files.write(bytes, to: path)
+        let currencies = Currency.all.filter { AmountUnit(currency: UInt32($0.number)) == unit }
+            .map(\.code)
         output.tell(
             Summary(
                 id: "\(id)", file: path, examples: exampleCount, frauds: fraudCount,
-                signedBy: name),
+                signedBy: name, currencies: currencies),
             "model \(id) in \(path): \(exampleCount) payments, \(fraudCount) frauds"
-                + (name.map { ", signed by \($0)" } ?? ""),
+                + (name.map { ", signed by \($0)" } ?? "")
+                + "\nit compares amounts in \(currencies.joined(separator: ", ")) only",
             warning: name == nil ? "clusters refuse it until it is signed: sunny risk sign" : nil)
     }
 }

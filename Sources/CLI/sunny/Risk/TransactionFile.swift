@@ -1,6 +1,7 @@
 import ArgumentParser
 import FraudLab
 import Glibc
+import Payments
 import Primitives
 import Settings
 
@@ -17,6 +18,17 @@ where Word: RawRepresentable<String> & CaseIterable & Sendable {
     static var allValueStrings: [String] { Word.allCases.map { $0.rawValue } }
 }
 
+struct CurrencyArgument: ExpressibleByArgument {
+    let value: Currency
+
+    init?(argument: String) {
+        guard let value = Currency(code: argument) else { return nil }
+        self.value = value
+    }
+
+    var defaultValueDescription: String { value.code }
+}
+
 struct TransactionFileOption: ParsableArguments {
     @Argument(
         help: ArgumentHelp("The transactions as CSV; - is standard input.", valueName: "file"),
@@ -28,6 +40,9 @@ struct TransactionFileOption: ParsableArguments {
 
     @Option(help: "The decimal mark in amounts such as 1,234, where the file does not show it.")
     var decimal: DialectArgument<CSVDialect.DecimalMark>?
+
+    @Option(help: "The currency of the amounts, such as inr.")
+    var currency = CurrencyArgument(argument: "usd")!
 
     @Option(help: "The days until a fraud is reported.")
     var delayDays = 7
@@ -103,8 +118,9 @@ struct TransactionFile {
 
     init(_ option: TransactionFileOption) throws {
         let source = try Source(option.path)
-        var reader = TransactionReader(
-            dialect: CSVDialect(dateOrder: option.dates?.word, decimalMark: option.decimal?.word))
+        var dialect = CSVDialect(dateOrder: option.dates?.word, decimalMark: option.decimal?.word)
+        dialect.decimalPlaces = option.currency.value.apiExponent
+        var reader = TransactionReader(dialect: dialect)
         do {
             self = try TransactionFile(source, &reader)
         } catch let fault as CSVFault {
@@ -112,8 +128,8 @@ struct TransactionFile {
             // A thirteenth day anywhere in the file rules one order out.
             var (files, faults) = ([TransactionFile](), [CSVFault]())
             for order in CSVDialect.DateOrder.allCases {
-                reader = TransactionReader(
-                    dialect: CSVDialect(dateOrder: order, decimalMark: option.decimal?.word))
+                dialect.dateOrder = order
+                reader = TransactionReader(dialect: dialect)
                 do { files.append(try TransactionFile(source, &reader)) } catch let other
                     as CSVFault
                 {

@@ -30,6 +30,7 @@ extension PastDecision {
         }
         self.init(
             merchant: "\(payment.merchant)", isLive: payment.isLive, at: attempt.created,
-            assessment: assessment, labels: labels)
+            assessment: assessment, labels: labels,
+            unit: AmountUnit(currency: UInt32(payment.terms.amount.currency.number)))
     }
 }
