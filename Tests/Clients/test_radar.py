@@ -107,7 +107,7 @@ def test_reviews_open_and_close(shop):
     assert shop.v1.reviews.list().data == []
     assert shop.events("review.*") == ["review.opened"] * 5 + ["review.closed"] * 5
     opened = shop.v1.events.list({"type": "review.opened"}).data
-    assert all(event.data.object.open for event in opened)
+    assert [event.data.object.open for event in opened] == [True] * 5
 
     other = Merchant(shop.demo).v1.reviews
     for act in (other.retrieve, other.approve, lambda it: other.list({"starting_after": it})):
@@ -147,6 +147,51 @@ def test_rules_act_in_the_order_of_their_actions(shop, tmp_path):
     assert [rule["id"] for rule in rules(shop, "list")["rules"]] == [review, allow]
     file.write_text("")
     assert rules(shop, "set", file) == {"rules": []}
+
+
+def test_a_rule_sees_the_address_of_the_customer(shop: Merchant) -> None:
+    customer = shop.v1.customers.create({"email": "ada@fraud.example"}).id
+    rule = "Block if :email_domain: = 'fraud.example'"
+    before = attempt(shop, 1000, customer=customer)
+    assert rules(shop, "test", rule)["examples"] == [before.id]
+    assert rules(shop, "add", rule)["warnings"] == []
+    assert attempt(shop, 1000, customer=customer).outcome.type == "blocked"
+    assert attempt(shop, 1000, customer=customer, receipt_email="ada@shop.example").paid
+
+
+def test_a_rule_over_what_is_not_known_matches_nothing_and_says_so(shop: Merchant) -> None:
+    rule = "Block if :risk_level: != 'normal'"
+    done = run("rules", "add", rule, "--dir", shop.demo.folder, "--key", shop.key)
+    assert done.returncode == 0 and "warning: No risk model is installed" in done.stderr
+    (warning,) = rules(shop, "test", rule)["warnings"]
+    assert rules(shop, "list")["rules"][0]["warnings"] == [warning]
+    assert attempt(shop, 1000).outcome.type == "authorized"
+    assert attempt(shop, 1000, "riskLevelElevated").outcome.type == "blocked"
+    rules(shop, "add", "Review if :risk_level: = 'not_assessed'")
+    assert attempt(shop, 1000).outcome.type == "manual_review"
+
+
+@pytest.mark.parametrize("capture", ["automatic", "manual"])
+def test_an_approval_with_a_wrong_code_is_reversed(shop: Merchant, capture: str) -> None:
+    review = rules(shop, "add", "Review if :cvc_check: = 'fail'")["id"]
+    watched = attempt(shop, 1000, "cvcCheckFail", capture_method=capture)
+    assert (watched.outcome.type, watched.outcome.rule.id) == ("manual_review", review)
+    assert [it.charge for it in shop.v1.reviews.list()] == [watched.id]
+
+    block, amount = rules(shop, "add", "Block if :cvc_check: = 'fail'")["id"], next_amount()
+    charge = attempt(shop, amount, "cvcCheckFail", capture_method=capture)
+    outcome = charge.outcome
+    assert (outcome.type, outcome.reason, outcome.rule.id) == ("blocked", "rule", block)
+    assert outcome.network_status == "reversed_after_approval"
+    assert (charge.status, charge.failure_code) == ("failed", "incorrect_cvc")
+    assert charge.payment_method_details.card.checks.cvc_check == "fail"
+    assert [row["state"] for row in shop.demo.journal.movements(amount)] == ["reversed"]
+    assert shop.events("charge.failed") == ["charge.failed"]
+    assert "approved with cvc_check fail, and blocked" in explain(shop, charge.id)
+    matched = rules(shop, "test", "Block if :cvc_check: = 'fail'")["matched"]
+    assert (matched["blocked"], matched["succeeded"]) == (1, 1)
+    paid = shop.v1.payment_intents.confirm(charge.payment_intent, {"payment_method": "pm_card_us"})
+    assert paid.status in ("succeeded", "requires_capture") and paid.review is None
 
 
 def test_a_rule_asks_the_cardholder(shop):

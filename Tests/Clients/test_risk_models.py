@@ -50,6 +50,7 @@ def test_a_replay_finds_fraud_however_the_file_was_saved(payments, tmp_path):
         ("", "the file has no transactions"),
         ("1,01/02/2026 10:00,1,1,5.00,0", "--dates day-first"),
         ("1,2026-02-01 10:00,1,1,five,0", 'bad.csv:2: TX_AMOUNT "five" is not an amount'),
+        ("1,2026-02-01 10:00,1,1,#DIV/0!,0", 'bad.csv:2: TX_AMOUNT "#DIV/0!" is not an amount'),
         ("1,2026-02-01 10:00,1,1,5.00,0", "a fold takes 21 days"),
     ],
 )
@@ -113,7 +114,16 @@ def test_a_bad_model_file_is_refused_and_payments_go_on(new_demo, payments, tmp_
     operate(new_demo, "risk", "install", model, "--champion")
     assert roles(new_demo) == (name, None, None)
     story = run("payments", "explain", charge(shop.v1, 1000).id, "--dir", new_demo.folder).stdout
-    assert f"model {name} scored" in story
+    assert f"model {name} scored" in story and "amount left out" not in story
+    rule = ["rules", "test", "Block if :risk_score: > 50", "--key", shop.key]
+    assert operate(new_demo, *rule)["warnings"] == []
+
+    # A model of won compares no dollars.
+    won = ["--to", model, "--train-days", 5, "--currency", "krw"]
+    assert operate(new_demo, "risk", "train", payments, *won)["currencies"] == ["krw"]
+    operate(new_demo, "risk", "install", model, "--champion")
+    story = run("payments", "explain", charge(shop.v1, 1000).id, "--dir", new_demo.folder).stdout
+    assert "amount left out" in story
 
 
 @pytest.fixture

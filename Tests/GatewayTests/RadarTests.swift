@@ -2,6 +2,7 @@ import Gateway
 import Payments
 import Primitives
 import Risk
+import Rules
 import Testing
 
 /// The leader's screening, and the rows in which its profiles survive it.
@@ -96,6 +97,122 @@ import Testing
     mutating func unknownAttribute() {
         let rules = rules((.block, ":of_tomorrow: > 1"), (.review, ":has_cvc:"))
         #expect(pay(1, rules).decision.action == .review)
+    }
+
+    /// The decision about a live payment of 10 dollars.
+    private mutating func decide(
+        _ rules: RuleSet, funding: CardFunding = .unknown, hasCode: Bool = true,
+        emails: [String?] = [nil, nil, nil]
+    ) -> RiskDecision {
+        let terms = PaymentTerms(
+            amount: Money(minorUnits: 1000, currency: Samples.usd), capture: .automatic,
+            description: nil, receiptEmail: emails[0], statementDescriptor: nil,
+            statementDescriptorSuffix: nil, metadata: [])
+        var billing = BillingDetails()
+        billing.email = emails[1]
+        let facts = CardFacts(
+            brand: .visa, lastFour: "1111", expiry: CardExpiry(month: 12, year: 2034)!,
+            funding: funding, fingerprint: "live", hasVerificationCode: hasCode)
+        let method = PaymentMethodSnapshot(id: Samples.method.id, card: facts, billing: billing)
+        let created = PaymentCreated(
+            id: Samples.payment(1), merchant: Samples.merchant, isLive: true, at: Samples.now,
+            terms: terms, clientSecret: "secret", method: method)
+        return radar.decide(
+            Payment(created), method, Presence(), authenticates: false, rules,
+            customerEmail: emails[2], at: Samples.now)
+    }
+
+    @Test("the e-mail address is the first of the charge, the card and the customer")
+    mutating func email() {
+        let rules = rules((.block, ":email_domain: = 'bad.example'"))
+        let (bad, good) = ("a@bad.example", "a@good.example")
+        let cases: [([String?], RiskDecision.Action)] = [
+            ([bad, good, good], .block), ([good, bad, bad], .allow), ([nil, bad, good], .block),
+            ([nil, good, bad], .allow), ([nil, nil, bad], .block), (["", "", bad], .block),
+        ]
+        for (emails, action) in cases { #expect(decide(rules, emails: emails).action == action) }
+    }
+
+    @Test("what the cluster does not know matches only its own word, and the author is told")
+    mutating func unknownValues() throws {
+        try changeLeader()
+        for (text, action) in [
+            (":card_funding: != 'credit'", RiskDecision.Action.allow),
+            (":card_funding: = 'unknown'", .block), (":risk_level: != 'normal'", .allow),
+            (":risk_level: = 'not_assessed'", .block), ("not :risk_score: < 20", .allow),
+        ] {
+            #expect(decide(rules((.block, text))).action == action, "\(text)")
+            let condition = try Condition(text, RuleAttributes())
+            func warnings(hasModel: Bool) -> [String] {
+                RuleWarnings(hasModel: hasModel).about(condition, requestsChallenge: false)
+            }
+            #expect(warnings(hasModel: false).count == 1)
+            #expect(warnings(hasModel: true).isEmpty == text.contains(":risk_"))
+        }
+        let prepaid = decide(rules((.block, ":card_funding: != 'credit'")), funding: .prepaid)
+        #expect(prepaid.action == .block)
+    }
+
+    @Test("a payment is sent unless every result of the issuer's check would block it")
+    mutating func checks() throws {
+        func actions(_ decision: RiskDecision) -> [RiskDecision.Action] {
+            let checks: [VerificationCodeCheck] = [.pass, .fail, .unchecked]
+            return [decision.action] + checks.map { decision.after($0).action }
+        }
+        let strict = rules((.block, ":cvc_check: = 'fail'"), (.review, ":cvc_check: != 'pass'"))
+        let decision = decide(strict)
+        #expect(actions(decision) == [.allow, .allow, .block, .review])
+        #expect(try RiskDecision(encoded: decision.encoded) == decision)
+        let withoutCode = decide(strict, hasCode: false)
+        #expect(withoutCode.action == .review && withoutCode.afterCheck.isEmpty)
+
+        let lenient = rules((.allow, ":cvc_check: = 'pass'"), (.block, ":amount_in_usd: > 5"))
+        #expect(actions(decide(lenient)) == [.allow, .allow, .block, .block])
+        let always = decide(rules((.block, ":cvc_check: != 'not_provided'")))
+        #expect(always.action == .block && always.rule != nil && always.afterCheck.isEmpty)
+
+        try changeLeader()
+        for number in 1...19 { pay(number, amount: 100, from: "192.0.2.1") }
+        #expect(pay(20, amount: 100, from: "192.0.2.1", lenient).decision.action == .block)
+    }
+
+    @Test(
+        "a blocked approval is reversed and gets no fallback",
+        arguments: VerificationCodeCheck.allCases.filter { $0 != .absent })
+    mutating func blockedApproval(check: VerificationCodeCheck) throws {
+        let decision = decide(rules((.block, ":cvc_check: != 'pass'")))
+        var payment = Payment(Samples.creation(Samples.payment(1)))
+        var traces = TraceAllocator(shard: 0, next: 0)
+        let context = DecisionContext(
+            now: Samples.now, link: "a", fees: FeeSchedule(basisPoints: 0, fixedMinorUnits: 0))
+        func run(_ command: PaymentCommand) throws {
+            let events = payment.decide(payment.screened(command), in: context, traces: &traces)
+            for event in try events.get() {
+                try payment.evolve(try PaymentEvent(encoded: event.encoded))
+            }
+        }
+        let presence = Presence(screening: Screening(Payer(), decision: decision))
+        try run(.confirm(method: nil, presence, authenticates: false))
+        // The answer comes twice.
+        for _ in 0..<2 {
+            try run(.answered(.authorization(attempt: 0), .approved(code: "1", check)))
+        }
+        guard check != .pass else { return #expect(payment.status == .succeeded(attempt: 0)) }
+        #expect(payment.effects.map(\.kind) == [.reversal(.authorization(attempt: 0))])
+        try run(.effectAcknowledged(number: 0))
+        let attempt = try Attempt(encoded: payment.attempts[0].encoded)
+        #expect(attempt.blockedCheck == check && attempt.risk?.action == .block)
+        #expect(attempt.failure?.reason == (check == .fail ? .incorrectCVC : .fraudulent))
+        #expect(payment.ledger.isEmpty && payment.fallbackCause == nil)
+        #expect(payment.erased.attempts[0].risk?.rule?.predicate == "")
+    }
+
+    @Test("version 7 has no word that its nodes would leave out")
+    func olderVocabulary() throws {
+        let (old, new) = (RuleAttributes(version: .seventh), RuleAttributes(version: .eighth))
+        #expect(throws: RuleError.self) { try Condition(":cvc_check: = 'fail'", old) }
+        #expect(try Condition(":cvc_check: = 'fail'", new).readsRisk == false)
+        #expect(try Condition(":card_brand: in ('mc', 'cup') or :risk_score: > 1", old).readsRisk)
     }
 
     @Test(

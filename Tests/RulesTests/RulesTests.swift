@@ -9,6 +9,7 @@ private struct Shop: Vocabulary, RuleFacts {
         ("funding", .word(["credit", "prepaid"]), .text("prepaid")),
         ("email", .text, .text("Ada@Example.com")), ("name", .text, nil),
         ("customer", .identifier, .text("cus_A")), ("is_checkout", .flag, .flag(true)),
+        ("level", .word(["normal", "highest", "not_assessed"]), .placeholder("not_assessed")),
     ]
 
     var names: [String] { entries.map(\.name) }
@@ -42,6 +43,12 @@ private let conditions: [(String, Bool)] = [
     ("is_missing(:score:)", true), ("is_missing(::age::)", false),
     (":score: > 1 or :is_checkout:", true), ("not (:score: > 1 and :amount: = 1)", true),
     ("not (:score: > 1 or :amount: = 1)", false),
+    // A value that is not known.
+    (":level: != 'normal'", false), ("not :level: = 'normal'", false),
+    ("not :level: in ('normal', 'highest')", false), (":level: like '%'", false),
+    (":level: != :funding:", false), (":level: = 'NOT_ASSESSED'", true),
+    (":level: in ('highest', 'not_assessed')", true), (":level: != 'not_assessed'", false),
+    ("not :level: != 'not_assessed'", true), ("is_missing(:level:)", false),
     // Precedence.
     (":is_checkout: or :amount: = 1 and :amount: = 2", true),
     ("(:is_checkout: || :amount: = 1) && :amount: = 2", false),

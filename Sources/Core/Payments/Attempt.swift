@@ -14,14 +14,16 @@ public enum AcquirerRequest: Hashable, Sendable {
     }
 }
 
-/// Reasons for an unknown outcome.
-public enum UnknownReason: UInt8, Sendable {
+/// Reasons to reverse a request instead of counting its outcome.
+public enum UnknownReason: Hashable, Sendable {
     /// No answer within the link's timeout.
-    case timedOut = 0
+    case timedOut
     /// The link broke, or the sending process ended, after the message may have been sent.
     case connectionLost
     /// An answer that does not fit the request (amount, currency, partial approval).
     case mismatchedAnswer
+    /// An approval with this check, which a rule blocks. From version 8 of the cluster on.
+    case blocked(VerificationCodeCheck)
 }
 
 /// An issuer's approval.
@@ -40,7 +42,7 @@ public struct Approval: Hashable, Sendable {
 }
 
 /// The result for the card verification code.
-public enum VerificationCodeCheck: UInt8, Sendable {
+public enum VerificationCodeCheck: UInt8, Sendable, CaseIterable {
     /// None was given.
     case absent = 0
     case pass, fail
@@ -417,6 +419,8 @@ public struct Attempt: Hashable, Sendable {
     public var failure: Decline? {
         switch stage {
         case .declined(let decline): decline
+        case .reversed(.blocked(let check)):
+            Decline(reason: check == .fail ? .incorrectCVC : .fraudulent)
         case .notSent where isBlocked: Decline(reason: .fraudulent)
         case .notSent, .reversed: Decline(reason: .processingError)
         case .pending, .authorized, .captured, .reversing, .voided: nil

@@ -33,9 +33,22 @@ public struct Condition: Hashable, Sendable {
     init(root: Node) { self.root = root }
 
     public func matches(_ facts: some RuleFacts) -> Bool { root.truth(facts) == true }
+
+    public func reads(_ attribute: Attribute) -> Bool { root.reads(.attribute(attribute)) }
 }
 
 extension Condition.Node {
+    fileprivate func reads(_ wanted: Condition.Field) -> Bool {
+        switch self {
+        case .any(let nodes), .all(let nodes): nodes.contains { $0.reads(wanted) }
+        case .not(let node): node.reads(wanted)
+        case .missing(let field), .compare(let field, _, _), .among(let field, _, _),
+            .like(let field, _):
+            field == wanted
+        case .compareFields(let left, _, let right): left == wanted || right == wanted
+        }
+    }
+
     /// Nil for unknown.
     fileprivate func truth(_ facts: some RuleFacts) -> Bool? {
         switch self {
@@ -44,16 +57,25 @@ extension Condition.Node {
         case .not(let node): return node.truth(facts).map { !$0 }
         case .missing(let field): return field.value(facts, asNumber: false) == nil
         case .compare(let field, let relation, let value):
-            return field.value(facts, asNumber: value.isNumber).map { relation.holds($0, value) }
+            let found = field.value(facts, asNumber: value.isNumber)
+            if case .placeholder(let word)? = found {
+                return value == .text(word) ? relation == .equal : nil
+            }
+            return found.map { relation.holds($0, value) }
         case .compareFields(let left, let relation, let right):
             let asNumber = left.isNumber || right.isNumber || relation.isOrder
             guard var one = left.value(facts, asNumber: asNumber),
-                var other = right.value(facts, asNumber: asNumber)
+                var other = right.value(facts, asNumber: asNumber),
+                !one.isPlaceholder, !other.isPlaceholder
             else { return nil }
             if left.ignoresCase || right.ignoresCase { (one, other) = (one.folded, other.folded) }
             return relation.holds(one, other)
         case .among(let field, let values, let areNumbers):
-            return field.value(facts, asNumber: areNumbers).map(values.contains)
+            let found = field.value(facts, asNumber: areNumbers)
+            if case .placeholder(let word)? = found {
+                return values.contains(.text(word)) ? true : nil
+            }
+            return found.map(values.contains)
         case .like(let field, let parts):
             guard case .text(let text)? = field.value(facts, asNumber: false) else { return nil }
             return Self.fits(Array(text.utf8), parts)
@@ -150,6 +172,7 @@ extension RuleValue {
     }
 
     var isNumber: Bool { if case .number = self { true } else { false } }
+    var isPlaceholder: Bool { if case .placeholder = self { true } else { false } }
 
     var folded: RuleValue {
         if case .text(let text) = self { .text(text.lowercased()) } else { self }

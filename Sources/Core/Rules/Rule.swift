@@ -62,6 +62,9 @@ public enum RuleValue: Hashable, Sendable {
     case number(thousandths: Int64)
     case text(String)
     case flag(Bool)
+    /// The word for a value that is not known, such as `not_assessed`. A comparison that names the
+    /// word sees it; for any other the value is missing.
+    case placeholder(String)
 }
 
 /// One payment, as rules see it. Nil is missing.

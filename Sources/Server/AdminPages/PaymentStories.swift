@@ -188,6 +188,9 @@ extension PaymentEvent {
         case .notSent(let request, _) where payment.attempts[request.attempt].isBlocked:
             return "\(request.words) was blocked: no acquirer has seen it"
         case .notSent(let request, _): return "\(request.words) was not sent: no link took it"
+        case .lost(let request, .blocked(let check), let reversal):
+            return "\(request.words) approved with cvc_check \(check.name ?? "absent"), and "
+                + "blocked: reversal \(reversal.words)"
         case .lost(let request, let reason, let reversal):
             return "no certain answer to \(request.words) (\(reason)): reversal \(reversal.words)"
         case .lateApproval(let request, let reversal):

@@ -271,10 +271,14 @@ public protocol MerchantGateway: Sendable {
     func answer(
         _ query: MerchantQuery, by asker: MerchantAsker, deadline: MonotonicInstant
     ) async -> QueryReply
+    /// Whether a risk model scores the merchant's payments; nil without an answer in time.
+    func hasModel(for merchant: MerchantID, deadline: MonotonicInstant) async -> Bool?
 }
 
 extension MerchantGateway {
     public var agreedTime: Timestamp? { nil }
+
+    public func hasModel(for _: MerchantID, deadline _: MonotonicInstant) async -> Bool? { nil }
 }
 
 /// The merchant on whose behalf a query is made.

@@ -10,12 +10,14 @@ private struct ChargeFacts {
     var amountRefunded: Int64 = 0
     var hold: Hold?
     var decline: Decline?
+    let blockedCheck: VerificationCodeCheck?
     var networkStatus = "approved_by_network"
     var outcomeType = "authorized"
     var addressChecks: (line: String?, postalCode: String?)
 
     init(_ attempt: Attempt, of payment: Payment) {
         hold = attempt.hold
+        blockedCheck = attempt.blockedCheck
         if !payment.isLive { addressChecks = TestCards.addressChecks(of: attempt.method.card) }
         amountCaptured = attempt.captured
         switch attempt.state {
@@ -51,6 +53,7 @@ private struct ChargeFacts {
     /// `cvc_check`: the issuer's result, or the one that its decline implies.
     func verificationCodeCheck(_ card: CardFacts) -> String? {
         if let approval = hold?.approval { return approval.verificationCodeCheck.name }
+        if let blockedCheck { return blockedCheck.name }
         guard card.hasVerificationCode else { return nil }
         return decline?.reason == .incorrectCVC ? "fail" : "unchecked"
     }

@@ -6,8 +6,9 @@ import Settings
 /// Reads and checks rules before a node sees them.
 enum RuleText {
     /// - Parameter line: file and line, for a rule of a file.
-    static func check(_ rule: String, at line: String? = nil) throws(CommandFailure) {
-        do { _ = try Rule(rule, RuleAttributes()) } catch {
+    @discardableResult
+    static func check(_ rule: String, at line: String? = nil) throws(CommandFailure) -> Rule {
+        do { return try Rule(rule, RuleAttributes()) } catch {
             // At most 60 characters before the fault, so that the mark stays on its line.
             let start = max(0, error.column - 61)
             let shown = rule.unicodeScalars.dropFirst(start).prefix(90).map {
@@ -22,7 +23,9 @@ enum RuleText {
     }
 
     /// The rules of a file: its lines without empty ones and comments.
-    static func rules(in path: String) throws(CommandFailure) -> [String] {
+    static func rules(
+        in path: String
+    ) throws(CommandFailure) -> [(text: String, warnings: [String])] {
         guard let bytes = Files.read(path) else {
             throw CommandFailure(
                 .usage, "the file cannot be read", at: path,
@@ -30,15 +33,23 @@ enum RuleText {
         }
         let lines = String(decoding: bytes, as: UTF8.self).trimmingPrefix("\u{FEFF}")
             .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-        var rules: [String] = []
+        var rules: [(text: String, warnings: [String])] = []
         for (place, line) in lines.enumerated() {
             guard let first = line.first(where: { !$0.isWhitespace }), first != "#" else {
                 continue
             }
-            try check(String(line), at: "\(path):\(place + 1)")
-            rules.append(String(line))
+            let at = "\(path):\(place + 1)"
+            let rule = try check(String(line), at: at)
+            let warnings = RuleWarnings(hasModel: nil)
+                .about(rule.condition, requestsChallenge: rule.action == .challenge)
+            rules.append((String(line), warnings.map { "\(at): \($0)" }))
         }
         return rules
+    }
+
+    /// Warnings for `OutputOption.tell`, one a line.
+    static func warning(_ lines: [String]) -> String? {
+        lines.isEmpty ? nil : lines.joined(separator: "\nsunny: warning: ")
     }
 
     static func read<Answer: Decodable>(

@@ -24,6 +24,10 @@ private struct ShownRule: Codable {
     let id: String
     let action: String
     let predicate: String
+    /// Nil from an older node.
+    let warnings: [String]?
+
+    var warningLines: [String] { (warnings ?? []).map { "\(id): \($0)" } }
 
     var text: String {
         let verb = action.prefix(1).uppercased() + action.dropFirst()
@@ -46,6 +50,8 @@ private struct RuleList: Encodable {
         rules.isEmpty
             ? "No rules: sunny rules add makes one." : rules.map(\.text).joined(separator: "\n")
     }
+
+    var warning: String? { RuleText.warning(rules.flatMap(\.warningLines)) }
 }
 
 struct RulesListCommand: ParsableCommand {
@@ -61,7 +67,7 @@ struct RulesListCommand: ParsableCommand {
 
     func run() throws {
         let list = try RuleList(try merchant.call("GET", "/v1/radar/rules"))
-        output.tell(list, list.text)
+        output.tell(list, list.text, warning: list.warning)
     }
 }
 
@@ -70,7 +76,7 @@ struct RulesAddCommand: ParsableCommand {
         commandName: "add", abstract: "Add a rule, which holds from the next payment on.",
         discussion: """
             EXAMPLE:
-              sunny rules add "Review if :card_funding: = 'prepaid'" --dir /tmp/shop
+              sunny rules add "Block if :cvc_check: = 'fail'" --dir /tmp/shop
             """)
 
     @Argument(help: "Allow, Block, Review or Request 3D Secure; if; and a condition.")
@@ -83,7 +89,7 @@ struct RulesAddCommand: ParsableCommand {
         try RuleText.check(rule)
         let answer = try merchant.call("POST", "/v1/radar/rules", [("rule", rule)])
         let added = try RuleText.read(ShownRule.self, answer)
-        output.tell(added, added.text)
+        output.tell(added, added.text, warning: RuleText.warning(added.warnings ?? []))
     }
 }
 
@@ -102,11 +108,11 @@ struct RulesSetCommand: ParsableCommand {
     @OptionGroup var output: OutputOption
 
     func run() throws {
-        let form = try RuleText.rules(in: file).enumerated().map { ("rules[\($0)]", $1) }
+        let form = try RuleText.rules(in: file).enumerated().map { ("rules[\($0)]", $1.text) }
         let list = try RuleList(
             try merchant.call(
                 "POST", "/v1/radar/rules/replace", form.isEmpty ? [("rules", "")] : form))
-        output.tell(list, list.text)
+        output.tell(list, list.text, warning: list.warning)
     }
 }
 
@@ -143,9 +149,17 @@ struct RulesCheckCommand: ParsableCommand {
 
     @OptionGroup var output: OutputOption
 
+    private struct Report: Encodable {
+        let rules: Int
+        let warnings: [String]
+    }
+
     func run() throws {
-        let count = try RuleText.rules(in: file).count
-        output.tell(["rules": count], "\(file): \(count) valid \(count == 1 ? "rule" : "rules")")
+        let rules = try RuleText.rules(in: file)
+        let report = Report(rules: rules.count, warnings: rules.flatMap(\.warnings))
+        output.tell(
+            report, "\(file): \(rules.count) valid \(rules.count == 1 ? "rule" : "rules")",
+            warning: RuleText.warning(report.warnings))
     }
 }
 

@@ -26,6 +26,8 @@ struct RulesTestCommand: ParsableCommand {
         var examples: [String] = []
         /// The payment behind which the test would go on.
         var next: String?
+        /// Nil from an older node.
+        var warnings: [String]?
 
         var testedCount: Int64 { tested.values.reduce(0, &+) }
 
@@ -53,8 +55,8 @@ struct RulesTestCommand: ParsableCommand {
             tally.tested.merge(part.tested, uniquingKeysWith: &+)
             tally.matched.merge(part.matched, uniquingKeysWith: &+)
             tally.examples = Array((tally.examples + part.examples).prefix(3))
-            tally.next = part.next
+            (tally.next, tally.warnings) = (part.next, part.warnings)
         } while tally.next != nil && tally.testedCount < limit
-        output.tell(tally, tally.text)
+        output.tell(tally, tally.text, warning: RuleText.warning(tally.warnings ?? []))
     }
 }

@@ -41,7 +41,7 @@ extension Payment {
         // No attempt follows one that was approved.
         let number = attempts.count - 1
         let opened = attempts.look(number) {
-            $0.presence.screening?.decision?.action == .review ? $0.hold?.approval.at : nil
+            $0.risk?.action == .review ? $0.hold?.approval.at : nil
         }
         return opened.map { Review(attempt: number, opened: $0, closing: reviewClosing) }
     }

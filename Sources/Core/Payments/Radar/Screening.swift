@@ -55,6 +55,21 @@ public struct RiskDecision: Hashable, Sendable {
         public static let challengeWanted = Findings(rawValue: 8)
         /// The cardholder was asked, and has passed if an attempt follows.
         public static let challenged = Findings(rawValue: 16)
+        /// The champion knows amounts of another currency only. From version 8 of the cluster on.
+        public static let amountLeftOut = Findings(rawValue: 32)
+    }
+
+    /// The action for an approval with one result of the issuer's check of the code.
+    public struct CheckVerdict: Hashable, Sendable {
+        public let check: VerificationCodeCheck
+        public let action: Action
+        public var rule: StoredRule?
+
+        public init(check: VerificationCodeCheck, action: Action, rule: StoredRule?) {
+            self.check = check
+            self.action = action
+            self.rule = rule
+        }
     }
 
     public var action = Action.allow
@@ -68,8 +83,19 @@ public struct RiskDecision: Hashable, Sendable {
     public var rule: StoredRule?
     /// Features, reasons and the models' hashes, in the binary forms of `Risk`.
     public var evidence: [UInt8] = []
+    /// The results that change action or rule. They are decided with the confirmation, so that the
+    /// issuer's answer meets the rules of that time. From version 8 of the cluster on.
+    public var afterCheck: [CheckVerdict] = []
 
     public init() {}
+
+    /// The decision once the issuer has approved with this result.
+    public func after(_ check: VerificationCodeCheck) -> RiskDecision {
+        guard let verdict = afterCheck.first(where: { $0.check == check }) else { return self }
+        var decision = self
+        (decision.action, decision.rule) = (verdict.action, verdict.rule)
+        return decision
+    }
 }
 
 /// The payer of a confirmation and the decision about it. An object, as the event and every state
@@ -88,6 +114,9 @@ public final class Screening: Hashable, Sendable {
     var erased: Screening {
         var decision = decision
         decision?.rule?.predicate = ""
+        for place in 0..<(decision?.afterCheck.count ?? 0) {
+            decision?.afterCheck[place].rule?.predicate = ""
+        }
         return Screening(Payer(robotScore: payer.robotScore), decision: decision)
     }
 
@@ -99,11 +128,72 @@ public final class Screening: Hashable, Sendable {
 }
 
 extension Attempt {
-    /// True when the gateway has refused the attempt: no acquirer has seen it.
-    public var isBlocked: Bool { start.isBlocked }
+    /// True when the gateway has refused the attempt: before it was sent, or after its approval.
+    public var isBlocked: Bool { start.isBlocked || blockedCheck != nil }
+
+    /// The issuer's check of the code in an approval that a rule has blocked.
+    public var blockedCheck: VerificationCodeCheck? {
+        guard hold == nil else { return nil }
+        switch state {
+        case .reversing(.blocked(let check)), .reversed(.blocked(let check)): return check
+        case .pending, .authorized, .captured, .declined, .notSent, .reversing, .reversed, .voided:
+            return nil
+        }
+    }
+
+    /// The decision with the issuer's check of the code; nil for an attempt that was not screened.
+    public var risk: RiskDecision? {
+        guard let decision = presence.screening?.decision else { return nil }
+        guard let check = hold?.approval.verificationCodeCheck ?? blockedCheck else {
+            return decision
+        }
+        let checked = decision.after(check)
+        // A sale that was settled before its reversal arrived stands, whatever the rules say.
+        return checked.action == .block && hold != nil ? decision : checked
+    }
+}
+
+extension Payment {
+    /// The command, or in place of an approval that the attempt's decision blocks, its reversal.
+    public func screened(_ command: PaymentCommand) -> PaymentCommand {
+        guard case .answered(.authorization(let number), .approved(_, let check, _)) = command,
+            attempts.indices.contains(number),
+            attempts.look(number, { $0.presence.screening })?.decision?.after(check).action
+                == .block
+        else { return command }
+        return .unanswered(.authorization(attempt: number), .blocked(check))
+    }
+}
+
+extension UnknownReason: RawRepresentable {
+    /// Is added to the tag of a check.
+    private static let blockedTag: UInt8 = 16
+
+    public var rawValue: UInt8 {
+        switch self {
+        case .timedOut: 0
+        case .connectionLost: 1
+        case .mismatchedAnswer: 2
+        case .blocked(let check): Self.blockedTag + check.rawValue
+        }
+    }
+
+    public init?(rawValue: UInt8) {
+        switch rawValue {
+        case 0: self = .timedOut
+        case 1: self = .connectionLost
+        case 2: self = .mismatchedAnswer
+        default:
+            guard let check = VerificationCodeCheck(rawValue: rawValue &- Self.blockedTag) else {
+                return nil
+            }
+            self = .blocked(check)
+        }
+    }
 }
 
 extension AttemptStarted {
+    /// True when no acquirer may see the attempt.
     public var isBlocked: Bool { presence.screening?.decision?.action == .block }
 }
 
@@ -123,25 +213,49 @@ extension Screening: BinaryCodable {
     }
 }
 
-extension RiskDecision: BinaryCodable {
+extension RiskDecision.CheckVerdict: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
+        writer.write(check.rawValue)
         writer.write(action.rawValue)
+        writer.writeOptional(rule)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        check = try reader.readEnum()
+        action = try reader.readEnum()
+        rule = try reader.readOptional()
+    }
+}
+
+extension RiskDecision: BinaryCodable {
+    /// Flag in the byte of the action: `afterCheck` follows at the end.
+    private static let afterCheckFlag: UInt8 = 0x80
+
+    public func encode(to writer: inout ByteWriter) {
+        writer.write(action.rawValue | (afterCheck.isEmpty ? 0 : Self.afterCheckFlag))
         writer.write(level.rawValue)
         writer.writeScore(score)
         writer.writeVarint(UInt64(findings.rawValue))
         writer.write(ringSize)
         writer.writeOptional(rule)
         writer.write(evidence)
+        if !afterCheck.isEmpty { writer.writeArray(afterCheck) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        action = try reader.readEnum()
+        let start = reader.offset
+        let first = try reader.readByte()
+        guard let known = Action(rawValue: first & ~Self.afterCheckFlag) else {
+            throw .invalid(what: "enumeration", offset: start)
+        }
+        action = known
         level = try reader.readEnum()
         score = try reader.readScore()
         findings = Findings(rawValue: try reader.readInteger(UInt16.self))
         ringSize = try reader.readByte()
         rule = try reader.readOptional()
         evidence = try reader.readBytes()
+        if first & Self.afterCheckFlag != 0 { afterCheck = try reader.readArray() }
     }
 }
 

@@ -1,6 +1,7 @@
 import Cluster
 import Environment
-import Primitives
+public import Payments
+public import Primitives
 package import Risk
 import StateStore
 
@@ -57,6 +58,15 @@ extension GatewayRouter {
         var answers: [ShardModels?] = []
         for task in tasks { answers.append(await task.value) }
         return answers
+    }
+
+    public func hasModel(for merchant: MerchantID, deadline: MonotonicInstant) async -> Bool? {
+        guard clusterVersion >= .seventh else { return false }
+        let shard = shards[merchant.stem.slot.shard(of: shards.count)]
+        let models = await within(deadline, else: nil) {
+            await shard.ask(ModelAsk(nil), deadline: deadline)
+        }
+        return models.map { $0.champion != nil }
     }
 
     /// The decisions about the approved payments of this node's shards as lines, in portions.

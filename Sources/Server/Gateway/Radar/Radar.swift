@@ -15,16 +15,23 @@ import Rules
 //     a Review rule, the level elevated            review
 //
 // A model is the only way from the page's rhythm to a level.
+//
+// Rules with `:cvc_check:` are held against each result that the issuer may give. The payment is
+// sent unless all of them block it, and the decision keeps the action for each.
 
 /// A merchant's rules, ready for payments.
 package struct RuleSet: Sendable {
     private let rules: [(stored: StoredRule, condition: Condition)]
+    let readsEmail: Bool
+    let readsCheck: Bool
 
     /// Leaves out rules with attributes of a newer release.
     package init(_ stored: [StoredRule]) {
         rules = stored.compactMap { rule in
             (try? Condition(rule.predicate, RuleAttributes())).map { (rule, $0) }
         }
+        readsEmail = rules.contains { $0.condition.readsEmail }
+        readsCheck = rules.contains { $0.condition.reads("cvc_check") }
     }
 
     fileprivate func first(_ action: StoredRule.Action, _ facts: ScreenedPayment) -> StoredRule? {
@@ -49,7 +56,7 @@ package struct Radar: Sendable {
 
     package mutating func decide(
         _ payment: Payment, _ method: PaymentMethodSnapshot, _ presence: Presence,
-        authenticates: Bool, _ rules: RuleSet, at now: Timestamp
+        authenticates: Bool, _ rules: RuleSet, customerEmail: String? = nil, at now: Timestamp
     ) -> RiskDecision {
         let amount = payment.terms.amount
         let seen = Observation(
@@ -58,7 +65,8 @@ package struct Radar: Sendable {
         let (decision, features) = assess(seen, at: now)
         var facts = ScreenedPayment(
             terms: payment.terms, amount: amount, method: method, presence: presence,
-            features: features, decision: decision)
+            features: features, decision: decision, customerEmail: customerEmail,
+            check: method.card.certainCheck)
         facts.decision.ringSize = link(seen, at: now)
         if !payment.isLive, let risk = TestCards.risk(of: method.card) {
             facts.decision.findings.insert(.testCard)
@@ -73,10 +81,35 @@ package struct Radar: Sendable {
         if presence.canAuthenticate, authenticates || challenge != nil {
             facts.decision.findings.insert(.challenged)
         }
-        var result = facts.decision
-        (result.action, result.rule) = Self.action(for: facts, rules)
+        var result = Self.conclude(facts, rules, challenge: challenge)
         if result.action == .block { result.findings.remove(.challenged) }
-        if result.action == .allow, result.rule == nil { result.rule = challenge }
+        return result
+    }
+
+    private static func conclude(
+        _ facts: ScreenedPayment, _ rules: RuleSet, challenge: StoredRule?
+    ) -> RiskDecision {
+        func verdict(_ check: VerificationCodeCheck?) -> (RiskDecision.Action, StoredRule?) {
+            var checked = facts
+            checked.check = check
+            let (action, rule) = Self.action(for: checked, rules)
+            return (action, action == .allow ? rule ?? challenge : rule)
+        }
+        var result = facts.decision
+        (result.action, result.rule) = verdict(facts.check)
+        // A card tester must not get the issuer's answers, whatever they would allow.
+        let isTesting = result.action == .block && result.findings.contains(.cardTesting)
+        guard rules.readsCheck, facts.check == nil, !isTesting else { return result }
+        let verdicts = VerificationCodeCheck.allCases.filter { $0 != .absent }.map { check in
+            let (action, rule) = verdict(check)
+            return RiskDecision.CheckVerdict(check: check, action: action, rule: rule)
+        }
+        guard verdicts.contains(where: { $0.action != .block }) else {
+            if result.action != .block { (result.action, result.rule) = (.block, verdicts[0].rule) }
+            return result
+        }
+        if result.action == .block { (result.action, result.rule) = (.allow, challenge) }
+        result.afterCheck = verdicts.filter { $0.action != result.action || $0.rule != result.rule }
         return result
     }
 
@@ -96,8 +129,12 @@ package struct Radar: Sendable {
             decision.keep(Scorers().assess(features), nil)
             return (decision, features)
         }
-        let (assessment, run) = (scorers.assess(FeatureVector(known)), known.cardTesting)
+        let unit = AmountUnit(currency: seen.currency)
+        let (assessment, run) = (scorers.assess(FeatureVector(known), in: unit), known.cardTesting)
         decision.keep(assessment, run)
+        if let model = scorers.champion, model.unit != unit {
+            decision.findings.insert(.amountLeftOut)
+        }
         if let champion = assessment.champion { decision.rate(champion.score) }
         if run != nil {
             decision.findings.insert(.cardTesting)
@@ -125,7 +162,11 @@ package struct Radar: Sendable {
     ) {
         let seen = Observation(
             payment, amount: payment.terms.amount.minorUnits, card: card, screening.payer)
-        change(seen, at: now) { $0.observe(isBlocked: screening.decision?.action == .block) }
+        change(seen, at: now) {
+            $0.observe(
+                isBlocked: screening.decision?.action == .block,
+                chargeMinimum: payment.terms.amount.currency.chargeMinimum)
+        }
     }
 
     package mutating func count(

@@ -25,16 +25,12 @@ extension RiskDecision {
 
     /// The decision in lines for an operator, without personal data.
     public var explanation: [String] {
-        let verdict =
-            switch action {
-            case .allow: "allowed"
-            case .review: "placed in review"
-            case .block: "blocked"
-            }
         var lines = [
-            "risk: \(verdict)" + (rule.map { " with \($0.id) (\($0.action.name))" } ?? "")
-                + ", level \(level.name)" + (score.map { ", score \($0)" } ?? "")
+            "risk: \(verdict), level \(level.name)" + (score.map { ", score \($0)" } ?? "")
         ]
+        lines += afterCheck.map {
+            "if approved with cvc_check \($0.check.ruleWord): \(after($0.check).verdict)"
+        }
         if let run { lines.append("card testing: \(run)") }
         if ringSize >= RingFinder.ringSizeMin {
             lines.append("ring: at least \(ringSize) accounts share cards, devices or addresses")
@@ -48,6 +44,16 @@ extension RiskDecision {
         return lines + (assessment.map(explanation) ?? [])
     }
 
+    private var verdict: String {
+        let words =
+            switch action {
+            case .allow: "allowed"
+            case .review: "placed in review"
+            case .block: "blocked"
+            }
+        return words + (rule.map { " with \($0.id) (\($0.action.name))" } ?? "")
+    }
+
     private func explanation(of assessment: Assessment) -> [String] {
         var lines: [String] = []
         if let champion = assessment.champion {
@@ -57,6 +63,9 @@ extension RiskDecision {
             lines.append(
                 "model \(champion.model) scored \(champion.score): "
                     + reasons.joined(separator: ", "))
+            if findings.contains(.amountLeftOut) {
+                lines.append("amount left out: the model was trained on another currency")
+            }
         } else if findings.contains(.featuresMissing) {
             lines.append("features missing, as the leader was still reading them: decided by rules")
         } else {

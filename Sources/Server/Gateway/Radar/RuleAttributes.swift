@@ -1,5 +1,5 @@
 public import Payments
-import Primitives
+public import Primitives
 import Risk
 public import Rules
 
@@ -12,10 +12,25 @@ public struct RuleAttributes: Vocabulary, Sendable {
         let read: @Sendable (ScreenedPayment) -> RuleValue?
     }
 
-    public init() {}
+    private let version: ClusterVersion
+
+    /// The brands that nodes of version 7 know.
+    private static let firstBrands = [
+        "unknown", "visa", "mc", "amex", "dscvr", "diners", "jcb", "cup",
+    ]
+
+    /// - Parameter version: has only the attributes and words that its nodes can read.
+    public init(version: ClusterVersion = SupportedVersions.current.newest) {
+        self.version = version
+    }
 
     public func attribute(named name: String) -> Attribute? {
-        Self.places[name].map { Attribute(id: $0, kind: Self.entries[$0].kind) }
+        guard let id = Self.places[name] else { return nil }
+        if version < .eighth {
+            if name == "cvc_check" { return nil }
+            if name == "card_brand" { return Attribute(id: id, kind: .word(Self.firstBrands)) }
+        }
+        return Attribute(id: id, kind: Self.entries[id].kind)
     }
 
     /// Of the amounts only one.
@@ -30,8 +45,11 @@ public struct RuleAttributes: Vocabulary, Sendable {
 
     private static let ofRisk: [Entry] = [
         number("risk_score") { $0.decision.score.map { Int64($0) } },
-        text("risk_level", .word(RiskDecision.Level.allCases.map(\.name))) {
-            $0.decision.level.name
+        Entry(name: "risk_level", kind: .word(RiskDecision.Level.allCases.map(\.name))) {
+            switch $0.decision.level {
+            case .notAssessed, .unknown: .placeholder($0.decision.level.name)
+            case .normal, .elevated, .highest: .text($0.decision.level.name)
+            }
         },
         number("ring_size") { $0.decision.ringSize == 0 ? nil : Int64($0.decision.ringSize) },
         flag("is_card_testing") { $0.decision.findings.contains(.cardTesting) },
@@ -43,8 +61,12 @@ public struct RuleAttributes: Vocabulary, Sendable {
         text("card_brand", .word(CardBrand.allCases.map(\.ruleWord))) {
             $0.method.card.brand.ruleWord
         },
-        text("card_funding", .word(["credit", "debit", "prepaid", "unknown"])) {
-            $0.method.card.funding.name
+        Entry(name: "card_funding", kind: .word(["credit", "debit", "prepaid", "unknown"])) {
+            let funding = $0.method.card.funding
+            return funding == .unknown ? .placeholder(funding.name) : .text(funding.name)
+        },
+        text("cvc_check", .word(VerificationCodeCheck.allCases.map(\.ruleWord))) {
+            $0.check?.ruleWord
         },
         text("card_fingerprint", .identifier) { $0.method.card.fingerprint },
         text("cardholder_name") { $0.method.billing.name },
@@ -129,8 +151,15 @@ public struct ScreenedPayment: RuleFacts {
     let presence: Presence
     let features: FeatureVector
     var decision: RiskDecision
+    let customerEmail: String?
+    /// Nil until the issuer has approved, unless the card has no code.
+    var check: VerificationCodeCheck?
 
-    fileprivate var email: String? { method.billing.email ?? terms.receiptEmail }
+    /// The first of the charge, the card and the customer, as in Radar.
+    fileprivate var email: String? {
+        [terms.receiptEmail, method.billing.email, customerEmail].lazy.compactMap { $0 }
+            .first { !$0.isEmpty }
+    }
 
     public func value(of attribute: Attribute) -> RuleValue? {
         RuleAttributes.entries[attribute.id].read(self)
@@ -141,14 +170,37 @@ public struct ScreenedPayment: RuleFacts {
 
 extension ScreenedPayment {
     /// A past attempt with the features and the score that it had then.
-    public init(_ attempt: Attempt, of payment: Payment) {
+    public init(_ attempt: Attempt, of payment: Payment, customerEmail: String?) {
         let decision = attempt.presence.screening?.decision ?? RiskDecision()
         self.init(
             terms: payment.terms,
             amount: Money(minorUnits: attempt.amount, currency: payment.terms.amount.currency),
             method: attempt.method, presence: attempt.presence,
-            features: decision.assessment?.features ?? FeatureVector(), decision: decision)
+            features: decision.assessment?.features ?? FeatureVector(), decision: decision,
+            customerEmail: customerEmail,
+            check: attempt.hold?.approval.verificationCodeCheck ?? attempt.blockedCheck
+                ?? attempt.method.card.certainCheck)
     }
+}
+
+extension Condition {
+    /// Whether it needs the customer, who may have to be read from the disk.
+    public var readsEmail: Bool { reads("email") || reads("email_domain") }
+    /// Whether it needs a risk model.
+    public var readsRisk: Bool { reads("risk_level") || reads("risk_score") }
+
+    func reads(_ name: String) -> Bool {
+        RuleAttributes().attribute(named: name).map { reads($0) } ?? false
+    }
+}
+
+extension CardFacts {
+    /// The result of the check where it does not depend on the issuer.
+    var certainCheck: VerificationCodeCheck? { hasVerificationCode ? nil : .absent }
+}
+
+extension VerificationCodeCheck {
+    public var ruleWord: String { name ?? "not_provided" }
 }
 
 extension CardBrand {

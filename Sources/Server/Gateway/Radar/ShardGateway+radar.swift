@@ -15,10 +15,12 @@ extension ShardGateway {
     /// Merchants whose rules stay parsed.
     private static let ruleSetCountMax = 1024
 
-    /// Decides a command on the payment's present state; a confirmation is screened first.
+    /// Decides a command on the payment's present state; a confirmation is screened first, and an
+    /// approval that its decision blocks is reversed.
     func decide(
-        _ payment: Payment, _ command: PaymentCommand
+        _ payment: Payment, _ given: PaymentCommand
     ) async -> Result<[PaymentEvent], Refusal> {
+        let command = payment.screened(given)
         if case .confirm(let given, let presence, let authenticates) = command,
             let method = given ?? payment.method
         {
@@ -28,8 +30,8 @@ extension ShardGateway {
             }
         }
         let decision = await decideWithinBalance(payment, command)
-        if case .answered(.authorization(let number), .declined(let decline)) = command,
-            case .success(let events) = decision, !events.isEmpty
+        if let (number, decline) = command.refusedAttempt, case .success(let events) = decision,
+            !events.isEmpty
         {
             let now = now(isLive: payment.isLive)
             radar.count(decline, of: payment.attempts[number], payment, at: now)
@@ -44,9 +46,17 @@ extension ShardGateway {
         let owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
         if radar.profiles == nil { await loadProfiles(within: Self.profilePatience) }
         let rules = if let known = radar.ruleSets[owner] { known } else { await loadRules(owner) }
+        // Such a rule is accepted only in that version.
+        if rules.readsCheck { host.prove(.eighth) }
+        var email: String?
+        if rules.readsEmail, let id = payment.terms.details.customer {
+            email = await customer(id)?.details?.contact.email
+        }
         let now = now(isLive: payment.isLive)
-        let risk = radar.decide(
-            payment, method, given, authenticates: authenticates, rules, at: now)
+        var risk = radar.decide(
+            payment, method, given, authenticates: authenticates, rules, customerEmail: email,
+            at: now)
+        if host.clusterVersion < .eighth { risk.findings.remove(.amountLeftOut) }
         let screening = Screening(given.screening?.payer ?? Payer(), decision: risk)
         var presence = given
         presence.screening = screening
@@ -158,6 +168,18 @@ extension MerchantActor {
         case .success(let next):
             facts.append(.recordChanged(.rules(next), told: nil))
             return .success(.rules(next))
+        }
+    }
+}
+
+extension PaymentCommand {
+    /// The attempt that the issuer has declined, or that was blocked for the issuer's check.
+    fileprivate var refusedAttempt: (number: Int, Decline)? {
+        switch self {
+        case .answered(.authorization(let number), .declined(let decline)): (number, decline)
+        case .unanswered(.authorization(let number), .blocked):
+            (number, Decline(reason: .fraudulent))
+        default: nil
         }
     }
 }

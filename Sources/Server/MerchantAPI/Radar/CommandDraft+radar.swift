@@ -54,6 +54,9 @@ extension CommandDraft {
     ) throws(APIError) -> StoredRule {
         try context.requireRadar()
         let rule = try Rule(text, param: param)
+        // An older leader would leave it out.
+        let known = RuleAttributes(version: context.clusterVersion)
+        guard (try? Condition(rule.predicate, known)) != nil else { throw .beingUpdated }
         let action: StoredRule.Action =
             switch rule.action {
             case .allow: .allow

@@ -1,3 +1,4 @@
+import Environment
 import Gateway
 import Payments
 import Primitives
@@ -6,6 +7,10 @@ import Rules
 extension MerchantService {
     /// Pages of a hundred payments that one test of a rule reads: it shares the loop with payments.
     private static let testedPageCountMax = 10
+    /// Customers that such a test asks for at once.
+    private static let customerCountMax = 25
+    /// The wait for a warning, which must not hold up a change that is committed.
+    private static let modelPatience = Duration.seconds(2)
 
     static func review(
         _ service: isolated MerchantService, _ text: String, _ parameters: inout Parameters,
@@ -51,16 +56,46 @@ extension MerchantService {
         guard case .objects(let records, _) = try await service.ask(.objects(page), asker) else {
             throw .unavailable
         }
-        guard case .rules(let book)? = records.first else { return Answer(rules: []) }
-        return Answer(rules: book.rules)
+        let rules: [StoredRule] =
+            if case .rules(let book)? = records.first { book.rules } else { [] }
+        return Answer(rules: rules, await service.warnings(rules.compactMap(\.condition), asker))
     }
 
     /// The answer to a change of rules that has led to `book`.
     func answer(to draft: CommandDraft, showing book: RuleBook, _ asker: Asker) async -> Answer {
+        let warnings = await warnings(book.rules.compactMap(\.condition), asker)
         guard case .object(.command(.rules(let change))) = draft else {
-            return Answer(rules: book.rules)
+            return Answer(rules: book.rules, warnings)
         }
-        return Answer(change, book)
+        return Answer(change, book, warnings)
+    }
+
+    /// Asks for the model only if one of the conditions needs it.
+    private func warnings(_ conditions: [Condition], _ asker: Asker) async -> RuleWarnings {
+        guard conditions.contains(where: \.readsRisk) else { return RuleWarnings(hasModel: nil) }
+        let deadline = min(asker.deadline, loop.now + Self.modelPatience)
+        return RuleWarnings(
+            hasModel: await gateway.hasModel(for: asker.caller.merchant, deadline: deadline))
+    }
+
+    /// The present addresses of the payments' customers.
+    private func emails(
+        of payments: [Payment], _ asker: Asker
+    ) async throws(APIError) -> [CustomerID: String] {
+        var seen: Set<CustomerID> = []
+        let ids = payments.compactMap(\.terms.details.customer).filter { seen.insert($0).inserted }
+        var emails: [CustomerID: String] = [:]
+        for start in stride(from: 0, to: ids.count, by: Self.customerCountMax) {
+            let tasks = ids[start...].prefix(Self.customerCountMax).map { id in
+                Task { try? await self.ask(.customer(id), asker) }
+            }
+            for task in tasks {
+                guard let reply = await task.value else { throw .unavailable }
+                guard case .object(.customer(let customer)?) = reply else { continue }
+                emails[customer.id] = customer.details?.contact.email
+            }
+        }
+        return emails
     }
 
     /// Holds a rule against past charges, each with the features and the score that it had.
@@ -81,10 +116,20 @@ extension MerchantService {
                 case .payments(let payments, let more) = try await service.ask(
                     .payments(page), asker)
             else { throw .noSuchCursor("payment_intent", isBefore: false) }
-            for payment in payments { tally.add(payment, rule.condition) }
+            let emails = try await service.emails(
+                of: rule.condition.readsEmail ? payments : [], asker)
+            for payment in payments {
+                let email = payment.terms.details.customer.flatMap { emails[$0] }
+                tally.add(payment, customerEmail: email, rule.condition)
+            }
             (last, hasMore) = (payments.last?.id, more && !payments.isEmpty)
         }
-        return Answer { tally.write(next: hasMore ? last : nil, to: &$0) }
+        let warnings = await service.warnings([rule.condition], asker)
+            .about(rule.condition, requestsChallenge: rule.action == .challenge)
+        return Answer { writer in
+            tally.write(next: hasMore ? last : nil, to: &writer)
+            writer.warnings(warnings)
+        }
     }
 }
 
@@ -101,7 +146,7 @@ private struct RuleTally {
 
     private static let exampleCountMax = 10
 
-    mutating func add(_ payment: Payment, _ condition: Condition) {
+    mutating func add(_ payment: Payment, customerEmail: String?, _ condition: Condition) {
         for attempt in payment.attempts.reversed() where attempt.isCharge {
             let fate: Fate =
                 if attempt.hold == nil {
@@ -112,7 +157,8 @@ private struct RuleTally {
                     payment.amountRefunded > 0 ? .refunded : .succeeded
                 }
             tested[fate, default: 0] += 1
-            guard condition.matches(ScreenedPayment(attempt, of: payment)) else { continue }
+            let facts = ScreenedPayment(attempt, of: payment, customerEmail: customerEmail)
+            guard condition.matches(facts) else { continue }
             matched[fate, default: 0] += 1
             if examples.count < Self.exampleCountMax { examples.append(payment.chargeID(attempt)) }
         }

@@ -1,5 +1,7 @@
+import Gateway
 import Payments
 import Primitives
+import Rules
 
 extension JSONWriter {
     /// The members of the `outcome` of a charge.
@@ -10,7 +12,7 @@ extension JSONWriter {
         of attempt: Attempt, _ decline: Decline?, type: String, message: String,
         _ expansion: Expansion?
     ) {
-        let risk = attempt.presence.screening?.decision ?? RiskDecision()
+        let risk = attempt.risk ?? RiskDecision()
         var (type, message, reason) = (type, message, decline?.reason.declineCode)
         switch risk.action {
         case .block:
@@ -44,7 +46,7 @@ extension JSONWriter {
 
     mutating func fraudDetails(_ attempt: Attempt, of payment: Payment) {
         object("fraud_details") { writer in
-            if attempt.isBlocked, attempt.presence.screening?.decision?.rule == nil {
+            if attempt.isBlocked, attempt.risk?.rule == nil {
                 writer.member("stripe_report", "fraudulent")
             }
             guard attempt.number == payment.attempts.count - 1 else { return }
@@ -103,19 +105,36 @@ extension JSONWriter {
         member("action", rule.action.name)
         member("predicate", rule.predicate)
     }
+
+    /// The same for the rule's author.
+    fileprivate mutating func rule(_ stored: StoredRule, _ warnings: RuleWarnings) {
+        rule(stored)
+        self.warnings(
+            stored.condition.map {
+                warnings.about($0, requestsChallenge: stored.action == .challenge)
+            } ?? ["This release cannot read the rule, and leaves it out."])
+    }
+
+    mutating func warnings(_ texts: [String]) {
+        array("warnings") { writer in for text in texts { writer.element(text) } }
+    }
+}
+
+extension StoredRule {
+    var condition: Condition? { try? Condition(predicate, RuleAttributes()) }
 }
 
 extension Answer {
-    init(rules: [StoredRule]) {
-        self.init(list: rules, url: "/v1/radar/rules", hasMore: false) { $0.rule($1) }
+    init(rules: [StoredRule], _ warnings: RuleWarnings) {
+        self.init(list: rules, url: "/v1/radar/rules", hasMore: false) { $0.rule($1, warnings) }
     }
 
     /// The answer to a change that has led to `book`.
-    init(_ change: RuleChange, _ book: RuleBook) {
+    init(_ change: RuleChange, _ book: RuleBook, _ warnings: RuleWarnings) {
         switch change {
-        case .add(let rule): self.init { $0.rule(book.twin(of: rule) ?? rule) }
+        case .add(let rule): self.init { $0.rule(book.twin(of: rule) ?? rule, warnings) }
         case .remove(let id): self.init { $0.deleted(id.description, "radar.rule") }
-        case .replace: self.init(rules: book.rules)
+        case .replace: self.init(rules: book.rules, warnings)
         }
     }
 }

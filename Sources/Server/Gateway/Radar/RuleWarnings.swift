@@ -1,0 +1,37 @@
+public import Rules
+
+/// Tells a rule's author which of its parts cannot work in this cluster. Such a rule is accepted,
+/// as it may work in the other mode, or once a model is installed.
+public struct RuleWarnings: Sendable {
+    private let hasModel: Bool?
+
+    /// - Parameter hasModel: whether a model decides; nil where that is not known.
+    public init(hasModel: Bool?) { self.hasModel = hasModel }
+
+    public func about(_ condition: Condition, requestsChallenge: Bool) -> [String] {
+        var warnings: [String] = []
+        if condition.readsRisk, hasModel != true {
+            warnings.append(
+                (hasModel == nil ? "Without a risk model," : "No risk model is installed, so")
+                    + " :risk_score: and :risk_level: match nothing but = 'not_assessed', except "
+                    + "for card testing and the test cards of risk levels. An operator installs "
+                    + "one with sunny risk install.")
+        }
+        if condition.reads("card_funding") {
+            warnings.append(
+                "In live mode :card_funding: matches nothing but = 'unknown': this gateway knows "
+                    + "the funding of test cards only.")
+        }
+        if requestsChallenge {
+            warnings.append("In live mode there is no 3-D Secure: payments go on without it.")
+        } else if condition.reads("is_3d_secure") {
+            warnings.append("In live mode there is no 3-D Secure: :is_3d_secure: is always false.")
+        }
+        if requestsChallenge, condition.reads("cvc_check") {
+            warnings.append(
+                "3-D Secure comes before the issuer's check, so here :cvc_check: matches only "
+                    + "cards without a code. Use it in a Block or Review rule.")
+        }
+        return warnings
+    }
+}
