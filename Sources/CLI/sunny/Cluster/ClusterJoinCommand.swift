@@ -16,6 +16,10 @@ struct ClusterJoinCommand: ParsableCommand {
             the node joins by itself; shards that have too few replicas, or could be spread \
             better, get one there.
 
+            Paths stay as they are written, and files that they name in the other node's folder are \
+            copied. listen.https and monitoring keep their ports, or get the next free ones on a \
+            machine that has a node already.
+
             The new node's file lists all nodes of the folder, so that it can ask any of them. It \
             is added to the lists of the others, too: to the files in the folder, which are read \
             at a node's next start, and matter only to one that has lost its disk.
@@ -43,6 +47,11 @@ struct ClusterJoinCommand: ParsableCommand {
         let config: String
         let http: String
         let admin: String
+        /// Left out without such a listener.
+        let https: String?
+        let monitoring: String?
+        /// The files that were copied from the folder of the node whose file was the model.
+        let copied: [String]
         /// The files of other nodes that list the node now.
         let updated: [String]
         /// Of files that could not be changed.
@@ -58,21 +67,22 @@ struct ClusterJoinCommand: ParsableCommand {
                 remedy: "name the node differently")
         }
         let others = try others()
-        guard let model = others.first?.file else {
+        guard let first = others.first else {
             throw CommandFailure(
                 .usage, "there is no node of a cluster", at: folder,
                 remedy: "name the folder that sunny cluster init made")
         }
-        let files = others.map(\.file)
+        let (model, files) = (first.file, others.map(\.file))
         try refuseAddress(files)
         // An earlier owner of the address without a folder is gone.
         let known = NodeFile.nodes(of: files, besides: node.name)
             .filter { $0.address != node.address }
-        let listeners = try listeners(beside: files, known)
+        let listeners = try listeners(like: model, beside: files, known)
         let new = ClusterPlan.Node(
             id: nil, name: node.name, region: node.region, zone: node.zone,
             jurisdiction: model.jurisdiction(of: node.region), address: node.address)
-        let text = text(of: new, like: model, asking: known, listeners)
+        let file = try JoiningFile(like: first.text, for: new, asking: known, listeners)
+        let text = text(of: file.tree, like: model)
         try ClusterFiles.check(text, at: own + "/node.yaml")
         let authority = try ClusterFiles.authority(
             of: model.clusterName, in: folder + "/authority")
@@ -85,6 +95,7 @@ struct ClusterJoinCommand: ParsableCommand {
         try ClusterFiles.issue(
             to: node.name, region: node.region, by: authority, for: certificates.duration,
             into: own + "/tls")
+        let copied = try copy(file.relativePaths, beside: first.path, to: own)
         try Files.write(text, to: own + "/node.yaml")
         let (updated, kept) = list(new, in: others)
         let warning = warning(kept)
@@ -92,8 +103,11 @@ struct ClusterJoinCommand: ParsableCommand {
             Report(
                 node: node.name, folder: own, config: own + "/node.yaml",
                 http: "\(listeners.http)", admin: "\(listeners.admin)",
+                https: listeners.https.map { "\($0)" },
+                monitoring: listeners.monitoring.map { "\($0)" }, copied: copied,
                 updated: updated.map(\.path), warning: warning),
-            nextSteps(own, updated, enrolls: enrolls), warning: warning)
+            nextSteps(own, updated, enrolls: enrolls) + takenOver(listeners, copied, first),
+            warning: warning)
     }
 
     /// A node of the folder: its file, as it is read and as it is written.
@@ -129,8 +143,8 @@ struct ClusterJoinCommand: ParsableCommand {
     }
 
     private func listeners(
-        beside files: [NodeFile], _ known: [ClusterPlan.Node]
-    ) throws(CommandFailure) -> NodeListeners {
+        like model: NodeFile, beside files: [NodeFile], _ known: [ClusterPlan.Node]
+    ) throws(CommandFailure) -> JoiningFile.Listeners {
         var taken = TakenAddresses()
         for other in known {
             taken.add(
@@ -142,6 +156,9 @@ struct ClusterJoinCommand: ParsableCommand {
             let name = file.plan.ownName
             taken.add(file.httpAddress, on: node.machine, "\(PortOption.http.what) \(name)")
             taken.add(file.adminAddress, on: node.machine, "\(PortOption.admin.what) \(name)")
+            for case let address? in [file.https?.address, file.monitoring?.address] {
+                taken.add(address, on: node.machine, "a listener of \(name)")
+            }
         }
         // Chosen ports differ from the given ones.
         var reserved = taken
@@ -153,8 +170,15 @@ struct ClusterJoinCommand: ParsableCommand {
         reserved.add(http, on: node.machine, "")
         let admin = try address(
             adminPort, .admin, after: neighbours.map(\.adminAddress), reserved)
-        let listeners = NodeListeners(http: http, admin: admin)
-        try taken.take(listeners, of: node)
+        try taken.take(NodeListeners(http: http, admin: admin), of: node)
+        var listeners = JoiningFile.Listeners(http: http, admin: admin)
+        let machine = model.plan.own.address.host
+        if let https = model.https {
+            listeners.https = try taken.take(like: https.address, of: machine, for: node)
+        }
+        if let monitoring = model.monitoring {
+            listeners.monitoring = try taken.take(like: monitoring.address, of: machine, for: node)
+        }
         return listeners
     }
 
@@ -177,21 +201,46 @@ struct ClusterJoinCommand: ParsableCommand {
             remedy: "name one: \(option.rawValue)")
     }
 
-    private func text(
-        of new: ClusterPlan.Node, like model: NodeFile, asking known: [ClusterPlan.Node],
-        _ listeners: NodeListeners
+    /// Copies the files that lie in the model's folder, and returns their paths. Paths that leave
+    /// the folder lead to the same place from the new one.
+    private func copy(
+        _ paths: [String], beside model: String, to own: String
+    ) throws(CommandFailure) -> [String] {
+        let source = model.dropLast("node.yaml".count)
+        var copied: [String] = []
+        for path in paths {
+            let parts = path.split(separator: "/")
+            guard !parts.contains(".."), !Files.exists("\(own)/\(path)"),
+                let bytes = Files.read(source + path)
+            else { continue }
+            try Files.makeFolder(([own[...]] + parts.dropLast()).joined(separator: "/"))
+            try Files.write(bytes, to: "\(own)/\(path)")
+            copied.append(path)
+        }
+        return copied
+    }
+
+    private func takenOver(
+        _ listeners: JoiningFile.Listeners, _ copied: [String], _ model: Other
     ) -> String {
-        let tree = model.joined(
-            by: new, asking: known, http: listeners.http, admin: listeners.admin)
-        return """
-            # Node \(node.name) of the cluster \(model.clusterName), made by sunny cluster join.
-            # What is the same on every node was taken from \(model.plan.ownName)'s file; that or
-            # ClusterConfigs/demo.yaml explains the keys. Relative paths count from this file's
-            # folder.
+        let lines = [
+            listeners.https.map { "Merchants connect by TLS at \($0)." },
+            listeners.monitoring.map { "Health and metrics are at \($0)." },
+            copied.isEmpty ? nil : "Copied from \(model.name): \(copied.joined(separator: ", ")).",
+        ].compactMap { $0 }
+        return lines.isEmpty ? "" : "\n\n" + lines.joined(separator: "\n")
+    }
 
-            \(tree.yaml)
+    private func text(of tree: ConfigurationTree, like model: NodeFile) -> String {
+        """
+        # Node \(node.name) of the cluster \(model.clusterName), made by sunny cluster join.
+        # What is the same on every node was taken from \(model.plan.ownName)'s file; that or
+        # ClusterConfigs/demo.yaml explains the keys. Relative paths count from this file's
+        # folder.
 
-            """
+        \(tree.yaml)
+
+        """
     }
 
     /// Adds the node to the lists of the others, where that can be done without changing anything

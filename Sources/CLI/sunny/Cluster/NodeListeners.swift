@@ -77,6 +77,24 @@ struct TakenAddresses {
         }
     }
 
+    /// Reserves an address for a listener like one of another node: at the same port or the next
+    /// free one, and at the new node's host in place of one that belongs to another machine.
+    mutating func take(
+        like model: SocketAddress, of machine: String, for node: NodeArgument
+    ) throws(CommandFailure) -> SocketAddress {
+        let suits = model.isWildcard || model.isLoopback || machine == node.machine
+        let host = suits ? model.host : node.address.host
+        for port in model.port...UInt16.max {
+            let address = SocketAddress(host: host, port: port)
+            guard holder(of: address, on: node.machine) == nil else { continue }
+            add(address, on: node.machine, "a listener of \(node.name)")
+            return address
+        }
+        throw CommandFailure(
+            .usage, "no port from \(model.port) on is free on \(node.machine)",
+            remedy: "give the other nodes of that machine lower ports")
+    }
+
     /// The first free port of a kind on a machine, from `first` on; nil without one.
     func free(from first: UInt16, _ option: PortOption, on machine: String) -> SocketAddress? {
         for port in stride(from: Int(first), through: Int(UInt16.max), by: PortOption.step) {
