@@ -20,6 +20,7 @@ public import Primitives
 //   extended      regions without a link     they have one (LinkShard.swift)
 //                 shard
 //   raised        a lower version            all nodes can work in this one (ClusterVersion.swift)
+//   revoked       an operator's name         it signs nothing any more (Revocation.swift)
 //
 // An event names the epoch of the topology that it was decided on, and counts only there, so that
 // two leaders cannot decide concurrently. The topology holds the intended members. The groups' own
@@ -67,6 +68,7 @@ public struct Topology: Hashable, Sendable {
     public internal(set) var nextMember: UInt64 = 1
     /// Limits what the nodes may write; see `ClusterVersion`.
     public internal(set) var version = ClusterVersion.first
+    public internal(set) var revoked = Revocations()
 
     public init() {}
 
@@ -140,6 +142,7 @@ extension Topology {
         case .departed(let id):
             guard let node = self[id] else { return false }
             depart(node, successor: nil)
+            if version >= .eighth { revoked.add(node: node.name) }
             return !holdsReplicas(id)
         case .flagged(let flag, let value):
             set(flag, value)
@@ -155,7 +158,14 @@ extension Topology {
             return true
         case .raised(let version):
             guard isFounded, version > self.version else { return false }
+            if self.version < .eighth, version >= .eighth {
+                for node in departed where node.successor == nil { revoked.add(node: node.name) }
+            }
             self.version = version
+            return true
+        case .revoked(let name):
+            guard version >= .eighth, !revoked.operators.contains(name) else { return false }
+            revoked.operators.append(name)
             return true
         }
     }
@@ -251,7 +261,7 @@ extension Topology {
             && shardSets.count <= shards.count
             && shardSets.reduce(0) { $0 + $1.shardCount } == shards.count
             && zip(flags, flags.dropFirst()).allSatisfy { $0.flag.rawValue < $1.flag.rawValue }
-            && keepsJurisdictions
+            && keepsJurisdictions && revoked.isSound
             && placements.allSatisfy { placement in
                 let replicas = placement.replicas
                 guard placement.epoch < Self.epochMax else { return false }
@@ -325,9 +335,13 @@ extension Topology: BinaryCodable {
     /// Without a cluster version: it is the first, and nodes of the first release have to read it.
     private static let firstForm: UInt8 = 2
     private static let form: UInt8 = 3
+    /// With revocations, which exist from version 8 on.
+    private static let revokingForm: UInt8 = 4
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(version == .first ? Self.firstForm : Self.form)
+        let form =
+            !revoked.isEmpty ? Self.revokingForm : version == .first ? Self.firstForm : Self.form
+        writer.write(form)
         writer.writeVarint(epoch)
         writer.writeOptional(founding)
         writer.writeArray(nodes)
@@ -339,13 +353,14 @@ extension Topology: BinaryCodable {
         writer.writeVarint(UInt64(replicaCount))
         writer.writeVarint(nextMember)
         writer.writeArray(flags)
-        if version != .first { writer.write(version) }
+        if form != Self.firstForm { writer.write(version) }
+        if form == Self.revokingForm { writer.write(revocations: revoked) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         let form = try reader.readByte()
-        guard form == Self.firstForm || form == Self.form else {
+        guard (Self.firstForm...Self.revokingForm).contains(form) else {
             throw .unsupportedVersion(found: UInt64(form), offset: start)
         }
         epoch = try reader.readVarint()
@@ -359,7 +374,8 @@ extension Topology: BinaryCodable {
         replicaCount = try reader.readInteger(Int.self)
         nextMember = try reader.readVarint()
         flags = try reader.readArray()
-        if form == Self.form { version = try reader.read() }
+        if form != Self.firstForm { version = try reader.read() }
+        if form == Self.revokingForm { revoked = try reader.readRevocations() }
         guard isFounded ? isSound : self == Topology() else {
             throw .invalid(what: "topology", offset: start)
         }

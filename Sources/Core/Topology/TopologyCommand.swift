@@ -16,6 +16,7 @@ public import Primitives
 //   settle    never                                               settled, of what is current
 //   set       never                                               flagged; none when it is so
 //   raise     some node does not support it (Cluster)             raised; none when it is so
+//   revoke    below version 8, unsound name, the list is full     revoked; none when it is so
 //
 // Each command may be retried: it is answered again, and not done twice.
 
@@ -38,6 +39,11 @@ public enum TopologyCommand: Hashable, Sendable {
     case set(ClusterFlag, Bool?)
     /// Raises the cluster's version.
     case raise(ClusterVersion)
+    /// Ends the rights of every certificate of an operator's name. Needs version 8.
+    case revoke(operator: String)
+
+    /// Changes nothing, in any release: its answer is the leader's topology.
+    public static let read = TopologyCommand.settle([], metaEpoch: nil)
 }
 
 /// Reasons to reject a request. Each suggests a remedy.
@@ -64,6 +70,8 @@ public enum TopologyRefusal: Error, Hashable, Sendable {
     case versionIsUnsupported(ClusterVersion)
     /// The node of this name does not support the version, or has not reported recently.
     case heldBack(by: String)
+    /// The cluster has revoked as many operators as it can remember.
+    case tooManyRevoked
 }
 
 /// The result of an accepted request.
@@ -110,6 +118,8 @@ extension Topology {
             return .success(setting(of: flag) == value ? .done : .change(.flagged(flag, value)))
         case .raise(let version):
             return .success(version <= self.version ? .done : .change(.raised(version)))
+        case .revoke(let name):
+            return decideRevocation(of: name)
         }
     }
 
@@ -207,6 +217,7 @@ extension TopologyCommand: BinaryCodable {
         // Unknown to the first release.
         static let joinWithVersions: UInt8 = 8
         static let raise: UInt8 = 9
+        static let revoke: UInt8 = 10
     }
 
     public func encode(to writer: inout ByteWriter) {
@@ -247,6 +258,9 @@ extension TopologyCommand: BinaryCodable {
         case .raise(let version):
             writer.write(Tag.raise)
             writer.write(version)
+        case .revoke(let name):
+            writer.write(Tag.revoke)
+            writer.write(name)
         }
     }
 
@@ -275,6 +289,8 @@ extension TopologyCommand: BinaryCodable {
                 shardCount: try reader.readInteger(Int.self), versions: try reader.read())
         case Tag.raise:
             self = .raise(try reader.read())
+        case Tag.revoke:
+            self = .revoke(operator: try reader.readString())
         case Tag.move:
             self = .move(MemberID(try reader.readVarint()), try reader.read())
         case Tag.arrive:
@@ -316,6 +332,7 @@ extension TopologyRefusal: BinaryCodable {
         static let nameIsInUse: UInt8 = 10
         static let versionIsUnsupported: UInt8 = 11
         static let heldBack: UInt8 = 12
+        static let tooManyRevoked: UInt8 = 13
     }
 
     public func encode(to writer: inout ByteWriter) {
@@ -337,6 +354,7 @@ extension TopologyRefusal: BinaryCodable {
         case .otherJurisdiction(let name):
             writer.write(Tag.otherJurisdiction)
             writer.write(name)
+        case .tooManyRevoked: writer.write(Tag.tooManyRevoked)
         case .tooManyRegions: writer.write(Tag.tooManyRegions)
         case .nameIsInUse(let address):
             writer.write(Tag.nameIsInUse)
@@ -366,6 +384,7 @@ extension TopologyRefusal: BinaryCodable {
             }
             self = .goalWouldBeLost(goal)
         case Tag.otherJurisdiction: self = .otherJurisdiction(try reader.readString())
+        case Tag.tooManyRevoked: self = .tooManyRevoked
         case Tag.tooManyRegions: self = .tooManyRegions
         case Tag.nameIsInUse: self = .nameIsInUse(address: try reader.readString())
         case Tag.versionIsUnsupported: self = .versionIsUnsupported(try reader.read())

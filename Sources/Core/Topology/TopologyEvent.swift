@@ -119,6 +119,8 @@ public enum TopologyEvent: Hashable, Sendable {
     case extended([LinkShard])
     case flagged(ClusterFlag, Bool?)
     case raised(ClusterVersion)
+    /// Needs version 8.
+    case revoked(operator: String)
 }
 
 /// An event, and the epoch of the topology that it was decided on.
@@ -194,6 +196,7 @@ extension TopologyChange: BinaryCodable {
         static let flagged: UInt8 = 9
         /// Unknown to the first release: written only where every node knows it.
         static let raised: UInt8 = 10
+        static let revoked: UInt8 = 11
     }
 
     public func encode(to writer: inout ByteWriter) {
@@ -239,6 +242,9 @@ extension TopologyChange: BinaryCodable {
         case .raised(let version):
             writer.write(Tag.raised)
             writer.write(version)
+        case .revoked(let name):
+            writer.write(Tag.revoked)
+            writer.write(name)
         }
     }
 
@@ -284,6 +290,8 @@ extension TopologyChange: BinaryCodable {
             event = .flagged(try reader.read(), try reader.readOptionalBool())
         case Tag.raised:
             event = .raised(try reader.read())
+        case Tag.revoked:
+            event = .revoked(operator: try reader.readString())
         default:
             throw .invalid(what: "event of the topology", offset: tag)
         }

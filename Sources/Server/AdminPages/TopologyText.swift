@@ -61,6 +61,11 @@ package enum TopologyText {
                 "it has had \(LinkShard.countMax) regions, and can have no more",
                 "put the node into a region that there is"
             )
+        case .tooManyRevoked:
+            (
+                "it has revoked \(Revocations.countMax) operators, and can remember no more",
+                "give the operators a new authority: operators.authorities"
+            )
         case .nameIsInUse(let address):
             (
                 "a node of this name runs at \(address)",

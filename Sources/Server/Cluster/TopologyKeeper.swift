@@ -235,7 +235,7 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
             member == asker
         case .join(let profile, _, _, _):
             SocketAddress(profile.address) != nil
-        case .drain, .resume, .leave, .settle, .set, .raise:
+        case .drain, .resume, .leave, .settle, .set, .raise, .revoke:
             true
         }
     }
@@ -290,7 +290,7 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
         case .raise(let version):
             guard version > topology.version else { return nil }
             return node.obstacle(to: version, in: topology).map { .heldBack(by: $0) }
-        case .move, .arrive, .drain, .resume, .leave, .settle, .set:
+        case .move, .arrive, .drain, .resume, .leave, .settle, .set, .revoke:
             return nil
         }
     }
@@ -331,7 +331,8 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
         return nil
     }
 
-    private func current() async -> Topology {
+    /// The topology in this node's replica.
+    public func current() async -> Topology {
         await replica.fetch(Self.key)?.document ?? Topology()
     }
 

@@ -76,6 +76,19 @@ extension Node {
         await keeper.perform(command, deadline: loop.now + Self.changeMax)
     }
 
+    /// The topology with every change that was made before the call; nil without an answer of its
+    /// leader.
+    package func latestTopology(within time: Duration) async -> Topology? {
+        switch await keeper.perform(.read, deadline: loop.now + time) {
+        case .done(let topology): topology
+        case .refused(.notFounded): Topology()
+        case .refused, .unavailable: nil
+        }
+    }
+
+    /// The names of revoked operators, as far as this node has heard.
+    package var revokedOperators: [String] { cluster.topology.revoked.operators }
+
     /// An election, a round trip to another region, and a sync.
     private static let changeMax = Duration.seconds(10)
 

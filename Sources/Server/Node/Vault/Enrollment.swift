@@ -6,8 +6,8 @@ import Topology
 public import Vault
 
 // A new node's HSM gets the key-encryption key from that of a running node. Its certificate is its
-// authority, as for joining. Each HSM makes a key pair for this one agreement, and the ask travels
-// inside the post-quantum channel.
+// authority, as for joining, unless a node of its name was removed. Each HSM makes a key pair for
+// this one agreement, and the ask travels inside the post-quantum channel.
 //
 //   ask      the jurisdiction, and the new HSM's public key
 //   answer   the exported key and the keyring, or a refusal
@@ -67,6 +67,12 @@ extension Node {
             .filter { $0.region == guest.region || $0.name == guest.name }.map(\.jurisdiction)
         guard (known + [wanted]).allSatisfy({ $0 == own }) else {
             return .refused("the key of \(own) does not leave that jurisdiction")
+        }
+        // The leader's word is not required: founders enroll before they have a majority.
+        let topologies = [await latestTopology(within: .seconds(1)), await keeper.current()]
+        guard !topologies.contains(where: { $0?.hasRemoved(guest.name) == true }) else {
+            return .refused(
+                "\(guest.name) was removed from the cluster, and gets no key under this name")
         }
         return
             switch await vault.use({ vault throws(VaultError) in try vault.export(to: publicKey) })
