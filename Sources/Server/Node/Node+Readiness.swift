@@ -2,6 +2,7 @@ import Cluster
 import Environment
 public import Gateway
 public import Primitives
+import Topology
 public import Vault
 
 /// Reasons why payments at this node are not accepted, or why its peers must not be stopped yet.
@@ -22,6 +23,34 @@ public enum UnreadyReason: Hashable, Sendable {
     /// The cluster was restored, and is not open yet.
     case closed
     case awaitsFounder(String)
+}
+
+/// What tells a node's own faults from those that every node has.
+package struct FaultScope: Sendable {
+    /// Groups whose leader this node does not know.
+    package var leaderless: Set<GroupID> = []
+    /// Whether it reaches neither a majority of the nodes nor the leader of any shard.
+    package var isCutOff = false
+    /// Whether its jurisdiction has connected peers, and the vaults of all of them are unavailable.
+    package var isVaultFaultShared = false
+
+    package init() {}
+
+    /// The reasons for which clients are better off at another node.
+    package func own(among reasons: [UnreadyReason]) -> [UnreadyReason] {
+        reasons.compactMap { reason in
+            switch reason {
+            case .keysUnconfirmed, .awaitsFounder: return reason
+            case .vaultUnavailable: return isVaultFaultShared ? nil : reason
+            case .noLeader: return isCutOff ? reason : nil
+            case .behind(let groups):
+                // No replica catches up without a leader.
+                let led = groups.filter { !leaderless.contains($0) }
+                return led.isEmpty ? nil : .behind(groups: led)
+            case .opening, .noRoom, .noLink, .closed: return nil
+            }
+        }
+    }
 }
 
 extension Node {
@@ -52,6 +81,27 @@ extension Node {
 
     /// True while there is no such reason.
     public func isReady() async -> Bool { await unreadyReasons().isEmpty }
+
+    /// The reasons that lie with this node. A balancer that acted on the others would drop all nodes
+    /// at once, though they still answer reads and serve the other shards.
+    public func ownFaults() async -> [UnreadyReason] {
+        let reasons = await unreadyReasons()
+        guard !reasons.isEmpty else { return [] }
+        let status = await clusterStatus()
+        let nodes = cluster.knownNodes
+        let jurisdiction = nodes.first { $0.id == cluster.seat.member }?.jurisdiction
+        let peers = nodes.filter {
+            $0.jurisdiction == jurisdiction && status.connected.contains($0.id)
+        }
+        var scope = FaultScope()
+        scope.leaderless = Set(status.groups.filter { $0.leader == nil }.map(\.group))
+        scope.isCutOff =
+            (status.connected.count + 1) * 2 <= status.members.all.count
+            && reasons.contains(.noLeader(shards: hosts.map(\.group)))
+        scope.isVaultFaultShared =
+            !peers.isEmpty && peers.allSatisfy { status.unfit[$0.id] == .vaultIsUnavailable }
+        return scope.own(among: reasons)
+    }
 
     private var allHosts: [ShardHost] {
         get async { hosts + (await linkShards.shards.map(\.host)) + [keeper.host] }
