@@ -99,6 +99,7 @@ def test_a_log_tells_what_happens_to_links_and_payments(own_demo: Demo) -> None:
     eventually(lambda: "acquirer link lost link=acquirer-1" in log())
     reason = "no acquirer link can be used: acquirer-1 of eu down"
     eventually(lambda: reason in own_demo.page("/readyz")[2], within=30)
+    assert own_demo.page("/healthz")[0] == 200
     eventually(lambda: f"not ready reason={reason}" in log())
     own_demo.restart_acquirer()
     eventually(lambda: "ready again" in log())

@@ -124,6 +124,8 @@ package struct ClusterPage: Codable, Sendable {
     package let shards: [Shard]
     package let linkShards: [LinkShard]
     package let flags: [Flag]
+    /// Left out by releases before version 8.
+    package let revokedOperators: [String]?
 
     package init(_ served: ServedNode) async {
         let status = await served.node.clusterStatus()
@@ -146,6 +148,7 @@ package struct ClusterPage: Codable, Sendable {
         certificateSerial = life?.serial
         let topology = status.topology
         topologyEpoch = topology.epoch
+        revokedOperators = topology.revoked.operators
         topologyLeader = status.meta.leader.flatMap { known[$0]?.name }
         members = known.all.map { member in
             let link: Member.Link =

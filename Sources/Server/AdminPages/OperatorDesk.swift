@@ -1,7 +1,8 @@
 import Cluster
 package import Node
-import Payments
+package import Payments
 import Primitives
+import Topology
 
 /// A change as an operator asked for it.
 package struct AdminChange: Sendable {
@@ -42,11 +43,17 @@ package struct OperatorDesk: Sendable {
     private let gate: OperatorGate
     /// Whether every change needs a certificate.
     private let isRequired: Bool
+    private let onSigned: @Sendable (OperatorRequest) -> Void
 
     /// The longest result that is logged.
     private static let resultCountMax = 2000
 
-    package init(node: Node, gate: OperatorGate, isRequired: Bool) {
+    /// - Parameter onSigned: gets each request whose signature is accepted.
+    package init(
+        node: Node, gate: OperatorGate, isRequired: Bool,
+        onSigned: @escaping @Sendable (OperatorRequest) -> Void
+    ) {
+        self.onSigned = onSigned
         self.node = node
         self.gate = gate
         self.isRequired = isRequired
@@ -64,7 +71,10 @@ package struct OperatorDesk: Sendable {
         switch gate.look(
             at: change.target, certificate: change.certificate, signature: change.signature)
         {
-        case .signed(let signed): request = signed
+        case .signed(let signed):
+            if let refusal = await refusal(of: signed.name, rule) { return refusal }
+            onSigned(signed)
+            request = signed
         case .refused(let status, let text): return (status, text)
         case .unsigned:
             guard !isNamed, !isRequired else {
@@ -97,6 +107,24 @@ package struct OperatorDesk: Sendable {
                     text: String((logged ?? text).prefix(Self.resultCountMax))), mayWait: true)
         }
         return (status, text)
+    }
+
+    /// Asks the topology's leader, so that a revocation holds at every node once it is made. Changes
+    /// that may repair a cluster without one go by this node's copy then.
+    private func refusal(of name: String, _ rule: Rule) async -> (status: Int, text: String)? {
+        var isRevoked = await node.revokedOperators.contains(name)
+        if !isRevoked {
+            let latest = await node.latestTopology(within: .seconds(rule == .open ? 1 : 10))
+            guard latest != nil || rule == .open else {
+                return (503, "the list of revoked operators cannot be read now; nothing was done\n")
+            }
+            isRevoked = latest?.revoked.operators.contains(name) == true
+        }
+        return isRevoked ? (401, Self.revoked(name) + "\n") : nil
+    }
+
+    package static func revoked(_ name: String) -> String {
+        "the operator \(name) is revoked, and so is every certificate of this name"
     }
 
     package static func tooOld(_ name: String?) -> String {

@@ -63,7 +63,8 @@ package struct RiskPage: Codable, Sendable {
         silentShards = answers.indices.filter { answers[$0] == nil }
     }
 
-    package static let tooOld = "models need version 7 of the cluster"
+    package static let tooOld =
+        "models need version 7 of the cluster, and those with a currency of their own version 8"
 
     /// `GET /admin/decisions`: a line of hexadecimal digits for each `PastDecision`.
     package static func decisions(of node: Node) async -> (@Sendable () async -> [UInt8]?)? {
@@ -104,7 +105,8 @@ package struct ModelDesk: Sendable {
         case ("install", "champion"?), ("install", "challenger"?):
             do throws(Refusal) {
                 let isChampion = parameters["as"] == "champion"
-                let change = ModelChange.install(try model(id, body, now), asChampion: isChampion)
+                let model = try model(id, body, now, revoked: await node.revokedOperators)
+                let change = ModelChange.install(model, asChampion: isChampion)
                 guard !isChampion else {
                     return await make(change, "model \(id) is the champion") {
                         $0.champion?.id == id
@@ -150,7 +152,7 @@ package struct ModelDesk: Sendable {
     }
 
     private func model(
-        _ id: ModelID, _ body: [UInt8], _ now: Timestamp
+        _ id: ModelID, _ body: [UInt8], _ now: Timestamp, revoked: [String]
     ) throws(Refusal) -> InstalledModel {
         let file: ModelFile
         do throws(ModelFile.Refusal) {
@@ -168,6 +170,10 @@ package struct ModelDesk: Sendable {
             throw Refusal(text: "the model file is not signed")
         }
         let trusted = authorities.flatMap { try? CredentialFiles.authorities(in: $0) } ?? []
+        if let name = OperatorSignature.name(in: signature.certificate), revoked.contains(name) {
+            throw Refusal(
+                text: "the model file's signature is refused: \(OperatorDesk.revoked(name))")
+        }
         do throws(OperatorRefusal) {
             let signer = try OperatorSignature.verify(
                 file.signedText, signature.value, certificate: signature.certificate,

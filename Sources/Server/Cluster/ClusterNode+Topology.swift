@@ -161,14 +161,14 @@ extension ClusterNode {
             case .otherKey:
                 Seal.remedy
             }
-        halt.halt("\(seat.name), \(seat.member): \(refusal); \(remedy)")
+        halt.haltForGood("\(seat.name), \(seat.member): \(refusal); \(remedy)")
     }
 
     /// A leader relied on entries that this node's disk lacks: the disk is an old copy, or has lost
     /// synced data, and its votes and promises too.
     nonisolated func endAsOlderDisk(_ group: GroupID) {
         onLoop { node in
-            node.halt.halt(
+            node.halt.haltForGood(
                 "\(node.seat.name), \(node.seat.member): its disk is older than what it has "
                     + "acknowledged to the leader of \(group); to come back as a new member, start "
                     + "it with an empty data folder")

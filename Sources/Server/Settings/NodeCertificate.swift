@@ -6,9 +6,6 @@ import Topology
 
 /// Reads the certificate that a node's file names, and checks it as its peers will.
 public enum NodeCertificate {
-    /// From how long before its end on a node warns.
-    public static let warningMilliseconds: Int64 = 30 * 86_400_000
-
     /// The channels of a node; nil for one that is alone. Blocks.
     ///
     /// - Throws: `CommandFailure` of `badConfiguration` when a file is missing, the certificate is

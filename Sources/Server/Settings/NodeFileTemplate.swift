@@ -160,7 +160,7 @@ public struct NodeFileTemplate: Sendable {
           # Where merchants connect without TLS: the loopback, for a balancer of this machine.
           http: \(yaml(httpAddress))
         \(httpsLines)
-          # /readyz, /metrics, /admin/cluster. It has no authentication.
+          # /healthz, /readyz, /metrics, /admin/cluster. It has no authentication.
           admin: \(yaml(adminAddress))\(peerListenerLine)
         """
     }

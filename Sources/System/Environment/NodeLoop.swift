@@ -67,4 +67,11 @@ extension BlockingWorker {
 /// caller must not acknowledge anything afterwards.
 public protocol NodeHalt: Sendable {
     func halt(_ reason: String)
+
+    /// The same where every further start would end alike: the node is no member any more.
+    func haltForGood(_ reason: String)
+}
+
+extension NodeHalt {
+    public func haltForGood(_ reason: String) { halt(reason) }
 }

@@ -2,6 +2,7 @@ import COpenSSL
 public import Environment
 import Glibc
 public import Primitives
+public import Renewal
 
 /// The contents of a certificate.
 public struct CertificateFacts: Hashable, Sendable {
@@ -31,6 +32,15 @@ public struct CertificateFacts: Hashable, Sendable {
         }
         self.init(certificate)
     }
+
+    /// All certificates in PEM; none when one cannot be read.
+    public static func list(pem: [UInt8]) -> [CertificateFacts] {
+        (Certificate.list(pem: pem) ?? []).map(CertificateFacts.init)
+    }
+
+    public var life: CertificateLife {
+        CertificateLife(serial: serial, begin: notBefore, end: notAfter)
+    }
 }
 
 /// The owner of a certificate, or of a reference to one.
@@ -58,10 +68,23 @@ public struct CertificateFacts: Hashable, Sendable {
         }
     }
 
+    /// Takes references to the certificates of one of the library's stacks.
+    static func list(stack: OpaquePointer?) -> [Certificate] {
+        var list: [Certificate] = []
+        for index in 0..<(unsafe copenssl_certificate_count(stack)) {
+            guard let pointer = unsafe copenssl_certificate(stack, index),
+                unsafe X509_up_ref(pointer) == 1
+            else { continue }
+            list.append(unsafe Certificate(owning: pointer))
+        }
+        return list
+    }
+
     var identity: NodeIdentity? { onlyURI.flatMap { NodeIdentity(uri: $0) } }
     var isAuthority: Bool { unsafe X509_check_ca(pointer) == 1 }
     var notBefore: Timestamp { unsafe timestamp(X509_get0_notBefore(pointer)) }
     var notAfter: Timestamp { unsafe timestamp(X509_get0_notAfter(pointer)) }
+    var life: CertificateLife { CertificateFacts(self).life }
 
     var serial: String {
         guard let number = unsafe X509_get_serialNumber(pointer) else { return "" }

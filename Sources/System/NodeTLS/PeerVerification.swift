@@ -36,13 +36,7 @@ struct PeerVerification {
     }
 
     private func peer(_ chain: OpaquePointer?) -> Result<VerifiedPeer, SecureChannelError> {
-        var certificates: [Certificate] = []
-        for index in 0..<(unsafe copenssl_certificate_count(chain)) {
-            guard let pointer = unsafe copenssl_certificate(chain, index),
-                unsafe X509_up_ref(pointer) == 1
-            else { continue }
-            certificates.append(unsafe Certificate(owning: pointer))
-        }
+        let certificates = unsafe Certificate.list(stack: chain)
         guard let identity = certificates.first?.identity,
             let validUntil = certificates.map({ $0.notAfter }).min()
         else { return .failure(.noIdentity) }

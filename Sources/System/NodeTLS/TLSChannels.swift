@@ -57,6 +57,9 @@ public final class TLSChannels: SecureChannels {
     /// Which certificate is in use, and for how long.
     public var life: CertificateLife { context.withLock { $0.life } }
 
+    /// The same for the authority, or for an intermediate one that ends earlier.
+    public var authorityLife: CertificateLife? { context.withLock { $0.authorityLife } }
+
     /// This machine's civil time.
     package var now: Timestamp { wallTime() }
 

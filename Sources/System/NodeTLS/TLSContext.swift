@@ -12,6 +12,8 @@ import Renewal
     let pointer: OpaquePointer
     let identity: NodeIdentity
     let life: CertificateLife
+    /// Of the issuer in our chain that ends first.
+    private(set) var authorityLife: CertificateLife?
     /// After how many records a side takes a new traffic key.
     let recordsPerKey: Int
 
@@ -45,11 +47,11 @@ import Renewal
         unsafe pointer = unsafe made
         self.identity = identity
         self.recordsPerKey = recordsPerKey
-        life = CertificateLife(
-            serial: own.serial, begin: own.notBefore, end: own.notAfter)
+        life = own.life
         try configure()
         try use(chain, key, authorities)
-        try unsafe Self.check(chain, in: SSL_CTX_get_cert_store(made), now: now)
+        let issuers = try unsafe Self.check(chain, in: SSL_CTX_get_cert_store(made), now: now)
+        authorityLife = issuers.min { $0.end < $1.end }
     }
 
     deinit { unsafe SSL_CTX_free(pointer) }
@@ -88,10 +90,12 @@ import Renewal
         unsafe X509_STORE_set_flags(store, UInt(X509_V_FLAG_X509_STRICT))
     }
 
-    /// Verifies our own certificate as a dialler and as a listener.
+    /// Verifies our own certificate as a dialler and as a listener; returns the lives of its
+    /// issuers.
     private static func check(
         _ chain: [Certificate], in store: OpaquePointer?, now: Timestamp
-    ) throws(CredentialError) {
+    ) throws(CredentialError) -> [CertificateLife] {
+        var issuers: [CertificateLife] = []
         guard let intermediates = unsafe OPENSSL_sk_new_null() else { outOfMemory() }
         defer { unsafe OPENSSL_sk_free(intermediates) }
         for certificate in chain.dropFirst() {
@@ -106,7 +110,11 @@ import Renewal
             else { outOfMemory() }
             let parameters = unsafe X509_STORE_CTX_get0_param(verification)
             unsafe X509_VERIFY_PARAM_set_time(parameters, Int(now.seconds))
-            guard unsafe X509_verify_cert(verification) != 1 else { continue }
+            guard unsafe X509_verify_cert(verification) != 1 else {
+                let found = unsafe Certificate.list(stack: X509_STORE_CTX_get0_chain(verification))
+                issuers = found.dropFirst().map { $0.life }
+                continue
+            }
             let code = unsafe X509_STORE_CTX_get_error(verification)
             ErrorQueue.clear()
             switch PeerVerification.error(code: code) {
@@ -117,5 +125,6 @@ import Renewal
             case let other: throw .untrusted(reason: "\(other)")
             }
         }
+        return issuers
     }
 }

@@ -11,10 +11,20 @@ public struct ProcessHalt: NodeHalt {
     /// The exit status: `EX_SOFTWARE` of `sysexits.h`.
     public static let exitStatus: Int32 = 70
 
-    public init() {}
+    private let finalStatus: Int32
+
+    /// - Parameter finalStatus: the exit status of `haltForGood`.
+    public init(finalStatus: Int32 = exitStatus) {
+        self.finalStatus = finalStatus
+    }
 
     /// Does not return.
-    public func halt(_ reason: String) {
+    public func halt(_ reason: String) { end(reason, Self.exitStatus) }
+
+    /// Does not return.
+    public func haltForGood(_ reason: String) { end(reason, finalStatus) }
+
+    private func end(_ reason: String, _ status: Int32) {
         let oneLine = String(reason.map { $0.isNewline ? " " : $0 })
         var rest = Array("sunny: halted: \(oneLine)\n".utf8)[...]
         while !rest.isEmpty {
@@ -28,6 +38,6 @@ public struct ProcessHalt: NodeHalt {
                 break
             }
         }
-        _exit(Self.exitStatus)
+        _exit(status)
     }
 }

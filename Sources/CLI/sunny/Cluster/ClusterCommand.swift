@@ -98,12 +98,26 @@ struct AdminOption: ParsableArguments {
                 .unavailable, "a shard does not answer now", at: "\(address)",
                 remedy: "does a majority of the nodes run? sunny cluster status")
         }
+        if answer.status == 404, let waiting = waiting(at: address) { throw waiting }
         guard answer.status == 200, let page = JSON.decode(Page.self, answer.body) else {
             throw CommandFailure(
                 .unavailable, "this is not the admin port of a node of this version",
                 at: "\(address)", remedy: "use the sunny that runs the node")
         }
         return page
+    }
+
+    /// The reason of a node that has no pages yet, as it waits for its seat.
+    private func waiting(at address: SocketAddress) -> CommandFailure? {
+        guard let answer = try? LocalHTTP.get("/readyz", from: address, seconds: 5) else {
+            return nil
+        }
+        let lines = String(decoding: answer.body, as: UTF8.self).split(separator: "\n").dropFirst()
+        guard lines.first == WaitingListener.reason[...] else { return nil }
+        return CommandFailure(
+            .unavailable, WaitingListener.reason, at: "\(address)",
+            remedy: lines.dropFirst().first.map { String($0) }
+                ?? "a majority of the other nodes has to run; its log says what they answer")
     }
 
     /// Requests a change of the cluster from the node.

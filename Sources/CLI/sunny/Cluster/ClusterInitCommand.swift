@@ -216,7 +216,7 @@ struct ClusterInitCommand: ParsableCommand {
             try ClusterFiles.issue(
                 to: node.name, region: node.region, by: authority, for: certificates.duration,
                 into: own + "/tls")
-            try ClusterFiles.allowFirstStart(in: own + "/data")
+            try FirstStartMark.put(beside: path(of: node), of: node.name, in: cluster)
             try Files.write(text, to: path(of: node))
         }
         output.tell(report(listeners, cluster, merchant), nextSteps(merchant))

@@ -1,3 +1,4 @@
+import AdminPages
 import ArgumentParser
 import Environment
 import NodeTLS
@@ -5,12 +6,47 @@ import Settings
 
 struct ClusterOperatorCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "operator", abstract: "Make certificates for operators.",
+        commandName: "operator", abstract: "Make and revoke certificates of operators.",
         discussion: """
             EXAMPLE:
               sunny cluster operator create anna --folder ./shop/authority --into ~/.sunny/shop
+              sunny cluster operator revoke anna --admin 127.0.0.1:8081
             """,
-        subcommands: [ClusterOperatorCreateCommand.self])
+        subcommands: [ClusterOperatorCreateCommand.self, ClusterOperatorRevokeCommand.self])
+}
+
+struct ClusterOperatorRevokeCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "revoke", abstract: "End an operator's rights at every node.",
+        discussion: """
+            EXAMPLE:
+              sunny cluster operator revoke anna --admin 127.0.0.1:8081 --operator ~/.sunny/shop
+
+            Every certificate of this name is refused from then on, also a later one: give the \
+            next one another name. Changes that need no certificate stay open to all users of a \
+            node's machine, unless operators.required is set. sunny cluster status lists the \
+            revoked names.
+            """)
+
+    @Argument(help: "The name in the operator's certificate, as sunny audit shows it.")
+    var name: String
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    private struct Report: Encodable {
+        let `operator`: String
+        let isRevoked = true
+        let warning: String?
+    }
+
+    func run() throws {
+        let answer = try node.change(
+            "revoke?" + PercentCoding.query([("operator", name)]),
+            remedy: "sunny cluster status tells how the cluster is")
+        output.tell(
+            Report(operator: name, warning: answer.warning), answer.line, warning: answer.warning)
+    }
 }
 
 struct ClusterOperatorCreateCommand: ParsableCommand {

@@ -10,9 +10,11 @@ enum ClusterText {
         let isClockRight = page.clock == nil || page.clock == "right"
         let clock = isClockRight ? "" : ", clock \(page.clock!)"
         let certificate = page.certificateEnd.map { ", certificate valid until \($0)" } ?? ""
+        let names = (page.revokedOperators ?? []).joined(separator: ", ")
+        let revoked = names.isEmpty ? "" : "\n  revoked operators: \(names)"
         return """
             \(page.node) in \(page.region), cluster \(page.cluster)\(identity): \
-            \(state)\(certificate)\(clock)\(reasons)\(warnings(page))
+            \(state)\(certificate)\(clock)\(reasons)\(warnings(page))\(revoked)
 
             \(members(page))
 

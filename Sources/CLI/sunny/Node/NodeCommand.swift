@@ -3,6 +3,7 @@ import Glibc
 import Logging
 import Node
 import Settings
+import Transport
 
 struct NodeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -25,6 +26,13 @@ struct NodeCommand: ParsableCommand {
         completion: .file())
     var config: String
 
+    @Option(
+        help: """
+            The exit code of a node that is no member any more, for a service manager that must \
+            not restart it.
+            """)
+    var removedExitCode = UInt8(ProcessHalt.exitStatus)
+
     @OptionGroup var supervision: SupervisionOptions
 
     func run() throws {
@@ -32,7 +40,10 @@ struct NodeCommand: ParsableCommand {
         try hardenProcess()
         let file = try ConfigurationFile.read(config)
         let logger = supervision.logger(file.configuration.name)
-        let node = try NodeProcess(file, signals: signals, logger: logger)
+        try FirstStartMark.move(beside: config, to: file)
+        let node = try NodeProcess(
+            file, signals: signals, halt: ProcessHalt(finalStatus: Int32(removedExitCode)),
+            logger: logger)
         let service = try NodeService(node, supervision: supervision, logger: logger)
         supervision.followSupervisor(logger)
         Task {
@@ -46,17 +57,13 @@ struct NodeCommand: ParsableCommand {
         logger.warning("stopping at once", metadata: ["signal": "\(second)"])
         endProcess(Signals.status(of: second))
     }
-    /// Waits for a signal that ends the node, and looks after its certificate meanwhile.
+
+    /// Waits for a signal that ends the node, and reloads its certificates meanwhile.
     private func nextEnd(_ signals: Signals, _ node: NodeProcess) -> Int32 {
         while true {
-            switch signals.next(within: Self.certificateCheckMilliseconds) {
-            case nil: node.warnOfCertificate()
-            case SIGHUP?: node.reloadCertificate()
-            case let signal?: return signal
-            }
+            let signal = signals.next()
+            guard signal == SIGHUP else { return signal }
+            node.reloadCertificate()
         }
     }
-
-    /// Twice a day: a warning that is repeated more often is not read any more.
-    private static let certificateCheckMilliseconds = 12 * 3_600_000
 }

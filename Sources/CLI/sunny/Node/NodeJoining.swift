@@ -89,6 +89,7 @@ struct NodeJoining {
         }
         let others = file.plan.others.map(\.profile.name).joined(separator: ", ")
         logger.info("data folder is empty; joining the cluster", metadata: ["by": "\(others)"])
+        if let advice = FirstStartMark.advice(for: file) { logger.warning("\(advice)") }
         let outcome = Outcome()
         let joining = Joining(
             plan: file.plan, shardCount: file.configuration.shardCount, loop: loop,
@@ -141,7 +142,8 @@ struct NodeJoining {
                 "the data folder is empty, and the file lists no other node of the cluster",
                 at: place,
                 remedy: "restore the folder, or list a node that knows the cluster under "
-                    + "cluster.nodes, to join it")
+                    + "cluster.nodes, to join it; only if the cluster has never begun, create "
+                    + NodeSeat.markPath(in: place))
         }
     }
 }

@@ -66,10 +66,11 @@ extension NodeProcess {
                         + "on every node")
             }
             logger.info("listening", metadata: ["for": "peers", "at": "\(address)"])
-            warnOfCertificate()
         }
         await node.pages.use { await peerPage($0) }
         await node.start()
+        // For as long as the loop runs.
+        Task { await StandingWarnings.repeatedly(self) }
     }
 
     private static func listen(
@@ -86,13 +87,15 @@ extension NodeProcess {
     /// Reads the certificates anew, for the connections that are made from now on. On a mistake the
     /// old ones stay in use.
     func reloadCertificate() {
-        if let ingressCertificate {
+        for case (let use, let certificate?) in [
+            ("merchants", ingressCertificate), ("monitoring", monitoringCertificate),
+        ] {
             do throws(IngressCertificate.Failure) {
-                try ingressCertificate.reload()
-                logger.info("certificate for merchants reloaded")
+                try certificate.reload()
+                logger.info("certificate for \(use) reloaded")
             } catch {
                 logger.error(
-                    "new certificate for merchants rejected; the old one stays in use",
+                    "new certificate for \(use) rejected; the old one stays in use",
                     metadata: ["reason": "\(error)"])
             }
         }
@@ -104,24 +107,11 @@ extension NodeProcess {
             logger.info(
                 "certificate reloaded",
                 metadata: ["valid_until": "\(CivilText.text(channels.validUntil))"])
-            warnOfCertificate()
         } catch {
             let (what, remedy) = NodeCertificate.explain(error, files)
             logger.error(
                 "new certificate rejected; the old one stays in use",
                 metadata: ["reason": "\(what)", "remedy": "\(remedy)"])
         }
-    }
-
-    /// Warns when the certificate ends soon: without one this node has no connections.
-    func warnOfCertificate() {
-        guard let channels else { return }
-        let rest = channels.validUntil.milliseconds - CivilClock.now.milliseconds
-        guard rest < NodeCertificate.warningMilliseconds else { return }
-        // The signer's are short, and their failures are logged separately.
-        guard file.credentials?.signer == nil else { return }
-        logger.warning(
-            "certificate expires soon; replace its files and send SIGHUP",
-            metadata: ["valid_until": "\(CivilText.text(channels.validUntil))"])
     }
 }

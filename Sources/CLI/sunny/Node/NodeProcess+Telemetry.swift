@@ -6,6 +6,7 @@ import MerchantAPI
 import Node
 import Primitives
 import Remote
+import Renewal
 import Settings
 import Telemetry
 
@@ -32,6 +33,16 @@ extension NodeProcess {
         found.report("process_max_fds", "Maximum number of open file descriptors.", limit.rlim_cur)
         found.gauge("sunny_build_info", "The program's build.", labels: "version", "commit").set(
             1, build.version, build.commit)
+        let lives = certificates.lives(revoked: await node.revokedOperators, at: CivilClock.now)
+        found.report(
+            "sunny_certificate_not_before_seconds", "When a certificate begins, since 1970.",
+            by: "certificate", lives.mapValues { Int($0.begin.seconds) })
+        found.report(
+            "sunny_certificate_not_after_seconds", "When a certificate ends, since 1970.",
+            by: "certificate", lives.mapValues { Int($0.end.seconds) })
+        found.report(
+            "sunny_first_start_offered", "Whether a lost disk would get the mark first-start.",
+            FirstStartMark.isStillOffered)
         return await NodeMetricsText.text(served) + found.exposition()
             + NodeMetricsText.seconds(
                 "process_cpu_seconds_total", "User and system CPU time in seconds.",

@@ -35,6 +35,9 @@ struct NodeProcess: Sendable {
     let certificateWorker: WorkerThread?
     /// What merchants are shown; nil without TLS.
     let ingressCertificate: IngressCertificate?
+    /// The same for the listener of health and metrics.
+    let monitoringCertificate: IngressCertificate?
+    let certificates: CertificateWatch
     /// The subject of the admin pages.
     var served: ServedNode {
         ServedNode(
@@ -50,11 +53,16 @@ struct NodeProcess: Sendable {
     /// and for a node that joins a cluster until that answers.
     ///
     /// - Parameter signals: checked while the cluster does not answer.
-    init(_ file: NodeFile, signals: Signals, logger: Logger) throws(CommandFailure) {
+    init(
+        _ file: NodeFile, signals: Signals, halt: ProcessHalt, logger: Logger
+    ) throws(CommandFailure) {
         self.file = file
         self.logger = logger
         channels = try NodeCertificate.channels(of: file) { CivilClock.now }
         ingressCertificate = try Self.readCertificate(file)
+        monitoringCertificate = try Self.readCertificate(monitoring: file.monitoring)
+        certificates = CertificateWatch(
+            file, channels, https: ingressCertificate, monitoring: monitoringCertificate)
         let folder = file.configuration.dataDirectory
         try Files.makeFolder(folder)
         guard let lock = try FileLock(folder + "/lock") else {
@@ -114,7 +122,7 @@ struct NodeProcess: Sendable {
             snapshotWorker: workers[4],
             random: SystemRandom(), vault: vault, vaultWorker: workers[3], sealer: vault.keys,
             store: store,
-            halt: ProcessHalt(), webhooks: webhooks,
+            halt: halt, webhooks: webhooks,
             exchange: ExchangeParts(files: PosixExchange(), worker: workers[5], loop: loop),
             onNotice: { notices.tell($0) })
         environment.archive = objects.map { ($0, archivists[0], archivists[1]) }
@@ -142,6 +150,19 @@ struct NodeProcess: Sendable {
             throw CommandFailure(
                 .badConfiguration, "merchants cannot connect by TLS: \(error)",
                 remedy: "look at listen.certificate and listen.key")
+        }
+    }
+
+    private static func readCertificate(
+        monitoring part: MonitoringPart?
+    ) throws(CommandFailure) -> IngressCertificate? {
+        guard let part, let certificate = part.certificate, let key = part.key else { return nil }
+        do throws(IngressCertificate.Failure) {
+            return try IngressCertificate(
+                certificate: certificate, key: key, clientAuthorities: part.clientAuthorities)
+        } catch {
+            throw CommandFailure(
+                .badConfiguration, "\(error)", remedy: "look at the files under monitoring")
         }
     }
 

@@ -13,7 +13,7 @@ extension NodeService {
             gate: OperatorGate(
                 cluster: file.clusterName, node: file.configuration.name,
                 authorities: file.operators.authorities, now: { CivilClock.now }),
-            isRequired: file.operators.areRequired)
+            isRequired: file.operators.areRequired, onSigned: { process.certificates.note($0) })
         return AdminEndpoint(
             metrics: process.metrics,
             supplement: { await process.presentMetrics() },
@@ -21,6 +21,7 @@ extension NodeService {
             unreadyReasons: { [node = process.node] in
                 ReadinessText.lines(await node.unreadyReasons())
             },
+            ownFaults: { [node = process.node] in ReadinessText.lines(await node.ownFaults()) },
             dumps: [
                 "/admin/payments": { [node = process.node] in
                     guard let lines = await node.paymentLines({ JSON.line(PaymentRecord($0)) })
@@ -47,6 +48,13 @@ extension NodeService {
                     page: { _ in Array((JSON.text(await ClusterPage(process.served)) + "\n").utf8)
                     },
                     change: { [node = process.node] request in
+                        if request.name == "revoke" {
+                            return await desk.change(AdminChange(request), .named) {
+                                let (status, text) = await OperatorRevocation.perform(
+                                    request.parameters, on: node)
+                                return (status, text, nil)
+                            }
+                        }
                         guard let change = ClusterChange(request.name, request.parameters) else {
                             return noSuchChange
                         }

@@ -28,7 +28,7 @@ final class NodeService: Sendable {
         self.logger = logger
         let https = process.file.https
         var names: Set = https == nil ? ["http", "admin"] : ["http", "https", "admin"]
-        let monitoring = try process.file.monitoring.map(Self.listener)
+        let monitoring = try Self.monitoringListener(process)
         if monitoring != nil { names.insert("monitoring") }
         try process.startExport()
         let addresses = BoundAddresses(names: names) { bound in
@@ -140,19 +140,12 @@ final class NodeService: Sendable {
         Task { [group] in await group.triggerGracefulShutdown() }
     }
 
-    private static func listener(_ part: MonitoringPart) throws(CommandFailure) -> (
-        options: IngressOptions, token: [UInt8]?
-    ) {
+    private static func monitoringListener(
+        _ process: NodeProcess
+    ) throws(CommandFailure) -> (options: IngressOptions, token: [UInt8]?)? {
+        guard let part = process.file.monitoring else { return nil }
         var options = IngressOptions.forOperators(part.address)
-        if let certificate = part.certificate, let key = part.key {
-            do throws(IngressCertificate.Failure) {
-                options.certificate = try IngressCertificate(
-                    certificate: certificate, key: key, clientAuthorities: part.clientAuthorities)
-            } catch {
-                throw CommandFailure(
-                    .badConfiguration, "\(error)", remedy: "look at the files under monitoring")
-            }
-        }
+        options.certificate = process.monitoringCertificate
         return (options, try part.tokenFile.map(Files.token).map { Array($0.utf8) })
     }
 

@@ -12,16 +12,19 @@ import func Glibc.usleep
 /// Answers at the admin address that the process lives and is not ready, while its node waits for a
 /// seat in the cluster: a supervisor has no reason to restart it.
 final class WaitingListener: Sendable {
+    static let reason = "the node waits for its place in the cluster"
+
     private let group: ServiceGroup
     private let hasEnded = Mutex(false)
 
     /// Nil where the system is to choose the port, as it would choose another one afterwards.
     init?(_ file: NodeFile, loop: UVLoop, logger: Logger) {
         guard file.adminAddress.port != 0 else { return nil }
+        let reasons = [Self.reason, FirstStartMark.advice(for: file)].compactMap { $0 }
         let endpoint = AdminEndpoint(
             metrics: MetricRegistry(), supplement: { "" },
             lagNanoseconds: { loop.lagNanoseconds },
-            unreadyReasons: { ["the node waits for its place in the cluster"] }, sections: [:])
+            unreadyReasons: { reasons }, sections: [:])
         do {
             let server = try IngressServer(
                 options: .forOperators(file.adminAddress),

@@ -2,6 +2,8 @@ import AdminPages
 import Environment
 import Glibc
 import NodeTLS
+import Primitives
+import Renewal
 import Settings
 import Transport
 
@@ -55,6 +57,16 @@ struct OperatorFolder {
         }
     }
 
+    /// A warning for a certificate in the last third of its life.
+    var warning: String? {
+        guard let pem = Files.read(files.certificate),
+            let life = CertificateFacts.list(pem: pem).first?.life,
+            (life.due..<max(life.due, life.end)).contains(CivilClock.now)
+        else { return nil }
+        return "your certificate in \(path) ends on \(CivilText.text(life.end)); "
+            + "sunny cluster operator create makes a new one"
+    }
+
     /// The key is in memory only meanwhile.
     func use<Value>(
         _ body: (NodeCredentials) throws(CredentialError) -> Value
@@ -81,6 +93,10 @@ extension AdminOption {
         of target: String
     ) throws(CommandFailure) -> [(name: String, value: String)] {
         guard let folder = credentials else { return [] }
+        // Standard error has only the error then.
+        if !OutputOption.isJSONAsked, let warning = folder.warning {
+            Console.complain("sunny: warning: \(warning)")
+        }
         return try folder.signature(of: target, for: page())
     }
 }
