@@ -34,6 +34,12 @@ spec:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: *labels}}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          # A region may have one zone, or machines without the label.
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: {matchLabels: *labels}
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
@@ -71,6 +77,8 @@ spec:
           args: [node, --config, node.yaml, --log, json]
           env:
             - {name: SUNNY_ADMIN, value: "127.0.0.1:8081"}
+            # The node warns while the ConfigMap exists.
+            - {name: SUNNY_FIRST_START_OFFER, value: /run/sunny/first-start/yes}
           envFrom:
             - secretRef: {name: backup, optional: true}
           ports:
@@ -84,8 +92,9 @@ spec:
           livenessProbe:
             httpGet: {path: /livez, port: monitoring}
             timeoutSeconds: 5
+          # Not /readyz: an acquirer or a shard that is down would take every pod out at once.
           readinessProbe:
-            httpGet: {path: /readyz, port: monitoring}
+            httpGet: {path: /healthz, port: monitoring}
             periodSeconds: 2
             timeoutSeconds: 2
           resources:
@@ -96,6 +105,7 @@ spec:
             - {name: data, mountPath: /var/lib/sunny}
             - {name: https, mountPath: /run/sunny/https}
             - {name: monitoring, mountPath: /run/sunny/monitoring}
+            - {name: first-start, mountPath: /run/sunny/first-start}
       volumes:
         - {name: nodes, secret: {secretName: nodes-$REGION}}
         - {name: https, secret: {secretName: https}}

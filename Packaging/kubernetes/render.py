@@ -15,8 +15,7 @@ import tarfile
 from pathlib import Path
 
 HERE = Path(__file__).parent
-LISTENERS = """listen:
-  http: 127.0.0.1:8080
+LISTENERS = """  http: 127.0.0.1:8080
   admin: 127.0.0.1:8081
   cluster: 0.0.0.0:7001
   https: 0.0.0.0:8443
@@ -29,9 +28,20 @@ monitoring:
 """
 
 
+def with_listeners(text: str) -> str:
+    """A node's file with a pod's addresses; how clients have to connect stays as it is."""
+
+    def listen(section: re.Match[str]) -> str:
+        kept = re.findall(r"(?m)^ +((?:minimum_tls|proxy_protocol):.*\n)", section[0])
+        return "listen:\n" + "".join(f"  {line}" for line in kept) + LISTENERS
+
+    body = r":.*\n(?:(?:[ #].*)?\n)*"
+    return re.sub("(?m)^listen" + body, listen, re.sub("(?m)^monitoring" + body, "", text + "\n"))
+
+
 def packed(folder: Path) -> str:
     """A node's files with the listeners of a pod, and an empty data folder."""
-    text = re.sub(r"(?m)^listen:\n(?: .*\n)*", LISTENERS, (folder / "node.yaml").read_text())
+    text = with_listeners((folder / "node.yaml").read_text())
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w") as archive:
         for path in sorted(folder.iterdir()):

@@ -129,11 +129,54 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot archive its log. Its own log says why."
+      - alert: SunnyBackupDestinationDown
+        expr: sunny_backup_destination_up == 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot read backup.destination. Is its volume mounted?"
+      - alert: SunnyKeyringCopyOld
+        expr: sunny_keyring_copy_current == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The kept keyring is out of date, and may not open the backups. Run sunny backup keyring.
       - alert: SunnyCertificateEnding
-        expr: sunny_certificate_end_seconds - time() < 6 * 3600
+        expr: |
+          sunny_certificate_end_seconds - time() < 6 * 3600
+          or sunny_certificate_not_after_seconds{certificate!~"node|operator/.*"}
+          - time() < 6 * 3600
         labels: {severity: critical}
         annotations:
-          summary: "The certificate of {{ $labels.instance }} ends within six hours."
+          summary: >-
+            The certificate {{ or $labels.certificate "node" }} of {{ $labels.instance }} ends
+            within six hours.
+      - alert: SunnyCertificateAging
+        expr: |
+          (2 * sunny_certificate_not_after_seconds{certificate!~"operator/.*"}
+          + sunny_certificate_not_before_seconds) / 3 < time()
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The certificate {{ $labels.certificate }} of {{ $labels.instance }} has less than a
+            third of its life left. The node's log says how to renew it.
+      # One node that has seen the renewed certificate is enough.
+      - alert: SunnyOperatorCertificateAging
+        expr: |
+          max by (job, certificate) (
+            2 * sunny_certificate_not_after_seconds{certificate=~"operator/.*"}
+            + sunny_certificate_not_before_seconds
+          ) / 3 < time()
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.certificate }} ends soon. Make a new one, or revoke the operator."
+      - alert: SunnyFirstStartOffered
+        expr: max by (job) (sunny_first_start_offered) == 1
+        for: 30m
+        labels: {severity: critical}
+        annotations:
+          summary: "A pod with a lost disk could vote twice. Delete the ConfigMap first-start."
       - alert: SunnyStatesDiffer
         expr: increase(sunny_state_differences_total[1h]) > 0
         labels: {severity: critical}

@@ -27,12 +27,18 @@ SCENARIO_ALERTS = {
     "clock-jump": ["ClockOff"],
     "hsm-unplugged": ["VaultDown"],
 }
+NOT_AFTER = 'sunny_certificate_not_after_seconds{certificate="%s"}'
 # No fault of the harness causes these: a series that is well, and one that is not.
 SERIES_ALERTS = {
     "DiskLow": ("sunny_disk_free_bytes", "50+0", "10+0"),
     "BackupOld": ("sunny_backup_age_seconds", "86400+0", "100000+0"),
     "ArchiveBehind": ("sunny_archive_lag_seconds", "10+0", "0+15"),
+    "BackupDestinationDown": ("sunny_backup_destination_up", "1+0", "0+0"),
+    "KeyringCopyOld": ("sunny_keyring_copy_current", "1+0", "0+0"),
     "CertificateEnding": ("sunny_certificate_end_seconds", "86400+15", "86400+0"),
+    "CertificateAging": (NOT_AFTER % "https", "140000+0", "120000+0"),
+    "OperatorCertificateAging": (NOT_AFTER % "operator/anna", "140000+0", "120000+0"),
+    "FirstStartOffered": ("sunny_first_start_offered", "0+0", "1+0"),
     "StatesDiffer": ("sunny_state_differences_total", "1+0", "0+1"),
     "RotationStuck": ("sunny_vault_rotating", "0+0", "1+0"),
     "Breaks": ("sunny_reconcile_breaks", "0+0", "1+0"),
@@ -107,6 +113,7 @@ def test_none_fires_in_a_quiet_hour_with_a_rolling_restart(tmp_path):
 def test_the_other_alerts_fire_by_their_series(tmp_path):
     for place, names in [(1, []), (2, SERIES_ALERTS)]:
         series = {it[0]: f"{it[place]}x6000" for it in SERIES_ALERTS.values()}
+        series |= {it.replace("after", "before"): "0+0x6000" for it in series if "not_after" in it}
         assert_fired(
             names, ".*", series | {"sunny_disk_size_bytes": "100+0x6000"}, 90_000, tmp_path, "10m"
         )

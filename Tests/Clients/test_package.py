@@ -1,10 +1,13 @@
 """The package on a bare Debian 12 without Swift, the image, and the manifests for Kubernetes."""
 
 import base64
+import configparser
+import io
 import json
 import os
 import shutil
 import subprocess
+import tarfile
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -94,6 +97,9 @@ def test_the_service_has_a_user_of_its_own(machine: Machine) -> None:
     ]
     unit = (machine.root / "lib/systemd/system/sunny.service").read_text()
     assert "User=sunny" in unit
+    # What ExecReload runs, and what webhooks and buckets are verified with.
+    machine.run("/bin/kill", "--version")
+    assert "ca-certificates" in machine.run("dpkg-query", "-Wf", "${Depends}", "sunny")
     example = (machine.root / "usr/share/doc/sunny/examples/single.yaml").read_text()
     (machine.root / "etc/sunny/node.yaml").write_text(
         example.replace("../data/", "/var/lib/sunny/")
@@ -148,6 +154,45 @@ def test_the_manifests_fit_the_schemas_of_kubernetes(manifests):
     for manifest in manifests:
         kubernetes_validate.validate(manifest, "1.35", strict=True)
     assert [it["spec"]["replicas"] for it in manifests if it["kind"] == "StatefulSet"] == [2, 1]
+
+
+def test_pods_are_probed_for_their_own_faults_and_see_the_offer_of_a_first_start(
+    manifests: list[dict],
+) -> None:
+    stateful = next(it for it in manifests if it["kind"] == "StatefulSet")
+    [container] = stateful["spec"]["template"]["spec"]["containers"]
+    assert container["readinessProbe"]["httpGet"]["path"] == "/healthz"
+    variables = {it["name"]: it["value"] for it in container["env"]}
+    mounts = {it["name"]: it["mountPath"] for it in container["volumeMounts"]}
+    assert variables["SUNNY_FIRST_START_OFFER"] == mounts["first-start"] + "/yes"
+
+
+def test_a_pod_has_its_own_listeners_and_keeps_how_clients_connect(tmp_path: Path) -> None:
+    assert run("cluster", "init", tmp_path / "shop", "--node=eu-0@eu=eu-0:7001").returncode == 0
+    file = tmp_path / "shop/eu-0/node.yaml"
+    https = "\nlisten:\n  https: 10.0.0.1:443\n  certificate: a\n  key: b\n  minimum_tls: 1.2\n"
+    monitoring = "monitoring:\n  listen: 10.0.0.1:9000\n  token_file: token\n"
+    file.write_text(file.read_text().replace("\nlisten:\n", https) + monitoring)
+    rendered = subprocess.check_output(
+        [ROOT / "Packaging/kubernetes/render.py", file.parents[1], "i"]
+    )
+    secret = next(it for it in yaml.safe_load_all(rendered) if it["kind"] == "Secret")
+    with tarfile.open(fileobj=io.BytesIO(base64.b64decode(secret["data"]["eu-0"]))) as files:
+        assert "data/first-start" not in files.getnames()
+        file.write_bytes(files.extractfile("node.yaml").read())
+    shown = json.loads(run("config", "show", file, "--output", "json").stdout)
+    assert (shown["listen"]["https"], shown["listen"]["minimum_tls"]) == ("0.0.0.0:8443", "1.2")
+    assert shown["monitoring"]["listen"] == "0.0.0.0:9464"
+
+
+def test_systemd_gives_up_only_where_a_restart_cannot_help() -> None:
+    unit = configparser.ConfigParser(interpolation=None)
+    unit.read(ROOT / "Packaging/sunny.service")
+    assert unit["Unit"]["StartLimitIntervalSec"] == "0"
+    final = unit["Service"]["RestartPreventExitStatus"].split()
+    assert unit["Service"]["ExecStart"].split("--removed-exit-code ")[1] in final
+    # A missing HSM, and a halt.
+    assert "69" not in final and "70" not in final
 
 
 def test_a_pod_of_the_image_starts_read_only_and_without_root(
