@@ -17,11 +17,20 @@ package struct RemoteError: Error, CustomStringConvertible {
 final class HTTPConnections: Sendable {
     struct Answer: Sendable {
         let status: Int
+        let retryAfter: String?
         let body: [UInt8]
+    }
+
+    /// The answers that a protocol wants retried.
+    struct Retries: Sendable {
+        /// The bound of a server's `Retry-After`.
+        let pauseSecondsMax: Int64
+        let isTransient: @Sendable (Answer) -> Bool
     }
 
     let address: WebhookAddress
     private let timeout: Duration
+    private let retries: Retries
     private let tls: NIOSSLContext?
     private let idle = Mutex<[any Channel]>([])
 
@@ -29,7 +38,7 @@ final class HTTPConnections: Sendable {
     private static let backoffMilliseconds: [UInt32] = [0, 100, 400, 1600]
 
     /// - Parameter authorities: a file of certificates besides the system's.
-    init(url: String, authorities: String?, timeout: Duration) throws {
+    init(url: String, authorities: String?, timeout: Duration, retries: Retries) throws {
         guard let address = WebhookAddress(url) else {
             throw RemoteError(description: "\(url) is not an address of HTTP")
         }
@@ -38,9 +47,10 @@ final class HTTPConnections: Sendable {
         tls = address.isSecure ? try NIOSSLContext(configuration: configuration) : nil
         self.address = address
         self.timeout = timeout
+        self.retries = retries
     }
 
-    /// Retries answers that are late, cut, or ask for it.
+    /// Retries answers that are late, cut, or transient.
     func send(
         _ method: HTTPMethod, _ target: String, _ headers: [(String, String)], _ body: [UInt8]
     ) throws -> Answer {
@@ -53,8 +63,13 @@ final class HTTPConnections: Sendable {
             usleep(pause * 1000)
             do {
                 let answer = try exchange(head, body)
-                guard [408, 429, 500, 502, 503, 504].contains(answer.status) else { return answer }
+                guard retries.isTransient(answer) else { return answer }
                 reason = "status \(answer.status)"
+                // Also behind the last attempt: the caller's next request would come too early.
+                let asked = answer.retryAfter.flatMap {
+                    RetryAfter.seconds($0, now: Int64(time(nil)))
+                }
+                sleep(UInt32(min(asked ?? 0, retries.pauseSecondsMax)))
             } catch { reason = "\(error)" }
         }
         throw RemoteError(description: "\(address.authority) keeps failing: \(reason)")
@@ -122,6 +137,7 @@ private final class AnswerHandler: ChannelInboundHandler {
         answer?.succeed(
             HTTPConnections.Answer(
                 status: Int(response.head.status.code),
+                retryAfter: response.head.headers.first(name: "retry-after"),
                 body: response.body.map { Array(buffer: $0) } ?? []))
     }
 

@@ -1,4 +1,5 @@
 import Environment
+import FoundationEssentials
 import NIOHTTP1
 package import Primitives
 import Settings
@@ -28,13 +29,21 @@ package struct S3Store: ObjectStore {
     private let credentials: @Sendable () throws -> Credentials
     private let now: @Sendable () -> Timestamp
 
+    /// S3 answers 400 to an upload that stalled or was damaged on its way. A node's shards share
+    /// one thread for their logs, so its pauses are short.
+    private static let retries = HTTPConnections.Retries(pauseSecondsMax: 10) {
+        [408, 429, 500, 502, 503, 504].contains($0.status)
+            || $0.status == 400 && ["RequestTimeout", "BadDigest"].contains(S3Store.code(of: $0))
+    }
+
     /// - Parameter path: the bucket, and a prefix behind it.
     package init(
         path: String, endpoint: String, region: String, authorities: String?, timeout: Duration,
         credentials: @escaping @Sendable () throws -> Credentials,
         now: @escaping @Sendable () -> Timestamp
     ) throws {
-        server = try HTTPConnections(url: endpoint, authorities: authorities, timeout: timeout)
+        server = try HTTPConnections(
+            url: endpoint, authorities: authorities, timeout: timeout, retries: Self.retries)
         let parts = path.split(separator: "/")
         bucket = String(parts.first ?? "")
         prefix = parts.dropFirst().map { $0 + "/" }.joined()
@@ -80,6 +89,17 @@ package struct S3Store: ObjectStore {
             }
     }
 
+    private static func code(of answer: HTTPConnections.Answer) -> String {
+        texts(of: "Code", in: answer.body).first?.prefix(64).filter(\.isLetter) ?? ""
+    }
+
+    /// S3 denies a missing object to a caller that may list only below a prefix.
+    private func isMissing(_ key: String) throws -> Bool {
+        let page = try send(.GET, nil, [("list-type", "2"), ("prefix", key)]) ?? []
+        return page.firstRange(of: "</ListBucketResult>".utf8) != nil
+            && !Self.texts(of: "Key", in: page).contains(key)
+    }
+
     /// Nil for an object that does not exist.
     ///
     /// - Parameter query: sorted by name.
@@ -93,10 +113,18 @@ package struct S3Store: ObjectStore {
         let answer = try server.send(
             method, text.isEmpty ? path : "\(path)?\(text)", signed(method, path, text, body), body)
         if (200..<300).contains(answer.status) { return answer.body }
-        let code =
-            Self.texts(of: "Code", in: answer.body).first?.prefix(64).filter(\.isLetter) ?? ""
+        let code = Self.code(of: answer)
         if code == "NoSuchKey", method != .PUT { return nil }
-        throw RemoteError(description: "the bucket \(bucket) answers \(answer.status) \(code)")
+        let refusal = "the bucket \(bucket) answers \(answer.status) \(code)"
+        guard code == "AccessDenied" else { throw RemoteError(description: refusal) }
+        if method == .GET, let key, try isMissing(key) { return nil }
+        let action =
+            switch method {
+            case .PUT: "PutObject"
+            case .DELETE: "DeleteObject"
+            default: key == nil ? "ListBucket" : "GetObject"
+            }
+        throw RemoteError(description: "\(refusal): allow s3:\(action)")
     }
 
     private func signed(_ method: HTTPMethod, _ path: String, _ query: String, _ body: [UInt8])
@@ -107,11 +135,16 @@ package struct S3Store: ObjectStore {
         let clock = String(1_000_000 + civil.hour * 10_000 + civil.minute * 100 + civil.second)
         let time = "\(day)T\(clock.dropFirst())Z"
         let digest = Hexadecimal.text(sha256Digest(of: body))
+        // A bucket with Object Lock takes no upload without a checksum.
+        let checksum: [(String, String)] =
+            method == .PUT ? [("content-md5", Data(md5Digest(of: body)).base64EncodedString())] : []
+        let token: [(String, String)] =
+            credentials.token.map { [("x-amz-security-token", $0)] } ?? []
         let headers =
-            [
+            checksum + [
                 ("host", server.address.authority), ("x-amz-content-sha256", digest),
                 ("x-amz-date", time),
-            ] + (credentials.token.map { [("x-amz-security-token", $0)] } ?? [])
+            ] + token
         let names = headers.map(\.0).joined(separator: ";")
         let request = [
             method.rawValue, path, query, headers.map { "\($0):\($1)\n" }.joined(), names, digest,

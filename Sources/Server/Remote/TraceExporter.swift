@@ -9,13 +9,18 @@ package struct TraceExporter: Sendable {
     private let cluster: String
     private let node: String
 
+    /// OTLP forbids retrying other statuses. Traces that wait long are dropped from their ring.
+    private static let retries = HTTPConnections.Retries(pauseSecondsMax: 300) {
+        [429, 502, 503, 504].contains($0.status)
+    }
+
     package init(
-        endpoint: String, token: String?, authorities: String?, cluster: String, node: String
+        endpoint: String, headers: [(String, String)], authorities: String?, cluster: String,
+        node: String
     ) throws {
-        server = try HTTPConnections(url: endpoint, authorities: authorities, timeout: .seconds(10))
-        headers =
-            [("content-type", "application/json")]
-            + (token.map { [("authorization", "Bearer \($0)")] } ?? [])
+        server = try HTTPConnections(
+            url: endpoint, authorities: authorities, timeout: .seconds(10), retries: Self.retries)
+        self.headers = [("content-type", "application/json")] + headers
         self.cluster = cluster
         self.node = node
     }

@@ -50,6 +50,7 @@ package struct TracePart: Hashable, Sendable {
     /// Nil where traces stay in memory.
     package let endpoint: String?
     package let tokenFile: String?
+    package let headersFile: String?
     package let authorities: String?
     package private(set) var sampling = Sampling()
 
@@ -57,9 +58,13 @@ package struct TracePart: Hashable, Sendable {
         guard root.has("traces") else { return nil }
         let section = try root.section(
             "traces",
-            keys: ["endpoint", "token_file", "authorities", "percent", "slower_than", "rules"])
+            keys: [
+                "endpoint", "token_file", "headers_file", "authorities", "percent", "slower_than",
+                "rules",
+            ])
         endpoint = try section.url("endpoint")
         tokenFile = try section.optionalPath("token_file", from: folder)
+        headersFile = try section.optionalPath("headers_file", from: folder)
         authorities = try section.optionalPath("authorities", from: folder)
         sampling.percent = try section.integer("percent", in: 0...100, else: sampling.percent)
         sampling.slowerThan = try section.duration("slower_than", else: sampling.slowerThan)
@@ -86,8 +91,8 @@ package struct TracePart: Hashable, Sendable {
         }
         return .texts(
             [
-                ("endpoint", endpoint), ("token_file", tokenFile), ("authorities", authorities),
-                ("slower_than", NodeFile.text(sampling.slowerThan)),
+                ("endpoint", endpoint), ("token_file", tokenFile), ("headers_file", headersFile),
+                ("authorities", authorities), ("slower_than", NodeFile.text(sampling.slowerThan)),
             ], and: ["percent": .number(sampling.percent), "rules": .list(rules)])
     }
 }

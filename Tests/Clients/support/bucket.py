@@ -1,5 +1,7 @@
 """S3 by `moto`, behind a front that checks signatures with `botocore` and misbehaves on order."""
 
+import base64
+import hashlib
 import logging
 import re
 import threading
@@ -15,6 +17,7 @@ from moto.server import ThreadedMotoServer
 
 CREDENTIALS = Credentials("AKIDEXAMPLE", "a/secret+of=the/test", "a+token/==")
 REGION = "eu-central-1"
+DENIED = 403, b"<Error><Code>AccessDenied</Code></Error>"
 
 
 class Front(ThreadingHTTPServer):
@@ -22,8 +25,10 @@ class Front(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), _Handler)
         self.behind = behind
         self.url = f"http://127.0.0.1:{self.server_port}"
-        # One for each request: "503", "cut", "silent", or None.
+        # One for each request: "503", "cut", "silent", "stalled", or None.
         self.faults: Iterator[str | None] = iter(())
+        # Where a policy allows s3:ListBucket: "bucket", "prefix" or "nowhere".
+        self.may_list = "bucket"
         self.methods: set[str] = set()
         self.wrong_signatures: list[str] = []
 
@@ -49,9 +54,17 @@ class _Handler(BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers["content-length"]))
         fault = next(self.server.faults, None)
         self.server.methods.add(self.command)
+        checksum = base64.b64encode(hashlib.md5(body).digest()).decode()
         if not self.is_signed(body):
             self.server.wrong_signatures.append(self.path)
             status, answer = 403, b"<Error><Code>SignatureDoesNotMatch</Code></Error>"
+        elif self.command == "PUT" and self.headers["content-md5"] != checksum:
+            # As a bucket with Object Lock does.
+            status, answer = 400, b"<Error><Code>InvalidRequest</Code></Error>"
+        elif "?" in self.path and self.server.may_list == "nowhere":
+            status, answer = DENIED
+        elif fault == "stalled":
+            status, answer = 400, b"<Error><Code>RequestTimeout</Code></Error>"
         elif fault == "503":
             status, answer = 503, b"<Error><Code>SlowDown</Code></Error>"
         elif fault == "silent":
@@ -63,6 +76,8 @@ class _Handler(BaseHTTPRequestHandler):
                 self.command, target, data=body, headers=dict(self.headers), timeout=30
             )
             status, answer = found.status_code, found.content
+            if b"NoSuchKey" in answer and self.server.may_list != "bucket":
+                status, answer = DENIED
         self.send_response(status)
         self.send_header("Content-Length", str(len(answer)))
         self.end_headers()

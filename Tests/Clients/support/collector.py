@@ -2,6 +2,9 @@
 
 import json
 import threading
+import time
+from collections.abc import Iterator
+from email.message import Message
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
@@ -14,6 +17,9 @@ class Collector(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), _Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.bodies: list[bytes] = []
+        self.arrivals: list[tuple[float, Message]] = []
+        # A status and a `Retry-After` for each request; then 200.
+        self.answers: Iterator[tuple[int, str]] = iter(())
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def spans(self, trace: str) -> list[dict[str, Any]]:
@@ -38,7 +44,11 @@ class _Handler(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         assert (self.path, self.headers["content-type"]) == ("/v1/traces", "application/json")
         self.server.bodies.append(self.rfile.read(int(self.headers["content-length"])))
-        self.send_response(200)
+        self.server.arrivals.append((time.time(), self.headers))
+        status, pause = next(self.server.answers, (200, ""))
+        self.send_response(status)
+        if pause:
+            self.send_header("Retry-After", pause)
         self.send_header("Content-Length", "0")
         self.end_headers()
 
