@@ -3,12 +3,13 @@
 import itertools
 import json
 import shutil
+from pathlib import Path
 
 import pytest
 import requests
 import yaml
 from support.bucket import CREDENTIALS, REGION, bucket_server
-from support.site import THREE, SiteCluster, must, refused, running_site
+from support.site import THREE, Site, SiteCluster, must, refused, running_site
 from support.waiting import eventually
 
 
@@ -67,6 +68,9 @@ def test_damage_is_named_and_nothing_is_restored(original, copy, tmp_path, folde
         said = refused(1, "backup", *command, copy.files[0])
         assert any(word in said for word in words.split("|")), said
     assert not list(copy.shop.rglob("state.sqlite*"))
+    if damage == "removed" and folder != "backups":
+        listed = must("backup", "list", "--config", copy.files[0])
+        assert ["is missing" in it["problem"] for it in listed] == [True, True]
 
 
 def test_an_object_does_not_open_under_another_name(original, copy, tmp_path):
@@ -99,6 +103,74 @@ def test_a_destination_is_enough_for_a_first_backup(site):
     assert "vault.backup_days" in refused(75, "backup", "create", "--keep", "99d", *cluster.asked)
 
 
+def listed(cluster: SiteCluster) -> list[str]:
+    found = must("backup", "list", "--config", *cluster.files)
+    kinds = {True: "full", False: "incremental"}
+    return ["unusable" if it.get("problem") else kinds[it["is_full"]] for it in found]
+
+
+def test_an_unmounted_volume_is_an_error_and_costs_no_entry(site: Site) -> None:
+    cluster = SiteCluster(site).start()
+    cluster.back_up()
+    volume = site.backups.rename(site.folder / "volume")
+    site.backups.mkdir()
+    cluster.pay(1000)
+    for _ in ("while it runs", "after a restart"):
+        eventually(lambda: "\nsunny_backup_destination_up 0\n" in cluster.read("/metrics"))
+        eventually(lambda: "has vanished" in refused(75, "backup", "create", *cluster.asked))
+        cluster.kill("eu-1")
+        cluster.start()
+    assert "has vanished" in refused(69, "backup", "list", "--config", *cluster.files)
+    assert "backup destination unavailable" in cluster.log("eu-1")
+    assert not list(site.backups.iterdir())
+
+    volume.rename(site.backups)
+    must("backup", "verify", cluster.back_up(), "--config", *cluster.files)
+    assert listed(cluster) == ["full", "incremental"]
+    eventually(lambda: "\nsunny_backup_destination_up 1\n" in cluster.read("/metrics"))
+
+
+def test_a_hole_in_the_log_makes_the_next_backup_a_full_one(site: Site) -> None:
+    cluster = SiteCluster(site).start()
+    cluster.back_up()
+    cluster.pay(1000)
+    cluster.back_up()
+    for file in site.backups.glob("sunny/*/log/*"):
+        file.unlink()
+    assert listed(cluster) == ["unusable", "unusable"]
+    must("backup", "verify", cluster.back_up(), "--config", *cluster.files)
+    assert listed(cluster)[-1] == "full"
+
+    # A destination that lost its end is noticed without a backup.
+    for file in site.backups.glob("sunny/*/heads/*"):
+        file.unlink()
+    eventually(lambda: "the destination has lost the log" in cluster.log("eu-1"))
+
+
+def test_a_metric_says_when_the_kept_keyring_is_out_of_date(site: Site, tmp_path: Path) -> None:
+    cluster = SiteCluster(site).start()
+
+    def await_current(value: int) -> None:
+        eventually(lambda: f"\nsunny_keyring_copy_current {value}\n" in cluster.read("/metrics"))
+
+    await_current(1)
+    keep = ["backup", "keyring", "--config", *cluster.files]
+    assert must(*keep, tmp_path / "safe")["keys"] == [1]
+    refused(75, "vault", "rotate", "--timeout", 0, *cluster.asked)
+    await_current(0)
+    eventually(lambda: "key activated" in cluster.log("eu-1"))
+    backup = cluster.back_up()
+    assert "name a folder elsewhere" in refused(64, *keep, site.backups / "keys")
+    assert must(*keep, tmp_path / "safe")["keys"] == [1, 2]
+    await_current(1)
+
+    copy = SiteCluster(site, like=cluster)
+    shutil.copy(tmp_path / "safe/keyring", copy.shop / "eu-1/data")
+    must("backup", "verify", backup, "--config", *copy.files)
+    stranger = SiteCluster(site).files
+    assert "another vault's" in refused(64, *keep[:3], *stranger, tmp_path / "safe")
+
+
 def test_a_folder_of_its_own_for_each_node_is_no_backup(site):
     cluster = SiteCluster(site, *THREE, backup={"destination": "own", "every_hours": 0}).start()
     follower = min(
@@ -119,8 +191,10 @@ def test_a_bucket_that_is_slow_cut_and_busy_gets_whole_backups_which_expire(site
     with bucket_server("books") as front:
         backup = {"destination": "s3://books/of/shop", "endpoint": front.url, "region": REGION}
         backup |= {"credentials_file": str(keys), "timeout": "1s", "every_hours": 0}
+        front.may_list = "prefix"
         original = SiteCluster(site, backup=backup).start()
         short = original.back_up("--keep", "10s")
+        front.may_list = "bucket"
 
         front.faults = itertools.repeat("503")
         assert "status 503" in refused(75, "backup", "create", *original.asked)
@@ -135,8 +209,14 @@ def test_a_bucket_that_is_slow_cut_and_busy_gets_whole_backups_which_expire(site
         assert short not in requests.get(f"{front.behind}/books", timeout=30).text
         assert (front.methods, front.wrong_signatures) == ({"GET", "PUT", "DELETE"}, [])
 
+        original.kill("eu-1")
+        copy.kill("eu-1")
+        front.faults = iter(["stalled"] * 3)
+        assert must("backup", "list", "--config", *copy.files)
+        front.may_list = "nowhere"
+        assert "allow s3:ListBucket" in refused(69, "backup", "list", "--config", *copy.files)
+        front.may_list = "bucket"
         copy.configure(copy.files[0], backup=backup | {"destination": "s3://other"})
         assert "NoSuchBucket" in refused(69, "backup", "list", "--config", *copy.files)
         keys.write_text(keys.read_text().replace("a/secret", "b/secret"))
         assert "SignatureDoesNotMatch" in refused(69, "backup", "list", "--config", *copy.files)
-        original.kill("eu-1")

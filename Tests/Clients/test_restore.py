@@ -5,11 +5,12 @@ import signal
 from datetime import UTC, datetime
 
 import pytest
+import requests
 import stripe
 import yaml
 from support.hooks import hook_server
 from support.load import Load, expectation
-from support.site import THREE, SiteCluster, must, refused
+from support.site import THREE, Site, SiteCluster, must, refused
 from support.waiting import eventually
 
 
@@ -95,6 +96,10 @@ def test_a_restore_undoes_no_money_no_revocation_and_no_erasure(site):
         copy = SiteCluster(site, like=original).restore("--backup", backup)
         assert "closed" in refused(75, "clock", "advance", "9d", *copy.asked)
         assert "--bank bank=FILE" in refused(64, *copy.reconcile[:-2], "--adopt")
+        # An archive that is not mounted hides the revocations.
+        volume = (site.backups / "sunny").rename(site.folder / "volume")
+        assert "has vanished" in refused(75, *copy.reconcile, "--adopt")
+        volume.rename(site.backups / "sunny")
         report = copy.adopt()
         assert (report["payments"], report["payouts"], report["conflicts"]) == (6, 2, [])
         copy.assert_reconciled()
@@ -142,6 +147,53 @@ def test_the_log_goes_on_under_the_next_leader_and_behind_a_rotation(site):
     assert sorted(copy.payments()) == [800, 801, 802, 900, 901]
     assert copy.adopt()["payments"] == 0
     must("backup", "verify", copy.back_up(), "--config", copy.files[0])
+
+
+def test_latest_follows_copies_and_an_earlier_moment_names_what_it_drops(site: Site) -> None:
+    original = SiteCluster(site).start()
+
+    def call(method: str, path: str, fields: dict[str, object]) -> str:
+        url, key = f"{original.base}/v1/{path}", (original.key, "")
+        answer = requests.request(method, url, data=fields, auth=key, timeout=30)
+        assert answer.ok, answer.text
+        return answer.json()["id"]
+
+    old = call("POST", "radar/rules", {"rule": "Block if :amount_in_usd: > 900"})
+    call("POST", "radar/rules", {"rule": "Review if :amount_in_usd: > 800"})
+    first = original.pay(1000)
+    backup = original.back_up()
+    call("DELETE", f"radar/rules/{old}", {})
+    call("POST", "radar/rules", {"rule": "Block if :amount_in_usd: > 500"})
+    price = {"[currency]": "usd", "[unit_amount]": 700, "[product_data][name]": "Hat"}
+    item = {f"line_items[0][price_data]{key}": it for key, it in price.items()}
+    link = call("POST", "payment_links", item | {"line_items[0][quantity]": 1})
+    original.processes["eu-1"].terminate()
+    assert original.processes["eu-1"].wait(30) == 0
+
+    copy = SiteCluster(site, like=original)
+    [restored] = must("backup", "restore", "--backup", backup, *copy.files)
+    assert sorted(it.split(" test mode: ")[1] for it in restored["dropped"]) == [
+        "the fraud rule block if :amount_in_usd: > 500",
+        f"the payment link {link}",
+        "the removal of the fraud rule block if :amount_in_usd: > 900",
+    ]
+    assert copy.start(until="restored, and closed").adopt()["dropped"] == restored["dropped"]
+
+    # Neither copy makes a backup, and each has a payment that no other cluster knew.
+    expected = {1000: first.id}
+    for amount in (2000, 3000):
+        expected[amount] = copy.pay(amount).id
+        copy.processes["eu-1"].terminate()
+        assert copy.processes["eu-1"].wait(30) == 0
+        copy = SiteCluster(site, like=original).restore("--latest")
+        assert {amount: it.id for amount, it in copy.payments().items()} == expected
+        if amount == 2000:
+            report = copy.adopt()
+            assert (report["payments"], report["dropped"]) == (0, [])
+            moment = now()
+    copy.kill("eu-1")
+    between = SiteCluster(site, like=original).restore("--at", moment)
+    assert sorted(between.payments()) == [1000, 2000]
 
 
 def test_nodes_that_were_restored_differently_do_not_start(site):

@@ -19,6 +19,13 @@ struct BackupWireTests {
         }
     }
 
+    @Test("carry the settings that a takeover drops")
+    func droppedSettings() throws {
+        let answer = BackupAnswer.tookOver(count: 1, conflicts: ["a"], dropped: ["b"])
+        #expect(answer.encoded == [5, 1, 1, 1, 0x61, 1, 1, 0x62])
+        #expect(try BackupAnswer(encoded: answer.encoded) == answer)
+    }
+
     @Test("count bytes in a varint, as released nodes do")
     func releasedBytes() {
         #expect(BackupAnswer.working(byteCount: 300).encoded == [0, 0xAC, 0x02])

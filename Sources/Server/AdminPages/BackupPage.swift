@@ -65,6 +65,8 @@ package struct RestorePage: Codable, Sendable {
         package var isWorking = false
         package var count = 0
         package var conflicts: [String] = []
+        /// Later settings that the cluster lacks; nil for other steps, and before version 8.
+        package var dropped: [String]?
     }
 
     /// In milliseconds since 1970; nil for a cluster that was never restored.
@@ -109,6 +111,8 @@ package struct RestorePage: Codable, Sendable {
             switch await node.ask(ask, of: shard) {
             case .done(let count, let conflicts):
                 step = Step(count: Int(clamping: count), conflicts: conflicts)
+            case .tookOver(let count, let conflicts, let dropped):
+                step = Step(count: Int(clamping: count), conflicts: conflicts, dropped: dropped)
             case .failed(let reason): return (409, reason + "\n", nil)
             case .working, .stamp, .restoration: await node.pause(for: .milliseconds(50))
             }

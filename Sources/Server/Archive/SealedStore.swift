@@ -5,7 +5,13 @@ package import Primitives
 package struct ArchiveError: Error, Hashable, Sendable, CustomStringConvertible {
     package let description: String
 
-    package init(_ description: String) { self.description = description }
+    /// Whether the object is another cluster's, or so old that its key is destroyed.
+    let isForeign: Bool
+
+    package init(_ description: String, isForeign: Bool = false) {
+        self.description = description
+        self.isForeign = isForeign
+    }
 }
 
 /// The objects of one cluster, encrypted and bound to their names. Every call blocks.
@@ -64,14 +70,17 @@ package struct SealedStore: Sendable {
             throw ArchiveError("\(path) is of version \(version), and needs a newer release")
         }
         guard try header.readFixed(UInt64.self) == sealer.fingerprint else {
-            throw ArchiveError("\(path) is of another cluster: this vault does not have its keys")
+            throw ArchiveError(
+                "\(path) is of another cluster: this vault does not have its keys", isForeign: true)
         }
         let keyVersion = try header.readFixed(UInt32.self)
         guard
             let key = sealer.key(
                 for: .archive(salt: try header.readFixed(UInt64.self)), version: keyVersion)
         else {
-            throw ArchiveError("\(path) needs key \(keyVersion), which the keyring does not have")
+            throw ArchiveError(
+                "\(path) needs key \(keyVersion), which the keyring does not have",
+                isForeign: sealer.versions.allSatisfy { $0 > keyVersion })
         }
         guard
             let opened = key.open(

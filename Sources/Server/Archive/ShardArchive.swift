@@ -71,12 +71,27 @@ package struct ShardArchive: Sendable {
             }
     }
 
+    package func hasManifest(_ id: String) throws -> Bool {
+        try list("backups").contains { $0.stem == id }
+    }
+
     package func write(_ head: ArchiveHead, of history: String) throws {
         try put(head.encoded, as: "heads/\(history)")
     }
 
     package func head(of history: String) throws -> ArchiveHead? {
         try store.get(path("heads/\(history)")).map { try ArchiveHead(encoded: $0) }
+    }
+
+    /// By history, without those of other clusters and those whose keys are destroyed.
+    package func heads() throws -> [String: ArchiveHead] {
+        var found: [String: ArchiveHead] = [:]
+        for history in try store.list(path("heads")) {
+            do { found[history] = try head(of: history) } catch let error as ArchiveError
+                where error.isForeign
+            { continue }
+        }
+        return found
     }
 
     package func write(successor: String, of history: String) throws {
@@ -145,6 +160,28 @@ package struct ShardArchive: Sendable {
             else { return nil }
             return Segment(name: object.name, indexes: first...last)
         }.sorted { $0.indexes.lowerBound < $1.indexes.lowerBound }
+    }
+
+    /// The entries of a history that the destination has, by the names of its segments.
+    package func coverage(of history: String) throws -> LogCoverage {
+        LogCoverage(try segments(of: history, after: 0).map(\.indexes))
+    }
+
+    /// Passes the commands behind an index, up to the first hole or until `body` returns false.
+    ///
+    /// - Returns: the last index before that hole or the log's end; nil when `body` has stopped.
+    package func readLog(
+        of history: String, after index: LogIndex, _ body: (LogIndex, [UInt8]) throws -> Bool
+    ) throws -> LogIndex? {
+        var read = index
+        for segment in try segments(of: history, after: index)
+        where segment.indexes.contains(read + 1) {
+            for (index, payload) in try commands(in: segment, after: read) {
+                guard try body(index, payload) else { return nil }
+            }
+            read = segment.indexes.upperBound
+        }
+        return read
     }
 
     /// A segment's commands behind an index, in plain text.

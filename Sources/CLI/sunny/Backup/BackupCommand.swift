@@ -17,7 +17,7 @@ struct BackupCommand: ParsableCommand {
             """,
         subcommands: [
             BackupCreateCommand.self, BackupListCommand.self, BackupVerifyCommand.self,
-            BackupRestoreCommand.self,
+            BackupRestoreCommand.self, BackupKeyringCommand.self,
         ])
 }
 
@@ -114,6 +114,9 @@ struct BackupListCommand: ParsableCommand {
         discussion: """
             EXAMPLE:
               sunny backup list --config /etc/sunny/node.yaml
+
+            A backup that lacks an object is marked as unusable. It reads only names and \
+            manifests: sunny backup verify also finds objects that are cut or changed.
             """)
 
     @OptionGroup var shelf: ShelfOption
@@ -150,7 +153,7 @@ struct BackupVerifyCommand: ParsableCommand {
     func run() throws {
         var progress = ByteProgress()
         let backup = try shelf.read { shelf in
-            let backup = try shelf.backup(for: .backup(id: id ?? shelf.list().last?.id ?? ""))
+            let backup = try shelf.backup(id: id ?? shelf.list().last?.id ?? "")
             for group in backup.manifests.keys.sorted() {
                 try shelf.verify(backup, group) { progress.add($0, "reading") }
             }

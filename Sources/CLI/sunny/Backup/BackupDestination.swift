@@ -1,8 +1,9 @@
 import Archive
 import Environment
-import Journal
+import Glibc
 import Logging
 import Node
+import Primitives
 import Remote
 import Settings
 import Telemetry
@@ -16,9 +17,12 @@ extension BackupPart {
         }
     }
 
-    func open() throws(CommandFailure) -> any ObjectStore {
+    fileprivate func open(dataFolder: String, isNode: Bool) throws(CommandFailure)
+        -> any ObjectStore
+    {
         guard case .bucket(let bucket) = destination else {
-            return FolderStore(path: place, files: PosixExchange())
+            return MountedFolder(
+                path: place, cluster: options.cluster, dataFolder: dataFolder, isNode: isNode)
         }
         do {
             _ = try bucket.credentials()
@@ -61,15 +65,53 @@ extension BackupPart.Bucket {
 }
 
 extension NodeFile {
-    /// The destination of a node that starts; nil without one.
+    /// The destination of a node that starts; nil without one. A thread watches it from now on,
+    /// also while the node leads no shard.
     func openArchive(_ vault: NodeVault, metrics: MetricRegistry, logger: Logger)
         throws(CommandFailure) -> (any ObjectStore)?
     {
-        try backup?.open()
+        guard let backup else { return nil }
+        let objects = try backup.open(dataFolder: configuration.dataDirectory, isNode: true)
+        let kept = KeptKeyring(objects, cluster: backup.options.cluster, vault: vault)
+        let isUp = metrics.gauge(
+            "sunny_backup_destination_up", "Whether backup.destination can be read.")
+        let isCurrent = metrics.gauge(
+            "sunny_keyring_copy_current", "Whether the kept keyring has the present keys.")
+        // The alert on it does not wait, and the first answer may take a while.
+        isUp.set(1)
+        let pause = UInt32(clamping: min(backup.options.interval.wholeMilliseconds, 60_000) * 1000)
+        startThread {
+            var wasUp = true
+            while true {
+                do {
+                    isCurrent.set(try kept.isCurrent() ? 1 : 0)
+                    if !wasUp { logger.info("backup destination available again") }
+                    wasUp = true
+                } catch {
+                    if wasUp {
+                        logger.error(
+                            "backup destination unavailable", metadata: ["reason": "\(error)"])
+                    }
+                    wasUp = false
+                }
+                isUp.set(wasUp ? 1 : 0)
+                usleep(pause)
+            }
+        }
+        return objects
     }
 
     /// Runs `body` on the backups at this node's destination, and explains its errors.
     func withShelf<Value>(_ vault: NodeVault, _ body: (BackupShelf) throws -> Value)
+        throws(CommandFailure) -> Value
+    {
+        try withDestination {
+            try body(
+                BackupShelf($0, configuration, vault, random: SystemRandom(), now: CivilClock.now))
+        }
+    }
+
+    func withDestination<Value>(_ body: (any ObjectStore) throws -> Value)
         throws(CommandFailure) -> Value
     {
         guard let backup else {
@@ -78,10 +120,7 @@ extension NodeFile {
                 remedy: "set backup.destination in its file")
         }
         do {
-            return try body(
-                BackupShelf(
-                    backup.open(), configuration, vault, random: SystemRandom(), now: CivilClock.now
-                ))
+            return try body(backup.open(dataFolder: configuration.dataDirectory, isNode: false))
         } catch let failure as CommandFailure { throw failure } catch let error as ArchiveError {
             throw CommandFailure(
                 .failed, "\(error)", at: backup.place,

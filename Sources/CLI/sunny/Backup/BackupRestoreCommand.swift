@@ -23,7 +23,7 @@ struct BackupRestoreCommand: ParsableCommand {
     var backup: String?
     @Option(help: "Return to this time in UTC, which may be between backups.")
     var at: TimeArgument?
-    @Flag(help: "Return to the end of the archive, of a cluster that has stopped.")
+    @Flag(help: "Return to the last state of the cluster or its copies, once stopped.")
     var latest = false
     @OptionGroup var output: OutputOption
 
@@ -36,15 +36,26 @@ struct BackupRestoreCommand: ParsableCommand {
     func run() throws {
         let point: RestorePoint =
             backup.map { .backup(id: $0) } ?? at.map { .time($0.time) } ?? .latest
+        // By shard: its replicas lack the same.
+        var dropped: [GroupID: [String]] = [:]
         let reports = try RestoreTarget.all(files).map { target in
             try target.file.withShelf(target.vault) { shelf in
-                let backup = try shelf.backup(for: point)
-                let oldest = backup.manifests.values.min {
+                let routes = try shelf.routes(to: point)
+                let oldest = routes.values.map(\.manifest).min {
                     $0.record.oldestKey < $1.record.oldestKey
                 }!
-                return try target.fill(
+                var lines: [String] = []
+                var report = try target.fill(
                     from: ClusterID(oldest.cluster), oldestKey: oldest.record.oldestKey
-                ) { try $0.restore($1, from: backup, on: shelf, to: point, progress: $2) }
+                ) { state, group, progress in
+                    try state.restore(
+                        group, along: routes[group]!, on: shelf, to: point, progress: progress)
+                    let found = dropped[group] ?? state.dropped(in: group, on: shelf)
+                    dropped[group] = found
+                    lines += found
+                }
+                report.dropped = DroppedText.merged(lines)
+                return report
             }
         }
         output.tell(reports, RestoreTarget.Report.text(reports))

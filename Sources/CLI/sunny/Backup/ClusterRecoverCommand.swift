@@ -73,7 +73,8 @@ struct ClusterRecoverCommand: ParsableCommand {
             \(table.text)
 
             Later money is adopted from acquirers and banks. Its ids, metadata and keys are lost,
-            as are later customers, and without an archive later revocations and erasures.
+            as are later customers and fraud rules, and without an archive later revocations and
+            erasures.
 
             \(acceptLoss ? RestoreTarget.Report.text(report.nodes) : "To go on, add --accept-loss.")
             """)

@@ -14,12 +14,16 @@ struct RestoreTarget {
         let bytes: Int
         /// Nil for a node without replicas.
         let restoredTo: String?
+        /// Later fraud rules and settings that its shards lack; nil where they are not known.
+        var dropped: [String]?
 
         static func text(_ reports: [Report]) -> String {
-            reports.map {
+            let dropped = DroppedText.lines(reports.flatMap { $0.dropped ?? [] })
+            return reports.map {
                 "\($0.node): \($0.shards) shards, \(ByteProgress.text($0.bytes)), "
                     + "as of \($0.restoredTo ?? "-")\n"
             }.joined() + """
+                \(dropped.joined(separator: "\n"))
 
                 The cluster starts closed: it answers reads, and sends nothing.
                 Once the original has stopped, sunny reconcile --adopt opens it.

@@ -20,6 +20,8 @@ struct Adoption {
         var payments = 0
         var payouts = 0
         var conflicts: [String] = []
+        /// Later fraud rules and settings that the cluster lacks.
+        var dropped: [String] = []
         var isOpen = false
 
         var text: String {
@@ -27,12 +29,13 @@ struct Adoption {
                 isOpen
                 ? "the cluster is open; sunny reconcile compares once the files are read"
                 : "the cluster stays closed: mend these, or add --accept-conflicts"
+            let conflictLines = conflicts.map { "conflict: \($0)" }
             return
                 ([
                     "adopted \(payments) payments, \(payouts) payouts, "
                         + "and \(revocationsAndErasures) changes of keys, settings and persons",
                     "idempotency keys are lost from \(keysLostFrom) until \(keysLostUntil)",
-                ] + conflicts.map { "conflict: \($0)" } + [end]).joined(separator: "\n")
+                ] + DroppedText.lines(dropped) + conflictLines + [end]).joined(separator: "\n")
         }
     }
 
@@ -161,7 +164,12 @@ struct Adoption {
                 throw node.noAnswer(try node.address())
             }
             note(step.conflicts)
-            if !step.isWorking { return step.count }
+            guard !step.isWorking else { continue }
+            if ask == .takeOver {
+                let unknown = "any later fraud rules, payment links and risk models"
+                report.dropped = DroppedText.merged(report.dropped + (step.dropped ?? [unknown]))
+            }
+            return step.count
         }
     }
 

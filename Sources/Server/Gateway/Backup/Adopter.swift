@@ -4,6 +4,7 @@ import Cluster
 import Environment
 import Payments
 import Primitives
+import StateStore
 
 /// Takes a restored shard back to work, for one term. No payment's actor runs while it is closed.
 ///
@@ -100,14 +101,20 @@ actor Adopter: LoopActor {
     private func takeOver(_ restoration: Restoration) async throws -> BackupAnswer {
         let histories = try await silentHistories(restoration)
         var (count, conflicts) = (0, [String]())
+        var dropped = DroppedSettings(of: replica.group)
         if let archiver, let last = histories.last {
             if await replica.catalog().history.isEmpty { try await shard.beginHistory() }
             let own = await replica.catalog().history
             try await archiver.run { try $0.write(successor: own, of: last) }
+            if try await archiver.run({ try $0.head(of: restoration.history) }) == nil {
+                conflicts.append(
+                    "backup.destination lacks the original's log of shard \(replica.group.rawValue): "
+                        + "its later revocations and erasures are lost")
+            }
             for history in histories {
                 // The log of a copy begins behind its restored state.
                 let start = history == restoration.history ? restoration.index : 1
-                if try await !carry(history, after: start, archiver, &count) {
+                if try await !carry(history, after: start, archiver, &count, &dropped) {
                     conflicts.append(
                         "the archived log has a gap: revocations and erasures in it are lost")
                 }
@@ -124,12 +131,20 @@ actor Adopter: LoopActor {
         guard case .done(_, let more) = try await adopt([], try await readFolders()) else {
             throw ArchiveError.leaderChanged
         }
-        return .done(count: UInt64(count), conflicts: conflicts + more)
+        guard replica.host.clusterVersion >= .eighth else {
+            return .done(count: UInt64(count), conflicts: conflicts + more)
+        }
+        var restored: [AggregateKey: GatewayAggregate] = [:]
+        for key in dropped.keys { restored[key] = await replica.fetch(key) }
+        return .tookOver(
+            count: UInt64(count), conflicts: conflicts + more,
+            dropped: dropped.lines(against: restored))
     }
 
     /// False when a part of the log is missing.
     private func carry(
-        _ history: String, after start: LogIndex, _ archiver: Archiver, _ count: inout Int
+        _ history: String, after start: LogIndex, _ archiver: Archiver, _ count: inout Int,
+        _ dropped: inout DroppedSettings
     ) async throws -> Bool {
         var (index, isWhole) = (start, true)
         let end = try await archiver.run { try $0.head(of: history)?.index ?? 0 }
@@ -139,10 +154,11 @@ actor Adopter: LoopActor {
             if segment.indexes.lowerBound > index + 1 { isWhole = false }
             let events = try await archiver.run(isLong: true) { [index] archive in
                 try archive.commands(in: segment, after: index).flatMap {
-                    try ShardEntry(encoded: $0.payload).events.filter(\.outlivesRestore)
+                    try ShardEntry(encoded: $0.payload).events
                 }
             }
-            for event in events {
+            dropped.note(events)
+            for event in events where event.outlivesRestore {
                 var facts = [event.carried]
                 if case .erased(let rows) = event { facts += await shard.forgetting(rows) }
                 try await shard.commit(facts)

@@ -7,7 +7,8 @@ import StateStore
 // A shard's part in a backup.
 //
 //   prepare ─▶ a base copy, unless the last one will do ─▶ a stamp
-//   finish at the greatest stamp of all shards ─▶ log ─▶ manifest ─▶ record ─▶ expired objects go
+//   finish at the greatest stamp of all shards ─▶ log ─▶ all is there ─▶ manifest ─▶ record
+//   ─▶ expired objects go
 
 extension Archiver {
     struct Job {
@@ -32,7 +33,8 @@ extension Archiver {
     func lastBackup(_ gateway: ShardGateway) async throws -> Timestamp {
         let (head, catalog) = (try await ship(gateway), await replica.catalog())
         guard let base = catalog.base, base.index >= head.wholeAfter,
-            let last = catalog.backups.last, last.expires > head.stamp
+            let last = catalog.backups.last, last.expires > head.stamp,
+            try await run({ try $0.hasManifest(last.id) })
         else { return Timestamp(milliseconds: 0) }
         return last.stamp
     }
@@ -99,10 +101,17 @@ extension Archiver {
     {
         let head = try await ship(gateway)
         job?.firstIndex = head.index
+        let catalog = await replica.catalog()
+        let start = max(catalog.base?.index ?? 0, head.wholeAfter)
+        let hole = try await run(isLong: true) {
+            try $0.coverage(of: catalog.history).firstMissing(after: start, through: head.index)
+        }
+        // A new base copy is of the stored state, which may be older than the hole.
+        if let hole { try await ship(gateway, from: hole) }
         let expires = head.stamp.advanced(byMilliseconds: keep ?? parts.retention)
         let needed = head.stamp.advanced(
             byMilliseconds: keep ?? parts.retention - min(Self.baseAgeMax, parts.retention / 2))
-        if !isFull, let last = await replica.catalog().base, last.expires >= needed,
+        if !isFull, hole == nil, let last = catalog.base, last.expires >= needed,
             last.index >= head.wholeAfter,
             head.index < last.index + max(Self.entryCountMin, last.rowCount / 2),
             try await run(isLong: true, { try $0.hasAllParts(of: last) })
@@ -154,6 +163,14 @@ extension Archiver {
         let head = try await ship(gateway)
         guard head.wholeAfter <= base.index else {
             throw ArchiveError("the log grew faster than it was archived")
+        }
+        let isWhole = try await run(isLong: true) { [history = catalog.history] archive in
+            let hole = try archive.coverage(of: history).firstMissing(
+                after: base.index, through: head.index)
+            return try hole == nil && archive.hasAllParts(of: base)
+        }
+        guard isWhole else {
+            throw ArchiveError("the destination has lost a part of it; make another backup")
         }
         let manifest = BackupManifest(
             record: record, cluster: node.seat.cluster.rawValue,

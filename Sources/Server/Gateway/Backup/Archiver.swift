@@ -53,6 +53,8 @@ actor Archiver: LoopActor {
     private var lane = Mailbox()
     /// As this node last wrote it.
     private var written: (term: Term, head: ArchiveHead)?
+    /// The index of the head that this node last read or wrote as the leader.
+    private var stored: (history: String, index: LogIndex)?
     /// The start of the rounds that have not succeeded.
     private var behindSince: MonotonicInstant?
     private var isStopped = false
@@ -108,7 +110,12 @@ actor Archiver: LoopActor {
 
     private func follow() async {
         let history = await replica.catalog().history
-        guard !history.isEmpty, replica.host.isReplica else { return keepLog(after: nil) }
+        guard replica.host.isReplica else { return keepLog(after: nil) }
+        guard !history.isEmpty else {
+            // Until a copy has a backup of its own, a restore replays its log from the start.
+            let isCopy = await replica.restoration() != nil
+            return keepLog(after: isCopy ? 0 : nil)
+        }
         let (known, applied) = replica.host.onLoop { ($0.archivedIndex ?? 0, $0.applied) }
         guard known < applied else { return }
         keepLog(after: (try? await run { try $0.head(of: history) })?.index ?? known)
@@ -126,11 +133,14 @@ actor Archiver: LoopActor {
     }
 
     /// Archives everything that is committed.
+    ///
+    /// - Parameter hole: an index from which entries are archived again, where the node has them.
     @discardableResult
-    func ship(_ gateway: ShardGateway) async throws -> ArchiveHead {
+    func ship(_ gateway: ShardGateway, from hole: LogIndex? = nil) async throws -> ArchiveHead {
         if lane.tryEnter() != .entered { await loop.suspend { lane.wait($0) } }
         defer { lane.leave() }
         var head = try await currentHead(gateway)
+        if let hole { head.index = min(head.index, hole - 1) }
         let catalog = await replica.catalog()
         head.stamp = await gateway.nextStamp()
         guard await replica.host.readBarrier(), gateway.mayAct else {
@@ -145,14 +155,19 @@ actor Archiver: LoopActor {
             let first = entries.first
         {
             try await run { try $0.write(entries, of: catalog.history, expires: expires) }
-            if first.index > head.index + 1 { head.wholeAfter = first.index - 1 }
+            if first.index > head.index + 1 {
+                head.wholeAfter = max(head.wholeAfter, first.index - 1)
+            }
             head.index = first.index + LogIndex(entries.count) - 1
             written = (gateway.term, head)
         }
+        // The rest is compacted.
+        if head.index < end { (head.wholeAfter, head.index) = (end, end) }
         head.silentFrom = await gateway.nextStamp().advanced(
             byMilliseconds: 3 * parts.interval.wholeMilliseconds)
         try await run { [head] in try $0.write(head, of: catalog.history) }
         (written, behindSince) = ((gateway.term, head), nil)
+        stored = (catalog.history, head.index)
         keepLog(after: head.index)
         return head
     }
@@ -170,18 +185,35 @@ actor Archiver: LoopActor {
     private func currentHead(_ gateway: ShardGateway) async throws -> ArchiveHead {
         let history = await replica.catalog().history
         if !history.isEmpty {
-            guard try await run({ try $0.successor(of: history) }) == nil else {
+            let (successor, found) = try await run { archive in
+                (try archive.successor(of: history), Result { try archive.head(of: history) })
+            }
+            guard successor == nil else {
                 parts.halt.halt(
                     "a restored copy has taken over from this cluster, which must not run again")
                 throw ArchiveError.leaderChanged
             }
+            if case .success(let head) = found { compare(head?.index ?? 0, of: history, gateway) }
             if let written, written.term == gateway.term { return written.head }
-            let head = try await run { try $0.head(of: history) } ?? ArchiveHead()
+            let head = try found.get() ?? ArchiveHead()
             // Otherwise the data folder was put back to an earlier day.
             if await replica.host.applied >= head.index { return head }
         }
         try await gateway.beginHistory()
         return ArchiveHead()
+    }
+
+    /// A destination that was emptied or put back lacks entries that this node has written to it:
+    /// archiving goes on from the head that it has now.
+    private func compare(_ index: LogIndex, of history: String, _ gateway: ShardGateway) {
+        if let stored, stored.history == history, index < stored.index {
+            written = nil
+            gateway.onNotice(
+                .archiveFailed(
+                    reason: "the destination has lost the log of shard \(replica.group.rawValue) "
+                        + "from entry \(index + 1) on"))
+        }
+        stored = (history, index)
     }
 }
 

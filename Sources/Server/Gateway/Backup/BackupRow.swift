@@ -54,6 +54,14 @@ public struct Restoration: Hashable, Sendable {
     }
 
     package var openedAt: Timestamp? { if case .open(let since) = phase { since } else { nil } }
+
+    /// The entry that ends a restore. The shard starts closed behind it, with a history of its own.
+    package var closingEntry: ShardEntry {
+        let closed = Restoration(history: history, index: index, stamp: stamp)
+        return ShardEntry(
+            stamp: stamp,
+            events: [.backup(.catalog(BackupCatalog())), .backup(.restoration(closed))])
+    }
 }
 
 extension AggregateKind {

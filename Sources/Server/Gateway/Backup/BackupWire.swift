@@ -47,6 +47,8 @@ package enum BackupAnswer: Hashable, Sendable {
     case done(count: UInt64, conflicts: [String])
     case restoration(Restoration?)
     case failed(String)
+    /// `done` for a takeover, with the lines of `DroppedSettings`. From version 8 on.
+    case tookOver(count: UInt64, conflicts: [String], dropped: [String])
 }
 
 extension BackupAsk: BinaryCodable {
@@ -100,6 +102,8 @@ extension BackupAnswer: BinaryCodable {
         case .done(let count, let conflicts): writer.fields(2, count, conflicts)
         case .restoration(let restoration): writer.fields(3, restoration)
         case .failed(let reason): writer.fields(4, reason)
+        case .tookOver(let count, let conflicts, let dropped):
+            writer.fields(5, count, conflicts, dropped)
         }
     }
 
@@ -111,6 +115,10 @@ extension BackupAnswer: BinaryCodable {
         case 2: self = .done(count: try reader.field(), conflicts: try reader.field())
         case 3: self = .restoration(try reader.field())
         case 4: self = .failed(try reader.field())
+        case 5:
+            self = .tookOver(
+                count: try reader.field(), conflicts: try reader.field(),
+                dropped: try reader.field())
         default: throw .invalid(what: "answer about backups", offset: start)
         }
     }

@@ -98,7 +98,8 @@ extension Node {
                     backupRun?.byteCounts[shard] = Int(clamping: byteCount)
                 case .stamp(let stamp): stamps.append(stamp)
                 case .failed(let reason): throw ArchiveError(reason)
-                case .restoration: throw ArchiveError("shard \(shard) answered another question")
+                case .restoration, .tookOver:
+                    throw ArchiveError("shard \(shard) answered another question")
                 }
             }
             if open.isEmpty { return stamps }

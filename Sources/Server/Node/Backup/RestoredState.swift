@@ -21,6 +21,7 @@ package struct RestoredState {
     private let vault: NodeVault
     private let random: any RandomSource
     private var mark: RestoreMark
+    private var restorations: [GroupID: Restoration] = [:]
 
     package init(
         _ configuration: NodeConfiguration, from original: ClusterID, into store: StateStore,
@@ -47,13 +48,26 @@ package struct RestoredState {
     }
 
     package mutating func restore(
-        _ group: GroupID, from backup: BackupShelf.Backup, on shelf: BackupShelf,
+        _ group: GroupID, along route: RestoreRoute, on shelf: BackupShelf,
         to point: RestorePoint, progress: (Int) -> Void
     ) throws {
         let replay = try replay(group)
         let restoration = try shelf.read(
-            backup, group, to: point, progress: progress, rows: replay.add, entry: replay.apply)
+            route, group, to: point, progress: progress, rows: replay.add, entry: replay.apply)
         try close(group, replay, restoration, through: restoration.index)
+        restorations[group] = restoration
+    }
+
+    /// The later fraud rules and settings that a shard lacks, once it is restored from a shelf.
+    package func dropped(in group: GroupID, on shelf: BackupShelf) -> [String] {
+        guard let restoration = restorations[group] else { return [] }
+        do {
+            return try shelf.settings(after: restoration, group).lines(
+                against: store, sealer: vault.keys)
+        } catch {
+            // Damage in the later log may be the very reason for an earlier moment.
+            return ["any later fraud rules and settings of shard \(group.rawValue): \(error)"]
+        }
     }
 
     package mutating func restore(
@@ -83,11 +97,7 @@ package struct RestoredState {
         _ group: GroupID, _ replay: Replay<GatewayMachine>, _ restoration: Restoration,
         through index: LogIndex
     ) throws {
-        try replay.apply(
-            ShardEntry(
-                stamp: restoration.stamp,
-                events: [.backup(.catalog(BackupCatalog())), .backup(.restoration(restoration))]
-            ).encoded)
+        try replay.apply(restoration.closingEntry.encoded)
         try replay.flush()
         mark.origins[Int(group.rawValue)] =
             "\(restoration.history) \(restoration.index) \(index) \(restoration.stamp.milliseconds)"

@@ -82,6 +82,7 @@ private final class MoneyRun: @unchecked Sendable {
                 "P2 a break of kind \($0.kind) at \($0.id): \($0.subject): \($0.detail)"
             }
         }
+        found += try folders.archive.holes(seenBy: gateway.nodes[0])
         try backUp()
         found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
         var counts = Dictionary(

@@ -6,6 +6,7 @@ import Node
 import Primitives
 import StateStore
 import Topology
+import Vault
 
 /// A destination for backups that fails now and then, also after it has stored an object.
 //
@@ -40,6 +41,26 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
 
     func remove(_ name: String) { objects[name] = nil }
 
+    /// Entries that a head counts as archived, and that are not. The next backup would mend them.
+    func holes(seenBy node: SimulatedNode) throws -> [String] {
+        guard let (configuration, vault) = node.parts, let incarnation = node.process.incarnation
+        else { return ["P1 the node does not run"] }
+        let store = SealedStore(
+            objects: self, cluster: configuration.backup.cluster, sealer: vault.keys,
+            random: incarnation.random)
+        var found: [String] = []
+        for group in configuration.ownGroups {
+            let archive = ShardArchive(group: group, store: store)
+            for (history, head) in try archive.heads() {
+                let log = try archive.coverage(of: history)
+                guard let index = log.firstMissing(after: head.wholeAfter, through: head.index)
+                else { continue }
+                found.append("P1 the archive of \(group) lacks entry \(index)")
+            }
+        }
+        return found.sorted()
+    }
+
     /// Restores the oldest backup that the log continues, and compares it with a node at rest. The
     /// log has a gap only behind a leader that came by a snapshot.
     ///
@@ -58,7 +79,8 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
                 configuration, from: ClusterID(1), into: store, vault, random: incarnation.random)
             do {
                 for group in state.groups {
-                    try state.restore(group, from: backup, on: shelf, to: .latest) { _ in }
+                    let route = RestoreRoute(backup.manifests[group]!)
+                    try state.restore(group, along: route, on: shelf, to: .latest) { _ in }
                 }
             } catch is ArchiveError { continue }
             let differing = try state.groups.filter {

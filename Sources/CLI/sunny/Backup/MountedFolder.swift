@@ -1,0 +1,64 @@
+import Environment
+import Journal
+import Synchronization
+
+/// A destination's folder, on a volume that may be unmounted. That leaves an empty folder or none,
+/// as at a new destination: a file in the data folder tells the two apart, also after a restart.
+final class MountedFolder: ObjectStore {
+    struct Vanished: Error, CustomStringConvertible {
+        let folder: String
+
+        var description: String {
+            "\(folder) has vanished: mount its volume; "
+                + "if the backups are lost for good, create that folder and make a backup"
+        }
+    }
+
+    private let files = PosixExchange()
+    private let objects: FolderStore
+    /// The cluster's folder at the destination.
+    private let folder: String
+    /// The file that names `folder` once it has existed; nil where this process must not write it.
+    private let record: String?
+    private let hasExisted: Atomic<Bool>
+
+    init(path: String, cluster: String, dataFolder: String, isNode: Bool) {
+        let (folder, record) = ("\(path)/\(cluster)", dataFolder + "/backup-destination")
+        objects = FolderStore(path: path, files: PosixExchange())
+        self.folder = folder
+        self.record = isNode ? record : nil
+        hasExisted = Atomic(Files.read(record) == Array(folder.utf8))
+    }
+
+    func get(_ name: String) throws -> [UInt8]? { try mounted { try objects.get(name) } }
+
+    func put(_ bytes: [UInt8], as name: String) throws {
+        try mounted { try objects.put(bytes, as: name) }
+    }
+
+    func list(_ folder: String) throws -> [String] { try mounted { try objects.list(folder) } }
+
+    func remove(_ name: String) throws { try mounted { try objects.remove(name) } }
+
+    /// Checks afterwards too: a volume that went meanwhile would make objects look absent.
+    private func mounted<Value>(_ work: () throws -> Value) throws -> Value {
+        try check()
+        let value = try work()
+        try check()
+        return value
+    }
+
+    private func check() throws {
+        // Read first: another thread may be creating the folder.
+        let isExpected = hasExisted.load(ordering: .sequentiallyConsistent)
+        guard try files.revision(of: folder) != nil else {
+            if isExpected { throw Vanished(folder: folder) }
+            return
+        }
+        guard !hasExisted.exchange(true, ordering: .sequentiallyConsistent), let record else {
+            return
+        }
+        // A full disk must not stop the archive; the next start writes it again.
+        try? Files.write(folder, to: record)
+    }
+}

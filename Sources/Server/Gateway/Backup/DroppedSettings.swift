@@ -1,0 +1,111 @@
+import Archive
+import Cluster
+package import Environment
+import Payments
+package import Primitives
+import Risk
+package import StateStore
+
+/// The settings that changed after a restored moment, and that adoption does not carry over: fraud
+/// rules, payment links and risk models.
+package struct DroppedSettings: Sendable {
+    private let group: GroupID
+    /// The last state of each in the later log.
+    private var later: [AggregateKey: GatewayAggregate] = [:]
+
+    /// A shard's lines travel in one answer: some 5,000 of them.
+    private static let byteCountMax = 512 << 10
+
+    package init(of group: GroupID) { self.group = group }
+
+    /// The rows to compare with.
+    var keys: [AggregateKey] { later.keys.sorted { $0.id < $1.id } }
+
+    /// Takes the events of the later log, in their order.
+    package mutating func note(_ events: [ShardEvent]) {
+        for event in events {
+            switch event {
+            case .recordChanged(let record, _):
+                let key = AggregateKey.record(record, in: group)
+                if case .rules = record { later[key] = .record(record) }
+                if case .checkout(.link) = record {
+                    later[key] = event.outlivesRestore ? nil : .record(record)
+                }
+            case .radar(let rows):
+                for row in rows where row.isOfModels { later[row.key(in: group)] = .radar(row) }
+            default: continue
+            }
+        }
+    }
+
+    /// One line for each difference to a restored store.
+    package func lines(against store: StateStore, sealer: any Sealer) throws -> [String] {
+        var sealing = RowSealing(group, sealer, life: 0)
+        var restored: [AggregateKey: GatewayAggregate] = [:]
+        for row in try store.load(keys) {
+            guard let clear = sealing.open(row) else {
+                throw ArchiveError("a row of shard \(group.rawValue) does not open")
+            }
+            restored[row.key] = try GatewayAggregate(row: clear)
+        }
+        return lines(against: restored)
+    }
+
+    func lines(against restored: [AggregateKey: GatewayAggregate]) -> [String] {
+        let all = keys.flatMap { Self.lines(from: restored[$0], to: later[$0]) }
+        var byteCount = 0
+        let shown = all.prefix {
+            byteCount += $0.utf8.count
+            return byteCount <= Self.byteCountMax
+        }
+        let rest = all.count - shown.count
+        return Array(shown) + (rest > 0 ? ["\(rest) more in shard \(group.rawValue)"] : [])
+    }
+
+    private static func lines(from old: GatewayAggregate?, to new: GatewayAggregate?) -> [String] {
+        switch new {
+        case .record(.rules(let book))?:
+            let kept: [StoredRule] =
+                if case .record(.rules(let book))? = old { book.rules } else { [] }
+            let (before, after) = (kept.map(text), book.rules.map(text))
+            let owner = text(of: book.owner)
+            return after.filter { !before.contains($0) }.map { "\(owner): the fraud rule \($0)" }
+                + before.filter { !after.contains($0) }.map {
+                    "\(owner): the removal of the fraud rule \($0)"
+                }
+        case .record(.checkout(.link(let link)))?:
+            guard case .record(let record)? = old else {
+                return ["\(text(of: link.owner)): the payment link \(link.id)"]
+            }
+            return record.version >= link.version
+                ? [] : ["\(text(of: link.owner)): changes of the payment link \(link.id)"]
+        case .radar(let row)?:
+            let kept: RadarRow? = if case .radar(let row)? = old { row } else { nil }
+            let (before, after) = (models(in: kept), models(in: row))
+            return before == after ? [] : ["the change of risk models from \(before) to \(after)"]
+        default: return []
+        }
+    }
+
+    private static func text(of owner: MerchantMode) -> String {
+        "\(owner.merchant), \(owner.isLive ? "live" : "test") mode"
+    }
+
+    /// Without control characters: a merchant's text goes to the operator's terminal.
+    private static func text(of rule: StoredRule) -> String {
+        let predicate = rule.predicate.unicodeScalars.map {
+            $0.properties.generalCategory == .control ? " " : String($0)
+        }
+        return "\(rule.action.name) if \(predicate.joined())"
+    }
+
+    private static func models(in row: RadarRow?) -> String {
+        let shelf = row.flatMap { try? ModelShelf(encoded: $0.bytes) } ?? ModelShelf()
+        let champion = shelf.champion?.card.id.description ?? "none"
+        return champion + (shelf.challenger.map { " with the challenger \($0.card.id)" } ?? "")
+    }
+}
+
+extension RadarRow {
+    fileprivate var isOfModels: Bool { kind != .profile && id == "models" }
+}
