@@ -58,6 +58,7 @@ def demo(tmp_path):
 def test_a_file_is_read_once_it_is_whole(demo):
     shop = Merchant(demo, "manual")
     sales = [shop.pay(1030) for _ in range(3)]
+    fourth = shop.pay(1030, currency="eur")
     clerk = Clerk(demo)
     text = clerk.text(clerk.line(sales[0]))
     for wrong, words in [
@@ -80,6 +81,14 @@ def test_a_file_is_read_once_it_is_whole(demo):
     assert "missing" in eventually(lambda: breaks(demo))[0]["detail"]
     clerk.deliver(lost, clerk.count - 1)
     assert (shop.balance(), breaks(demo)) == ((0, 3000), [])
+
+    # As a spreadsheet saves a line that has DE 11 and DE 49 as on the wire.
+    _, reference, item, *_ = clerk.line(fourth).split(",")
+    terminal, stan = item.split("-")
+    text = clerk.text(f"sale,{reference.lstrip('0')},{terminal}-{int(stan):06},1030,978")
+    path = file_of(demo, clerk.count).with_suffix(".CSV")
+    path.write_text(text.replace(",", "\t"), encoding="utf-16")
+    eventually(lambda: shop.balance("eur") == (0, 1000))
 
 
 def test_a_large_file_goes_on_at_its_line_after_a_crash(new_demo):

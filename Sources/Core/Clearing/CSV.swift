@@ -1,7 +1,7 @@
-/// Fields between commas (RFC 4180), without line ends inside them.
+/// Fields between commas (RFC 4180), semicolons or tabs, without line ends inside them.
 enum CSV {
     private static let quote = UInt8(ascii: "\"")
-    private static let comma = UInt8(ascii: ",")
+    static let comma = UInt8(ascii: ",")
 
     static func text(_ fields: [String]) -> String {
         fields.map { field in
@@ -11,8 +11,15 @@ enum CSV {
         }.joined(separator: ",")
     }
 
+    /// The delimiter of a line whose first field has none.
+    static func delimiter(of line: ArraySlice<UInt8>) -> UInt8 {
+        line.first { ",;\t".utf8.contains($0) } ?? comma
+    }
+
     /// Drops blanks around fields, and the empty fields that spreadsheets add at the end.
-    static func fields(_ line: ArraySlice<UInt8>) throws(ClearingError) -> [String] {
+    static func fields(_ line: ArraySlice<UInt8>, delimiter: UInt8 = comma) throws(ClearingError)
+        -> [String]
+    {
         var fields: [String] = []
         var field: [UInt8] = []
         var isQuoted = false
@@ -27,8 +34,9 @@ enum CSV {
             case quote:
                 if !isQuoted, previous == quote { field.append(quote) }
                 isQuoted.toggle()
-            case comma where !isQuoted: endField()
-            case ..<0x20, 0x7F: throw ClearingError("expected UTF-8 text with commas")
+            case delimiter where !isQuoted: endField()
+            case ..<0x20, 0x7F:
+                throw ClearingError("expected text in UTF-8 or UTF-16, with one delimiter")
             default: field.append(byte)
             }
             previous = byte

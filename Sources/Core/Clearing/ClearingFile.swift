@@ -25,11 +25,14 @@ public struct ClearingHeader: Hashable, Sendable {
     }
 
     fileprivate init(fields: [String]) throws(ClearingError) {
-        guard (5...6).contains(fields.count), fields.starts(with: ["header", "1"]),
-            let number = Int32(fields[3]), number >= 0, let day = CivilDay(fields[4]),
+        guard (5...6).contains(fields.count), fields[0].lowercased() == "header",
+            fields[1] == "1", let number = Int32(fields[3]), number >= 0,
             fields.count == 5 || UInt32(fields[5]) != nil
         else {
             throw ClearingError("expected header,1,SOURCE,NUMBER,DAY,CUT-OVER")
+        }
+        guard let day = CivilDay(field: fields[4]) else {
+            throw ClearingError("the fifth field is not a day such as 2026-12-24")
         }
         let seconds = fields.count == 6 ? Int64(fields[5]) : nil
         self.init(
@@ -42,7 +45,7 @@ public struct ClearingHeader: Hashable, Sendable {
 public struct ClearingSummary: Hashable, Sendable {
     public let header: ClearingHeader
     public let lineCount: Int
-    /// Over the values, and so the same for other line ends.
+    /// Over the values as they are written, and so the same for other line ends and delimiters.
     public let checksum: UInt64
 }
 
@@ -84,6 +87,14 @@ private struct ControlTotal {
     }
 
     var trailer: [String] { ["trailer", "\(count)", "\(sum)"] }
+
+    func check(trailer fields: [String]) throws(ClearingError) {
+        guard fields.count == 3, let givenCount = Int(fields[1]), let givenSum = UInt64(fields[2])
+        else { throw ClearingError("expected trailer,COUNT,SUM, both in digits") }
+        guard (givenCount, givenSum) == (count, sum) else {
+            throw ClearingError("the trailer does not match the \(count) lines before it")
+        }
+    }
 }
 
 /// Reads a file in portions of any size, and keeps at most one line.
@@ -95,6 +106,9 @@ public struct ClearingParser: Sendable {
     }
 
     private var phase = Phase.beforeHeader
+    private var transcoder = UTF8Transcoder()
+    /// That of the header.
+    private var delimiter = CSV.comma
     private var pending: [UInt8] = []
     private var previous: UInt8 = 0
     /// As an editor counts.
@@ -113,7 +127,7 @@ public struct ClearingParser: Sendable {
     public mutating func feed(_ bytes: [UInt8]) throws(ClearingError) -> [ClearingLine] {
         var lines: [ClearingLine] = []
         do throws(ClearingError) {
-            for byte in bytes.isEmpty ? [0x0A] : bytes {
+            for byte in transcoder.feed(bytes) + (bytes.isEmpty ? [0x0A] : []) {
                 defer { previous = byte }
                 guard byte == 0x0A || byte == 0x0D else {
                     guard pending.count < Self.lineByteCountMax else {
@@ -126,38 +140,42 @@ public struct ClearingParser: Sendable {
                 if byte == 0x0D || previous != 0x0D { row += 1 }
             }
         } catch {
-            if bytes.isEmpty, case .lines = phase { throw Self.truncated }
+            if bytes.isEmpty, case .lines = phase {
+                throw ClearingError("truncated, or wrong in its last line \(row): \(error)")
+            }
             throw ClearingError("line \(row): \(error)")
         }
         return lines
     }
 
-    private static let truncated = ClearingError("truncated: it ends before its trailer")
-
     /// After the end of the file.
     public func summary() throws(ClearingError) -> ClearingSummary {
-        guard case .ended(let header) = phase else { throw Self.truncated }
+        guard case .ended(let header) = phase else {
+            throw ClearingError("truncated: it ends before its trailer")
+        }
         return ClearingSummary(header: header, lineCount: total.count, checksum: UInt64(checksum))
     }
 
     private mutating func endLine() throws(ClearingError) -> ClearingLine? {
         let hasMark = row == 1 && pending.starts(with: [0xEF, 0xBB, 0xBF])
-        let fields = try CSV.fields(pending.dropFirst(hasMark ? 3 : 0))
+        let start = hasMark ? 3 : 0
+        if case .beforeHeader = phase { delimiter = CSV.delimiter(of: pending[start...]) }
+        let fields = try CSV.fields(pending[start...], delimiter: delimiter)
         pending.removeAll(keepingCapacity: true)
         guard !fields.isEmpty else { return nil }
         switch phase {
+        // Excel's line that names the delimiter.
+        case .beforeHeader where fields == ["sep="]: break
         case .beforeHeader: phase = .lines(try ClearingHeader(fields: fields))
-        case .lines(let header) where fields[0] == "trailer":
-            guard fields == total.trailer else {
-                throw ClearingError("the trailer does not match the \(total.count) lines before it")
-            }
+        case .lines(let header) where fields[0].lowercased() == "trailer":
+            try total.check(trailer: fields)
             phase = .ended(header)
         case .lines:
             guard total.count < Self.lineCountMax else { throw ClearingError("too many lines") }
             let line = try ClearingLine(fields: fields)
             total.add(line)
             checksum = CRC32C.checksum(line.encoded, from: checksum)
-            return line
+            return line.normalized
         case .ended: throw ClearingError("text after the trailer, as in a doubled file")
         }
         return nil

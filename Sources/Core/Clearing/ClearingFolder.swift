@@ -19,9 +19,9 @@ public struct ClearingFolder: Hashable, Sendable {
         return "\(incoming)/\(String(repeating: "0", count: max(0, 8 - digits.count)))\(digits).csv"
     }
 
-    /// The number in a file's name; nil for other names.
+    /// The number in a file's name, whose ending may be in capitals; nil for other names.
     public static func number(ofFile name: String) -> Int? {
-        name.utf8.count == 12 && name.hasSuffix(".csv") ? Int(name.dropLast(4)) : nil
+        name.utf8.count == 12 && name.lowercased().hasSuffix(".csv") ? Int(name.dropLast(4)) : nil
     }
 
     /// The largest lead of the test clock: each of its days has a file.

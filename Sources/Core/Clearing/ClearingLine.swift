@@ -1,3 +1,4 @@
+import Payments
 public import Primitives
 
 /// One line of a file from or to an acquirer or a bank (`docs/clearing-files.md`).
@@ -26,7 +27,7 @@ public struct ClearingLine: Hashable, Sendable {
     /// DE 41 and DE 11 of the message, or the number of a case.
     public var item: String
     public var amount: Int64
-    /// Three letters in lower case, which may be of no currency.
+    /// Three letters in lower case, or digits; they may be of no currency.
     public var currency: String
     /// An approval code, or a reason.
     public var detail: String
@@ -74,7 +75,7 @@ public struct ClearingLine: Hashable, Sendable {
     init(fields given: [String]) throws(ClearingError) {
         guard (5...7).contains(given.count) else { throw ClearingError("expected 5 to 7 fields") }
         let fields = given + ["", ""]
-        guard let kind = Kind(rawValue: fields[0]) else {
+        guard let kind = Kind(rawValue: fields[0].lowercased()) else {
             throw ClearingError("unknown kind of line")
         }
         // These become parts of file names.
@@ -86,10 +87,10 @@ public struct ClearingLine: Hashable, Sendable {
         else {
             throw ClearingError("the amount is not a positive number of minor units")
         }
-        guard fields[4].isToken, fields[4].utf8.count == 3 else {
-            throw ClearingError("the currency does not have three letters")
+        guard fields[4].isToken, fields[4].utf8.count == 3 || fields[4].isDigits(upTo: 3) else {
+            throw ClearingError("the currency is neither three letters nor its ISO 4217 number")
         }
-        let due = CivilDay(fields[6])
+        let due = CivilDay(field: fields[6])
         guard due != nil || fields[6].isEmpty && ![.inquiry, .dispute, .payout].contains(kind)
         else {
             throw ClearingError("the last field is not a day such as 2026-12-24")
@@ -98,9 +99,54 @@ public struct ClearingLine: Hashable, Sendable {
             kind, reference: fields[1], item: fields[2], amount: amount,
             currency: fields[4].lowercased(), detail: fields[5], due: due)
     }
+
+    /// The line with its values as the gateway has them. Hosts write DE 11 and DE 49 as on the
+    /// wire, and spreadsheets drop the leading zeros of anything that looks like a number.
+    var normalized: ClearingLine {
+        var line = self
+        if currency.isDigits(upTo: 3), let known = Int(currency).flatMap({ Currency(number: $0) }) {
+            line.currency = known.code
+        }
+        switch kind {
+        case .sale, .capture, .refund, .refundReturned:
+            let parts = item.split(separator: "-", omittingEmptySubsequences: false)
+            if parts.count == 2, let stan = UInt32(parts[1]) {
+                line.item = Self.item(terminal: String(parts[0]).withZeros(upTo: 8), stan: stan)
+            }
+            line.detail = detail.withZeros(upTo: 6)
+            line.reference = reference.withZeros(upTo: 12)
+        case .chargeback, .inquiry, .dispute, .disputeClosed, .fraudWarning:
+            line.reference = reference.withZeros(upTo: 12)
+        case .payoutAccepted, .payoutPaid, .payoutReturned, .transfer, .payout, .evidence: break
+        }
+        return line
+    }
+
+    /// Whether the item is this case number, with or without the leading zeros of a number.
+    func names(case number: String) -> Bool {
+        item.withZeros(upTo: 64) == number.withZeros(upTo: 64)
+    }
+}
+
+extension CivilDay {
+    /// Reads `2026-12-24`, `2026/12/24` and `24.12.2026`. Forms such as `01/02/2026` are ambiguous.
+    init?(field: String) {
+        var parts = field.split(omittingEmptySubsequences: false) { "-/.".contains($0) }
+        if field.contains("."), parts.last?.count == 4 { parts.reverse() }
+        self.init(parts.map { String($0).withZeros(upTo: 2) }.joined(separator: "-"))
+    }
 }
 
 extension String {
+    fileprivate func isDigits(upTo count: Int) -> Bool {
+        (1...count).contains(utf8.count) && utf8.allSatisfy { (0x30...0x39).contains($0) }
+    }
+
+    /// A number with leading zeros; any other text as it is.
+    fileprivate func withZeros(upTo count: Int) -> String {
+        isDigits(upTo: count) ? String(repeating: "0", count: count - utf8.count) + self : self
+    }
+
     /// Whether it can be a reference or an item.
     package var isToken: Bool {
         (1...64).contains(utf8.count)

@@ -133,6 +133,7 @@ public struct PaymentClearing: Sendable {
 
     private func dispute(of line: ClearingLine) -> Dispute? {
         payment.disputes.first { $0.caseNumber == line.item }
+            ?? payment.disputes.first { line.names(case: $0.caseNumber) }
     }
 
     private mutating func open(_ line: ClearingLine, _ amount: Money) throws(LineFault) {

@@ -24,8 +24,8 @@ actor FolderReader: LoopActor {
     /// The verdicts on files that shards wait for, which hold until a file changes.
     private var verdicts:
         [Int: (revision: [Int64], result: Result<ClearingSummary, ClearingError>)] = [:]
-    /// The highest number in the folder, and the time of that look.
-    private var listing: (newest: Int, at: MonotonicInstant)?
+    /// The last look at the folder, and its time.
+    private var listing: (files: FolderListing, at: MonotonicInstant)?
     private var pace: ClearingPace
     private var isStopped = false
 
@@ -77,8 +77,8 @@ actor FolderReader: LoopActor {
         for number in numbers.sorted() {
             let waiting = places.filter { cursors[$0]?.next.file == number }
             do throws(ClearingError) {
-                guard let (file, revision) = try await verify(number) else { continue }
-                try await feed(file, revision, to: waiting)
+                guard let (file, start) = try await verify(number) else { continue }
+                try await feed(file, from: start, to: waiting)
                 hasRead = hasRead || waiting.contains { cursors[$0]?.next.file ?? 0 > number }
             } catch {
                 await obstruct(waiting, at: number, "\(error)")
@@ -103,22 +103,32 @@ actor FolderReader: LoopActor {
         onNotice(.fileRefused(source: source.name, number: number, reason: reason))
     }
 
-    /// The file, once it was read to its end; nil while it is not due.
-    private func verify(_ number: Int) async throws(ClearingError) -> (ClearingSummary, [Int64])? {
-        let (folder, path) = (source.folder, source.folder.file(number))
+    /// The start of a file; nil while it is not due.
+    private func find(_ number: Int) async throws(ClearingError) -> FilePortions? {
+        let folder = source.folder
         // Listed first: a file that arrives in between is no gap.
         if listing.map({ loop.now - $0.at > Self.listingInterval }) ?? true {
-            let newest = await exchange.run {
-                try $0.list(folder.incoming).compactMap(ClearingFolder.number).max()
+            let files = await exchange.run { FolderListing(try $0.list(folder.incoming)) }
+            listing = (try files.get(), loop.now)
+        }
+        let other = listing?.files.otherNames[number].map { ["\(folder.incoming)/\($0)"] }
+        for path in [folder.file(number)] + (other ?? []) {
+            if let revision = try await exchange.run({ try $0.revision(of: path) }).get() {
+                return FilePortions(path: path, revision: revision)
             }
-            listing = (try newest.get() ?? 0, loop.now)
         }
-        guard let revision = try await exchange.run({ try $0.revision(of: path) }).get() else {
-            guard listing?.newest ?? 0 > number else { return nil }
-            throw ClearingError("missing, and later files are there")
-        }
+        guard listing?.files.newest ?? 0 > number else { return nil }
+        throw ClearingError("missing, and later files are there")
+    }
+
+    /// The file and its start, once it was read to its end; nil while it is not due.
+    private func verify(_ number: Int) async throws(ClearingError)
+        -> (ClearingSummary, FilePortions)?
+    {
+        guard let start = try await find(number) else { return nil }
+        let revision = start.revision
         if verdicts[number]?.revision != revision {
-            var portions = FilePortions(path: path, revision: revision)
+            var portions = start
             do throws(ClearingError) {
                 while !portions.hasEnded, !isStopped { _ = try await portions.next(exchange) }
                 verdicts[number] = (revision, .success(try portions.parser.summary()))
@@ -135,10 +145,10 @@ actor FolderReader: LoopActor {
         guard file.header.number == number else {
             throw ClearingError("it is a copy of file \(file.header.number), of \(file.header.day)")
         }
-        return (file, revision)
+        return (file, start)
     }
 
-    private func feed(_ file: ClearingSummary, _ revision: [Int64], to places: [Int])
+    private func feed(_ file: ClearingSummary, from start: FilePortions, to places: [Int])
         async throws(ClearingError)
     {
         guard places.allSatisfy({ cursors[$0]?.wants(file) ?? true }) else {
@@ -146,8 +156,7 @@ actor FolderReader: LoopActor {
         }
         var gathered = Dictionary(
             uniqueKeysWithValues: places.map { ($0, [ClearingBatch.Entry]()) })
-        var portions = FilePortions(
-            path: source.folder.file(file.header.number), revision: revision)
+        var portions = start
         var count = 0
         while !portions.hasEnded, !gathered.isEmpty {
             for line in try await portions.next(exchange) {
@@ -195,6 +204,21 @@ actor FolderReader: LoopActor {
             ? PayoutID(line.reference)?.stem.slot.shard(of: shards.count)
             : AcquirerTrace.shard(ofReference: line.reference).map { Int($0) }
         return place.flatMap { shards.indices.contains($0) ? $0 : nil } ?? 0
+    }
+}
+
+/// The numbered files of a folder.
+private struct FolderListing: Sendable {
+    private(set) var newest = 0
+    /// Those with another ending than `.csv`, such as `.CSV`.
+    private(set) var otherNames: [Int: String] = [:]
+
+    init(_ names: [String]) {
+        for name in names {
+            guard let number = ClearingFolder.number(ofFile: name) else { continue }
+            newest = max(newest, number)
+            if !name.hasSuffix(".csv") { otherNames[number] = name }
+        }
     }
 }
 
