@@ -32,6 +32,22 @@ func balances() {
     #expect(report.totals[0].ours.refunded == 400)
 }
 
+@Test(
+    "Totals and breaks are in the API's units, whatever an acquirer counts in",
+    arguments: [
+        ("isk", "352", nil, 100_000, "100100"), ("isk", "352", 2, 1000, "1001"),
+        ("mga", "969", nil, 10, "10.01"),
+    ] as [(String, String, Int?, Int64, String)])
+func showsOneUnit(code: String, number: String, exponent: Int?, amount: Int64, other: String) {
+    var ours = payment(.captured, captured: 1000)
+    (ours.currency, ours.attempts[0].exponent) = (code, exponent)
+    let same = compare([ours], [row(approved(captured: 1000), kind: .sale, currency: number)])
+    #expect(same.totals.map { [$0.ours.captured, $0.theirs.captured] } == [[amount, amount]])
+    let more = row(approved(captured: 1001), kind: .sale, amount: 1001, currency: number)
+    #expect(
+        compare([ours], [more]).breaks.map(\.detail) == ["\(amount) with us, \(other) with them"])
+}
+
 @Test("A settled attempt agrees with exactly the rows that its state allows")
 func statesAgree() {
     let declined = AcquirerTransaction.Outcome.declined(.doNotHonor)

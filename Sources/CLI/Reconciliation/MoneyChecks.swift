@@ -13,7 +13,8 @@ extension ReconciliationReport {
     /// - Parameter payment: with the one attempt that the lines are about.
     mutating func check(_ payment: PaymentRecord, hasMoved: Bool, _ issued: IssuedLines) {
         let (trace, ours) = (payment.attempts[0].trace, payment.settledAmount ?? 0)
-        add(ours, payment.currency, to: \.settledInLedger)
+        let unit = payment.unit(of: payment.attempts[0])
+        add(unit.amount(ours), payment.currency, to: \.settledInLedger)
         guard !hasMoved else { return }
         guard !issued.isUnread else {
             return note(payment.id, "its settlement file is not read yet")
@@ -22,7 +23,9 @@ extension ReconciliationReport {
             add(kind, trace.link, reference: trace.reference, payment: payment.id, detail)
         }
         let theirs = issued.lines.reduce(0) { $0 + $1.settledAmount }
-        if ours != theirs { differ(.amount, "settled with us \(ours), with them \(theirs)") }
+        if ours != theirs {
+            differ(.amount, "settled with us \(unit.text(ours)), with them \(unit.text(theirs))")
+        }
         let cases = Set(
             issued.lines.filter { $0.kind == .inquiry || $0.kind == .dispute }.map(\.item))
         if cases != Set(payment.cases ?? []) {

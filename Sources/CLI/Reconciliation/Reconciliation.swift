@@ -26,6 +26,7 @@ import ISO8583
 ///
 /// Everything here is in memory: `Spool` passes a range of references at a time.
 public struct Reconciliation {
+    var units = AcquirerUnits()
     private var books: [AcquirerBook]
     private var paymentCount = 0
     private var breaks: [ReconciliationReport.Break] = []
@@ -80,6 +81,7 @@ public struct Reconciliation {
     /// - Parameter hasMoved: whether it changed while the journals were read.
     mutating func check(_ payment: PaymentRecord, hasMoved: Bool) {
         paymentCount += 1
+        units.noteAttempts(of: payment)
         for attempt in payment.attempts {
             attemptCount += 1
             noteOnce(attempt.trace, payment)
@@ -211,9 +213,10 @@ public struct Reconciliation {
             let isOfState = part.ours == 0 || part.theirs == 0
             // Refunds under way are listed as such, and change the sum when they are done.
             if part.what == "refunded", payment.hasPendingRefund(of: attempt) { continue }
+            let shown = payment.unit(of: attempt).text
             report(
                 isOfState ? .state : .amount, attempt.trace, payment,
-                "\(part.what) with us \(part.ours), with them \(part.theirs)")
+                "\(part.what) with us \(shown(part.ours)), with them \(shown(part.theirs))")
         }
     }
 
@@ -251,7 +254,9 @@ public struct Reconciliation {
             return false
         }
         guard row.amount == ours else {
-            report(.amount, trace, payment, "\(ours) with us, \(row.amount) with them")
+            let shown = unit(of: row, at: trace.link).text
+            report(
+                .amount, trace, payment, "\(shown(ours)) with us, \(shown(row.amount)) with them")
             return false
         }
         return true
@@ -259,9 +264,10 @@ public struct Reconciliation {
 
     private mutating func add(_ attempt: PaymentRecord.Attempt, _ payment: PaymentRecord) {
         var sums = ourSums[payment.currency] ?? ReconciliationReport.Sums()
-        sums.held += attempt.heldAmount
-        sums.captured += attempt.capturedAmount
-        sums.refunded += payment.refundedAmount(of: attempt)
+        let unit = payment.unit(of: attempt)
+        sums.held += unit.amount(attempt.heldAmount)
+        sums.captured += unit.amount(attempt.capturedAmount)
+        sums.refunded += unit.amount(payment.refundedAmount(of: attempt))
         ourSums[payment.currency] = sums
     }
 
@@ -276,21 +282,26 @@ public struct Reconciliation {
                 report(
                     .missingWithUs, book.name, row,
                     "with them it is \(row.kind.rawValue), \(row.state.rawValue), "
-                        + "\(row.amount) \(row.currencyCode)")
+                        + "\(unit(of: row, at: book.name).text(row.amount)) \(row.currencyCode)")
             }
         }
     }
 
+    private func unit(of row: AcquirerTransaction, at link: String) -> AcquirerUnits.Unit {
+        units.unit(of: row.currencyCode, at: link, reference: row.key.reference)
+    }
+
     private func theirSums() -> [String: ReconciliationReport.Sums] {
         var sums: [String: ReconciliationReport.Sums] = [:]
-        for row in books.flatMap(\.transactions) {
+        for (link, row) in books.flatMap({ book in book.transactions.map { (book.name, $0) } }) {
             guard let approval = row.approval else { continue }
             var sum = sums[row.currencyCode] ?? ReconciliationReport.Sums()
+            let unit = unit(of: row, at: link)
             if row.kind == .refund {
-                sum.refunded += row.amount
+                sum.refunded += unit.amount(row.amount)
             } else {
-                sum.held += row.heldAmount
-                sum.captured += approval.capturedAmount
+                sum.held += unit.amount(row.heldAmount)
+                sum.captured += unit.amount(approval.capturedAmount)
             }
             sums[row.currencyCode] = sum
         }

@@ -15,6 +15,7 @@ package final class Spool {
     private let readThrough: [String: Int]
     private var acquirers: [String] = []
     private var banks: [String] = []
+    private var units = AcquirerUnits()
     private var report = ReconciliationReport(
         paymentCount: 0, attemptCount: 0, transactionCount: 0, breaks: [], inFlight: [], totals: [])
     /// Acquirers that payments name, and that have no journal here.
@@ -33,11 +34,12 @@ package final class Spool {
                     PRAGMA busy_timeout = 5000;
                     CREATE TABLE before (id TEXT, version INTEGER);
                     CREATE TABLE attempts (
-                        reference TEXT, number INTEGER, moved INTEGER, json BLOB);
+                        reference TEXT, number INTEGER, moved INTEGER, json BLOB, exponent INTEGER);
                     CREATE TABLE payouts (source TEXT, reference TEXT, moved INTEGER, json BLOB);
                     CREATE TABLE issued (source TEXT, reference TEXT, file INTEGER, text TEXT);
                     CREATE TABLE sums (
-                        source TEXT, file TEXT, currency TEXT, sent INTEGER, received INTEGER);
+                        source TEXT, file TEXT, currency TEXT, sent INTEGER, received INTEGER,
+                        shown INTEGER);
                     """)
             return try body(Spool(database, readThrough))
         }
@@ -98,15 +100,16 @@ package final class Spool {
 
     package func add(_ payment: PaymentRecord, json: [UInt8]) throws {
         report.paymentCount += 1
+        units.noteLinks(of: payment)
         for attempt in payment.attempts {
             if !acquirers.contains(attempt.trace.link) {
                 missingJournals.insert(attempt.trace.link)
             }
             try run(
-                "INSERT INTO attempts VALUES (?, ?, \(Self.moved), ?)",
+                "INSERT INTO attempts VALUES (?, ?, \(Self.moved), ?, ?)",
                 [
                     attempt.trace.reference, attempt.number, payment.id,
-                    Int64(clamping: payment.version), Data(json),
+                    Int64(clamping: payment.version), Data(json), attempt.exponent,
                 ])
         }
     }
@@ -142,6 +145,7 @@ package final class Spool {
 
     private func compare(from start: String, to end: String) throws {
         var comparison = Reconciliation(journals: acquirers)
+        comparison.units = units
         try rows(
             "SELECT * FROM theirs WHERE rrn >= ? AND rrn < ? ORDER BY rrn, rowid", [start, end]
         ).forEach { row in
@@ -191,28 +195,46 @@ package final class Spool {
 
     /// Each file's sum against the money that a bank has received for it.
     private func compareTransfers() throws {
-        try rows("SELECT source, file, text FROM issued").forEach { row in
+        let sql = """
+            SELECT source, file, text, attempts.rowid IS NOT NULL, exponent FROM issued
+            LEFT JOIN attempts ON attempts.rowid =
+                (SELECT rowid FROM attempts WHERE reference = issued.reference LIMIT 1)
+            """
+        try rows(sql).forEach { row in
             let line = try ClearingLine(text: row[2])
+            let unit =
+                row[3] as Bool
+                ? AcquirerUnits.Unit(line.currency, exponent: row[4])
+                : units.unit(of: line.currency, at: row[0])
             let values: StatementArguments =
                 line.kind == .transfer
-                ? [line.reference, line.item, line.currency, 0, line.amount]
-                : [row[0] as String, row[1] as Int, line.currency, line.settledAmount, 0]
-            try run("INSERT INTO sums VALUES (?, ?, ?, ?, ?)", values)
+                ? [line.reference, line.item, line.currency, 0, line.amount, 0]
+                : [
+                    row[0] as String, row[1] as Int, line.currency, line.settledAmount, 0,
+                    unit.amount(line.settledAmount),
+                ]
+            try run("INSERT INTO sums VALUES (?, ?, ?, ?, ?, ?)", values)
         }
         try rows(
-            "SELECT source, file, currency, sum(sent), sum(received) FROM sums GROUP BY 1, 2, 3"
+            """
+            SELECT source, file, currency, sum(sent), sum(received), sum(shown) FROM sums
+            GROUP BY 1, 2, 3
+            """
         ).forEach { row in
             let (source, file, currency): (String, String, String) = (row[0], row[1], row[2])
             let (sent, received): (Int64, Int64) = (row[3], row[4])
-            report.add(sent, currency, to: \.settledByAcquirers)
-            report.add(received, currency, to: \.receivedByBank)
+            let (unit, shown) = (units.unit(of: currency, at: source), row[5] as Int64)
+            report.add(shown, currency, to: \.settledByAcquirers)
+            report.add(
+                received == sent ? shown : unit.amount(received), currency, to: \.receivedByBank)
             guard sent != received, !banks.isEmpty else { return }
             guard received != 0 else {
                 return report.note("\(source):\(file)", "its money has not reached the bank")
             }
             report.add(
                 .amount, source, reference: "\(source):\(file)", payment: nil,
-                "the file has \(sent) \(currency), the bank received \(received)")
+                "the file has \(unit.text(sent)) \(currency), "
+                    + "the bank received \(unit.text(received))")
         }
     }
 }

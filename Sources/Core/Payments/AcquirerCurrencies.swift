@@ -40,6 +40,9 @@ public struct AcquirerScale: Hashable, Sendable {
         self.places = Int8(places)
     }
 
+    /// The acquirer's decimal places of a currency.
+    public func exponent(of currency: Currency) -> Int { currency.apiExponent + Int(places) }
+
     /// Reasons why an amount cannot be expressed in an acquirer's units.
     public enum Fault: Error, Hashable, Sendable {
         /// A fraction of the acquirer's unit would be lost.

@@ -19,6 +19,8 @@ public struct PaymentRecord: Codable, Hashable, Sendable {
         public var capturedAmount: Int64
         /// Later increments.
         public var increments: [Increment]
+        /// The decimal places of its amounts, and of its refunds; nil for those of ISO 4217.
+        public var exponent: Int?
 
         package init(
             number: Int, trace: Trace, amount: Int64, state: State, capturedAmount: Int64,
@@ -151,7 +153,7 @@ extension PaymentRecord {
         isLive = payment.isLive
         version = payment.version
         currency = payment.terms.amount.currency.code
-        attempts = payment.attempts.map(Attempt.init)
+        attempts = payment.attempts.map { Attempt($0, in: payment.terms.amount.currency) }
         // Only captured money is refunded, and only one attempt has any.
         let charged = payment.attempts.last { $0.captured > 0 }
         refunds = payment.refunds.map { Refund($0, of: charged) }
@@ -172,8 +174,10 @@ extension Attempt {
 }
 
 extension PaymentRecord.Attempt {
-    fileprivate init(_ attempt: Payments.Attempt) {
+    fileprivate init(_ attempt: Payments.Attempt, in currency: Currency) {
         number = attempt.number
+        let places = attempt.scale.exponent(of: currency)
+        exponent = places == currency.exponent ? nil : places
         trace = PaymentRecord.Trace(attempt.trace, reference: attempt.trace.reference)
         amount = attempt.units(of: attempt.amount)
         capturedAmount = attempt.units(of: attempt.captured)

@@ -108,8 +108,14 @@ extension Treasury {
             for other in sources where await attempt(line.reference, at: other.name) != nil {
                 throw .broken(.otherAcquirer, "it was sent to \(other.name)")
             }
+            // In the API's units, as other breaks have their amounts.
+            let currencies = shard.links?.options(of: intake.source.name)?.currencies ?? .standard
+            let amount = Currency(code: line.currency).flatMap {
+                currencies.scale(of: $0).amount(ofUnits: line.amount)
+            }
             throw .broken(
-                .missingWithUs, "a \(line.kind.rawValue) of \(line.amount) \(line.currency)")
+                .missingWithUs,
+                "a \(line.kind.rawValue) of \(amount ?? line.amount) \(line.currency)")
         }
         intake.subject = place.payment.description
         let index =
