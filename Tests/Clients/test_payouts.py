@@ -34,7 +34,7 @@ def test_a_sale_is_settled_and_paid_out(own_demo):
 
     advance(own_demo, 1)
     payouts = shop.payouts(status="in_transit")
-    assert {(it.currency, it.amount) for it in payouts} == {("usd", 6000), ("isk", 69_970)}
+    assert {(it.currency, it.amount) for it in payouts} == {("usd", 6000), ("isk", 70_000)}
     for payout in payouts:
         assert sum(it.net for it in shop.transactions(payout=payout.id)) == payout.amount
     assert shop.balance() == (0, 0)
@@ -44,6 +44,11 @@ def test_a_sale_is_settled_and_paid_out(own_demo):
     advance(own_demo, 1)
     assert [it.status for it in shop.payouts()] == ["paid", "paid"]
     assert shop.events("payout.*")[::2] == ["payout.created", "payout.updated", "payout.paid"]
+    (flow,) = (it for it in operate(own_demo, "reconcile")["flows"] if it["currency"] == "isk")
+    sides = ("settled_in_ledger", "settled_by_acquirers", "received_by_bank", "paid_out_by_bank")
+    assert {flow[side] for side in sides} == {70_000}
+    with pytest.raises(stripe.InvalidRequestError, match="multiples of 100"):
+        shop.v1.payouts.create({"amount": 1045, "currency": "isk"})
 
 
 def test_transactions_are_filtered_paged_and_private(own_demo):

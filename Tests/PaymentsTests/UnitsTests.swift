@@ -77,8 +77,37 @@ struct UnitsTests {
         walk = walk.after(
             .confirm(method: nil), .answered(.authorization(attempt: 0), Fixture.approval))
         walk.currencies = .standard
-        walk = walk.after(.capture(amount: 350), .effectAcknowledged(number: 0))
-        #expect(try walk.payment.attempts[0].scale.units(of: 350) == 350)
+        walk = walk.after(.capture(amount: 300), .effectAcknowledged(number: 0))
+        #expect(try walk.payment.attempts[0].scale.units(of: 300) == 300)
+    }
+
+    @Test(
+        "of fees are whole krónur and shillings, and tens of fils",
+        arguments: [
+            ("isk", 109_900, 3200, 1500), ("ugx", 180_000, 5200, 1500), ("isk", 100, 0, 1500),
+            ("kwd", 10_990, 350, 1530), ("usd", 1099, 62, 1526), ("jpy", 1099, 62, 1526),
+        ] as [(String, Int64, Int64, Int64)])
+    func fees(_ code: String, _ amount: Int64, _ fee: Int64, _ disputeFee: Int64) {
+        let fees = FeeSchedule(basisPoints: 290, fixedMinorUnits: 30, disputeMinorUnits: 1526)
+        #expect(fees.fee(for: Money(minorUnits: amount, currency: Self.currency(code))) == fee)
+        #expect(fees.disputeFee(in: Self.currency(code)) == disputeFee)
+    }
+
+    @Test("of captures and refunds are tens of fils, but for a rest that has a fraction")
+    func steps() {
+        let inexact = Result<[PaymentEvent], Refusal>.failure(
+            .amountInexact(requested: 101, step: 10))
+        for amount in [10_990, 10_995] as [Int64] {
+            var walk = walk(amount, "kwd").after(
+                .confirm(method: nil), .answered(.authorization(attempt: 0), Fixture.approval))
+            #expect(walk.run(.capture(amount: 101)) == inexact)
+            walk = walk.after(.capture(amount: nil), .effectAcknowledged(number: 0))
+            #expect(walk.run(.refund(amount: 101, reason: nil, metadata: [])) == inexact)
+            walk = walk.after(
+                .refund(amount: 100, reason: nil, metadata: []),
+                .refund(amount: nil, reason: nil, metadata: []))
+            #expect(walk.payment.amountRefunded == amount)
+        }
     }
 
     @Test("that no replica of an older node could read are not used")

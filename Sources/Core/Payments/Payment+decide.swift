@@ -97,9 +97,14 @@ extension Payment {
         }
     }
 
-    /// The same for the acquirer of an attempt.
+    /// The same for the acquirer of an attempt, and for the currency's step. The whole rest always
+    /// passes that: a dispute or an earlier release may have left a fraction.
     func refusal(ofAmount amount: Int64, atAttempt number: Int) -> Refusal? {
-        refusal(ofAmount: amount, in: attempts.look(number) { $0.scale })
+        let step = terms.amount.currency.amountStep
+        if amount % step != 0, amount != amountRefundable, amount != amountCapturable {
+            return .amountInexact(requested: amount, step: step)
+        }
+        return refusal(ofAmount: amount, in: attempts.look(number) { $0.scale })
     }
 
     func isPending(_ request: AcquirerRequest) -> Bool {

@@ -136,14 +136,15 @@ extension Treasury {
         return true
     }
 
-    /// The whole balance; without an account, or with uncovered refunds, it waits.
+    /// All of the balance that can be paid; without an account, or with uncovered refunds, it
+    /// waits.
     private func payOut(_ purse: Purse) async {
         let books = LedgerBalances(
             await replica.fetch(.books(purse.owner, purse.currency, in: group)))
         let amount = Money(minorUnits: -books[.merchantAvailable], currency: purse.currency)
         guard
             let payout = try? await createPayout(
-                amount, of: purse.owner, period: purse.period, nil, [])
+                amount.roundedDown, of: purse.owner, period: purse.period, nil, [])
         else { return }
         _ = await shard.proposeCertainly([payout.fact(after: nil)])
     }

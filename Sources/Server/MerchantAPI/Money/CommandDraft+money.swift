@@ -15,6 +15,9 @@ extension CommandDraft {
             throw .missing("amount")
         }
         guard let currency = try parameters.currency() else { throw .missing("currency") }
+        guard amount % currency.amountStep == 0 else {
+            throw .amountInexact(step: currency.amountStep, currency, param: "amount")
+        }
         let description = try parameters.clearableText("description", characterCountMax: 1000)
         let metadata = try parameters.metadata()
         _ = try parameters.choice("method", of: [("standard", true)])
@@ -90,7 +93,7 @@ extension CommandDraft {
         ):
             .invalid(
                 "Insufficient funds for a payout of \(amount.formatted): "
-                    + Money(minorUnits: payable, currency: amount.currency).formatted
+                    + Money(minorUnits: payable, currency: amount.currency).roundedDown.formatted
                     + " can be paid out now. See /v1/balance.", code: "balance_insufficient",
                 param: "amount")
         default: nil
