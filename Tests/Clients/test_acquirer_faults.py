@@ -210,6 +210,22 @@ def test_a_response_code_becomes_the_decline_that_it_means(
     assert charge["outcome"]["network_decline_code"] == response_code
 
 
+def test_mastercards_65_leads_to_a_challenge(own_demo: Demo) -> None:
+    own_demo.control("decline 65 count 2")
+    card = {"payment_method": "pm_card_mastercard"}
+    assert own_demo.post(PAYMENTS, sale(**card)).json["status"] == "requires_action"
+    setup = own_demo.post("/v1/setup_intents", {**card, "confirm": "true"})
+    assert setup.json["status"] == "requires_action"
+
+
+def test_85_verifies_a_card_and_approves_no_amount(own_demo: Demo) -> None:
+    own_demo.control("decline 85 count 2")
+    setup = {"payment_method": "pm_card_visa", "confirm": "true"}
+    assert own_demo.post("/v1/setup_intents", setup).json["status"] == "succeeded"
+    assert own_demo.post(PAYMENTS, sale()).status == 402
+    assert own_demo.faults == []
+
+
 def test_an_acquirer_that_is_away_costs_no_money_and_payments_go_on_when_it_is_back(
     own_demo: Demo,
 ) -> None:

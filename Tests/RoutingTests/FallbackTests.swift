@@ -84,6 +84,9 @@ struct FallbackTests {
             try Paying(declined("91"), .approvedLate(first)),
             try Paying(declined("91"), .cancel(reason: nil)), try Paying(declined("43")),
             try Paying(declined("54")), try Paying(declined("1A")), try Paying(declined("")),
+            try Paying(
+                .answered(
+                    first, .declined(Decline(reason: .authenticationRequired, responseCode: "65")))),
         ] { #expect(paying.fallback() == nil, "\(paying.payment.status)") }
     }
 

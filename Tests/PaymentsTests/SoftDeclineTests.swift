@@ -1,0 +1,16 @@
+import Payments
+import Testing
+
+struct SoftDeclineTests {
+    @Test("65 asks for authentication where it is Mastercard's, and there was none")
+    func softDecline() {
+        func reason(_ method: PaymentMethodSnapshot, _ presence: Presence) -> Decline.Reason {
+            Decline(responseCode: "65", card: method.card, presence: presence).reason
+        }
+        let authenticated = Presence(authentication: Fixture.authentication)
+        #expect(reason(Fixture.mastercard, Presence()) == .authenticationRequired)
+        #expect(reason(Fixture.mastercard, Presence(isOffSession: true)) == .authenticationRequired)
+        #expect(reason(Fixture.mastercard, authenticated) == .velocityExceeded)
+        #expect(reason(Fixture.visa, Presence()) == .velocityExceeded)
+    }
+}
