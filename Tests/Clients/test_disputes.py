@@ -8,7 +8,8 @@ from urllib.parse import urlsplit
 import pytest
 import stripe
 from support import wire
-from support.money import DISPUTE_FEE, PDF, Merchant, advance
+from support.demo import run
+from support.money import DISPUTE_FEE, PDF, Merchant, advance, operate
 from support.waiting import eventually
 
 
@@ -55,6 +56,34 @@ def test_an_inquiry_moves_no_money_until_it_is_escalated(shop):
     shop.answer(escalated, "escalate_inquiry_evidence", "needs_response")
     assert shop.answer(escalated, "losing_evidence", "lost").evidence_details.submission_count == 2
     assert shop.balance()[1] == -1500 - DISPUTE_FEE
+
+
+def test_an_erasure_removes_evidence_that_no_open_dispute_has(shop: Merchant) -> None:
+    customer = shop.v1.customers.create({"name": "Quentin"}).id
+    payment = shop.pay(3000, "createDispute", customer=customer)
+    (dispute,) = eventually(lambda: shop.v1.disputes.list({"payment_intent": payment.id}).data)
+    draft, receipt = (upload(shop, PDF, f"Quentin {it}.pdf") for it in ("draft", "signed"))
+    policy, other = upload(shop, PDF, "policy.pdf"), shop.disputed(2000)
+    for one, evidence in [
+        (dispute, {"receipt": draft.id, "customer_name": "Quentin"}),
+        (dispute, {"receipt": receipt.id, "refund_policy": policy.id}),
+        (other, {"refund_policy": policy.id}),
+    ]:
+        shop.v1.disputes.update(one.id, {"evidence": evidence, "submit": False})
+    shop.v1.disputes.close(dispute.id)
+
+    def shown() -> str:
+        lists = (shop.v1.events, shop.v1.files, shop.v1.disputes)
+        return str([one.list({"limit": 100}) for one in lists])
+
+    assert "Quentin signed" in shown()
+    assert operate(shop.demo, "vault", "erase", customer)["shared_files"] == [policy.id]
+    assert "Quentin" not in shown() and "policy.pdf" in shown()
+    assert [download(shop, it).status for it in (draft, receipt, policy)] == [404, 404, 200]
+    assert policy.id in run("vault", "erase", customer, "--dir", shop.demo.folder).stdout
+    shop.v1.disputes.close(other.id)
+    operate(shop.demo, "vault", "erase", customer)
+    assert download(shop, policy).status == 404
 
 
 def test_evidence_is_staged_sent_and_removed_after_the_deadline(shop):

@@ -87,7 +87,7 @@ extension Payment {
 }
 
 extension PaymentEvent {
-    var erased: PaymentEvent {
+    package var erased: PaymentEvent {
         switch self {
         case .created(let facts): return .created(facts.erased)
         case .attemptStarted(let start): return .attemptStarted(start.erased)
@@ -143,6 +143,7 @@ extension MerchantRecord {
         case .method(let method): .method(method.erased)
         case .setupIntent(let intent): .setupIntent(intent.erased)
         case .checkout(.session(let session)): .checkout(.session(session.erased))
+        case .money(.file(let file)): .money(.file(file.erased))
         case .account, .endpoint, .auditLine, .teamMember, .money, .checkout(.link), .rules: self
         }
     }

@@ -10,6 +10,8 @@ public typealias FileID = ObjectID<FileKind>
 ///
 ///     uploading ──▶ stored ──▶ removed    a day after its last dispute, or 30 days without one
 ///         └──────────────────────▲        after a day
+///
+/// An erasure removes the files of the person's disputes at once.
 public struct EvidenceFile: Hashable, Sendable {
     public enum State: String, Hashable, Sendable, BinaryCodable {
         case uploading, stored, removed
@@ -75,6 +77,18 @@ public struct EvidenceFile: Hashable, Sendable {
         if payments.isEmpty { (next.state, next.name, next.expires) = (.removed, "", nil) }
         return next
     }
+
+    /// A copy in an event or a stored answer, without its name.
+    var erased: EvidenceFile {
+        var copy = self
+        copy.name = ""
+        return copy
+    }
+}
+
+extension MetadataEntry {
+    /// The file that a piece of evidence names.
+    public var evidenceFile: FileID? { EvidenceField.files.contains(key) ? FileID(value) : nil }
 }
 
 extension EvidenceFile: BinaryCodable {

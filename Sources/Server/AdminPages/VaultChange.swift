@@ -19,6 +19,8 @@ package struct ErasureAnswer: Codable, Sendable {
     package var rows = 0
     /// Links that cannot refund the person's payments without the card's number.
     package var linksWithoutRefunds: [String] = []
+    /// Evidence that stays, as an open dispute of another person has it too.
+    package var sharedFiles: [String]?
     /// The planned destruction of the last key that opens older copies of the data.
     package var backupsUnreadableFrom: String?
 }
@@ -65,10 +67,10 @@ package enum VaultChange {
             return (400, "\(subject) belongs to \(customer): erase that\n")
         case .searching: break
         case .waiting(let open): (answer.state, answer.open) = (.waiting, open)
-        case .erased(let cardCount, let rowCount, let links):
+        case .erased(let cardCount, let rowCount, let links, let files):
             let status = await node.vaultStatus()
             (answer.state, answer.cards, answer.rows) = (.erased, cardCount, rowCount)
-            answer.linksWithoutRefunds = links
+            (answer.linksWithoutRefunds, answer.sharedFiles) = (links, files)
             // A software vault's keyring is in the data folder, and so in its copies.
             guard status.isHardware else { break }
             let planned = status.policy.erasureDate(of: status.keyring, at: status.now)

@@ -4,14 +4,18 @@ import Primitives
 import StateStore
 
 /// The rows of one person: objects of the customer, and objects of no customer with one of the
-/// person's cards. Objects of other customers stay.
+/// person's cards, and the files of their disputes. Objects of other customers stay.
 struct ErasureScope: Sendable {
     /// The result of a search.
     struct Findings: Sendable {
         /// The cards, payments and setup intents that the customer has or had.
         var objects: Set<IdentifierStem> = []
+        /// The files that are or were evidence of those payments.
+        var files: Set<FileID> = []
         /// Rows that still have personal data.
         var rows: [AggregateKey] = []
+        /// The same for copies of files. Only payments lead to them, so that they go first.
+        var fileRows: [AggregateKey] = []
         /// Objects that need their card.
         var open: [String] = []
         /// The links of payments that could be refunded.
@@ -19,7 +23,9 @@ struct ErasureScope: Sendable {
 
         mutating func add(_ other: Findings) {
             objects.formUnion(other.objects)
+            files.formUnion(other.files)
             rows += other.rows
+            fileRows += other.fileRows
             open += other.open
             links.formUnion(other.links)
         }
@@ -27,17 +33,25 @@ struct ErasureScope: Sendable {
 
     /// The kinds with personal data. Customer and cards go first, so that no payment begins.
     static let kinds: [AggregateKind] = [
-        .customer, .method, .session, .setupIntent, .payment, .eventCopy, .idempotency,
+        .customer, .method, .session, .setupIntent, .payment, .file, .eventCopy, .idempotency,
         .mintedIdempotency,
     ]
 
     let customer: CustomerID?
     /// Earlier copies of these may not name the customer yet.
     var objects: Set<IdentifierStem>
+    /// The files that this erasure has removed.
+    var files: Set<FileID> = []
 
     func search(_ keys: [AggregateKey], _ aggregates: [GatewayAggregate]) -> Findings {
         var findings = Findings()
         for (key, aggregate) in zip(keys, aggregates) {
+            if let file = aggregate.file {
+                if key.kind == .file, file.payments.contains(where: { objects.contains($0.stem) }) {
+                    findings.files.insert(file.id)
+                }
+                if files.contains(file.id), !file.name.isEmpty { findings.fileRows.append(key) }
+            }
             guard let (owner, ids) = aggregate.person,
                 owner == nil ? ids.contains(where: objects.contains) : owner == customer
             else { continue }
@@ -47,6 +61,7 @@ struct ErasureScope: Sendable {
             switch aggregate {
             case .payment(let recorded):
                 let payment = recorded.payment
+                findings.files.formUnion(recorded.evidenceFiles)
                 if payment.needsCard { findings.open.append("\(payment.id)") }
                 if payment.amountRefundable > 0, let link = payment.attempts.last?.trace.link {
                     findings.links.insert(link)
@@ -75,6 +90,16 @@ extension Payment {
             cards.append(failed.id)
         }
         return (terms.details.customer, [id.stem] + cards.map(\.stem))
+    }
+}
+
+extension RecordedPayment {
+    /// Also those that a later answer has replaced.
+    fileprivate var evidenceFiles: [FileID] {
+        guard !payment.disputes.isEmpty else { return [] }
+        var entries = payment.disputes.flatMap(\.evidence)
+        for case .disputeAnswered(_, let evidence, _) in events { entries += evidence }
+        return entries.compactMap(\.evidenceFile)
     }
 }
 
@@ -110,6 +135,19 @@ extension Outcome {
 }
 
 extension GatewayAggregate {
+    /// A file, or its copy in an event or a stored answer.
+    fileprivate var file: EvidenceFile? {
+        var record: MerchantRecord?
+        switch self {
+        case .record(let stored): record = stored
+        case .eventCopy(let copy): record = copy.record
+        case .idempotency(let key, _):
+            if case .completed(.record(let answered)) = key.state { record = answered }
+        default: break
+        }
+        return if case .money(.file(let file))? = record { file } else { nil }
+    }
+
     fileprivate var person: Person? {
         switch self {
         case .payment(let recorded): recorded.payment.person
@@ -145,7 +183,13 @@ extension GatewayAggregate {
 }
 
 extension GatewayMachine {
-    static func erase(_ key: AggregateKey, _ table: inout AggregateTable<GatewayAggregate>) {
+    /// Entries name files and their copies from version 8 of the cluster on.
+    static func erase(_ key: AggregateKey, _ context: EntryContext, _ table: inout Table) {
+        if case .record(.money(.file(let file)))? = table[key] {
+            guard file.state != .removed else { return }
+            return change(
+                .money(.file(file.kept(for: [], at: context.stamp))), nil, context, &table)
+        }
         guard let erased = table[key]?.erased else { return }
         if expiringKinds.contains(key.kind) {
             table.amend(key, erased)

@@ -55,8 +55,11 @@ public enum ErasureState: Hashable, Sendable {
     case attached(CustomerID)
     /// These objects need the card: some of them, by id.
     case waiting([String])
-    /// - Parameter links: those of payments that could still be refunded.
-    case erased(cardCount: Int, rowCount: Int, links: [String])
+    /// - Parameters:
+    ///   - links: those of payments that could still be refunded.
+    ///   - sharedFiles: evidence that stays, as an open dispute of another person has it too. From
+    ///     version 8 of the cluster on.
+    case erased(cardCount: Int, rowCount: Int, links: [String], sharedFiles: [String])
 }
 
 extension ErasureState: BinaryCodable {
@@ -70,11 +73,12 @@ extension ErasureState: BinaryCodable {
         case .waiting(let ids):
             writer.write(UInt8(3))
             writer.writeArray(ids) { $0.write($1) }
-        case .erased(let cardCount, let rowCount, let links):
-            writer.write(UInt8(4))
+        case .erased(let cardCount, let rowCount, let links, let files):
+            writer.write(UInt8(files.isEmpty ? 4 : 5))
             writer.writeVarint(UInt64(cardCount))
             writer.writeVarint(UInt64(rowCount))
             writer.writeArray(links) { $0.write($1) }
+            if !files.isEmpty { writer.writeArray(files) { $0.write($1) } }
         }
     }
 
@@ -82,15 +86,17 @@ extension ErasureState: BinaryCodable {
         func text(_ reader: inout ByteReader) throws(DecodingError) -> String {
             try reader.readString()
         }
-        switch try reader.readByte() {
+        let tag = try reader.readByte()
+        switch tag {
         case 0: self = .searching
         case 1: self = .unknown
         case 2: self = .attached(try reader.read())
         case 3: self = .waiting(try reader.readArray(text))
-        case 4:
+        case 4, 5:
             self = .erased(
                 cardCount: try reader.readInteger(Int.self),
-                rowCount: try reader.readInteger(Int.self), links: try reader.readArray(text))
+                rowCount: try reader.readInteger(Int.self), links: try reader.readArray(text),
+                sharedFiles: tag == 4 ? [] : try reader.readArray(text))
         default: throw .invalid(what: "state of an erasure", offset: 0)
         }
     }

@@ -207,7 +207,7 @@ public enum GatewayMachine: ShardMachine {
         case .cardsResealed(let cards):
             for card in cards { reseal(card, group, &table) }
         case .erased(let rows):
-            for row in rows { erase(row.key(in: group), &table) }
+            for row in rows { erase(row.key(in: group), context, &table) }
         case .testClock(let lead):
             facts.testLead = lead
         case .stored(let rows):

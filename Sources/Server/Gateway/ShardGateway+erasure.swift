@@ -9,6 +9,7 @@ import StateStore
 //
 //   search ─┬─ more objects of the person ──▶ search
 //           ├─ some need their card ────────▶ waiting
+//           ├─ files of their disputes ─────▶ remove those that no open dispute has ──▶ search
 //           ├─ rows with personal data ─────▶ commit their erasure ──▶ search
 //           └─ none ────────────────────────▶ erased
 
@@ -63,6 +64,7 @@ extension ShardGateway {
     private func erase(_ first: ErasureScope, of merchant: MerchantID) async -> ErasureState? {
         var scope = first
         var erased: Set<AggregateKey> = []
+        var shared: Set<FileID> = []
         while let findings = await search(scope) {
             guard findings.objects.isSubset(of: scope.objects) else {
                 scope.objects.formUnion(findings.objects)
@@ -71,13 +73,23 @@ extension ShardGateway {
             guard findings.open.isEmpty else {
                 return .waiting(Array(findings.open.prefix(Self.shownCountMax)))
             }
-            guard !findings.rows.isEmpty else {
-                return .erased(
-                    cardCount: erased.count { $0.kind == .method }, rowCount: erased.count,
-                    links: findings.links.sorted())
+            let files = findings.files.subtracting(scope.files).subtracting(shared)
+            if !files.isEmpty, host.clusterVersion >= .eighth {
+                for id in files.sorted() {
+                    guard let isRemoved = await treasury?.erase(id) else { return nil }
+                    if isRemoved { scope.files.insert(id) } else { shared.insert(id) }
+                }
+                continue
             }
-            guard await commitErasure(of: findings.rows, merchant) else { return nil }
-            erased.formUnion(findings.rows)
+            let rows = findings.fileRows + findings.rows
+            guard !rows.isEmpty else {
+                return .erased(
+                    cardCount: erased.count { $0.kind == .method },
+                    rowCount: erased.count + scope.files.count, links: findings.links.sorted(),
+                    sharedFiles: shared.sorted().map { "\($0)" })
+            }
+            guard await commitErasure(of: rows, merchant) else { return nil }
+            erased.formUnion(rows)
         }
         return nil
     }

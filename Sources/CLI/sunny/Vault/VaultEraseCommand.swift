@@ -13,9 +13,9 @@ struct VaultEraseCommand: ParsableCommand {
               sunny vault erase cus_1dXo3Zq8kLm2Pa7Rt --admin 127.0.0.1:8081 --operator ./alice
 
             Cannot be undone. Destroys the keys of the customer's cards, and removes names, \
-            addresses, descriptions and metadata from the customer, its payments and their events. \
-            Amounts stay. It waits for open holds, captures, refunds and reversals: exit code 75 \
-            at the timeout. It may be repeated.
+            addresses, descriptions and metadata from the customer, its payments and their events, \
+            and the evidence of its disputes. Amounts stay. It waits for open holds, captures, \
+            refunds, reversals and disputes: exit code 75 at the timeout. It may be repeated.
             """)
 
     @Argument(help: "A customer, cus_…, or a payment method or checkout session without one.")
@@ -63,7 +63,10 @@ struct VaultEraseCommand: ParsableCommand {
         let links = answer.linksWithoutRefunds.map {
             "the link \($0) needs the card's number, and can refund these payments no more"
         }
+        let files = (answer.sharedFiles ?? []).map {
+            "\($0) stays until a day after the other disputes with it have closed"
+        }
         let result = "\(answer.id) is erased: cards \(answer.cards), rows \(answer.rows)"
-        return ([result, backups] + links).joined(separator: "\n")
+        return ([result, backups] + links + files).joined(separator: "\n")
     }
 }

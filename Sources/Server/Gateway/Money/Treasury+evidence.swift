@@ -64,7 +64,7 @@ extension Treasury {
         -> Result<Bool, Refusal>
     {
         guard case .update(let evidence, _, _) = answer else { return .success(true) }
-        let ids = Set(evidence.entries.compactMap(\.file)).sorted()
+        let ids = Set(evidence.entries.compactMap(\.evidenceFile)).sorted()
         // The payment refuses the answer otherwise.
         guard !ids.isEmpty, let payment = await replica.payment(id),
             MerchantMode(PaymentScope(payment)) == owner,
@@ -97,15 +97,32 @@ extension Treasury {
             }
             let now = await treasury.shard.now(isLive: file.owner.isLive)
             guard expires <= now else { return }
-            var open: [PaymentID] = []
-            for id in file.payments
-            where await treasury.replica.payment(id)?.disputes.contains(where: \.status.isOpen)
-                == true
-            { open.append(id) }
+            let open = await treasury.openPayments(of: file)
             _ = await treasury.shard.propose([
                 .recordChanged(.money(.file(file.kept(for: open, at: now))), told: nil)
             ])
         }
+    }
+
+    /// Removes a file of an erased person. False while an open dispute has it, and nil when the
+    /// term ends before.
+    func erase(_ id: FileID) async -> Bool? {
+        await inLane { treasury in
+            guard let file = await treasury.replica.file(id) else { return true }
+            guard await treasury.openPayments(of: file).isEmpty else { return false }
+            // As an erased row, which a restore to an earlier moment erases again.
+            let row = RowName(MoneyRecord.file(file).key(in: treasury.group))
+            return await treasury.shard.proposeCertainly([.erased([row])]) ? true : nil
+        }
+    }
+
+    private func openPayments(of file: EvidenceFile) async -> [PaymentID] {
+        var open: [PaymentID] = []
+        for id in file.payments
+        where await replica.payment(id)?.disputes.contains(where: \.status.isOpen) == true {
+            open.append(id)
+        }
+        return open
     }
 
     func sendEvidence() async {
@@ -130,7 +147,7 @@ extension Treasury {
         var names: [String] = []
         for entry in dispute.evidence {
             var (bytes, name) = (Array(entry.value.utf8), "\(stem).\(entry.key).txt")
-            if let id = entry.file, let file = await replica.file(id),
+            if let id = entry.evidenceFile, let file = await replica.file(id),
                 let contents = await replica.contents(of: file, from: 0, count: file.pieceCount)
             {
                 (bytes, name) = (contents, "\(stem).\(entry.key).\(file.format.rawValue)")
@@ -148,9 +165,4 @@ extension Treasury {
             source: source.name, number: 0, day: CivilDay(await shard.now(isLive: source.isLive)))
         return await send(ClearingFile(header, lines).bytes, named: "\(stem).csv", to: source)
     }
-}
-
-extension MetadataEntry {
-    /// The file that a piece of evidence names.
-    fileprivate var file: FileID? { EvidenceField.files.contains(key) ? FileID(value) : nil }
 }

@@ -75,10 +75,10 @@ extension Node {
         }
         switch await router.erase(subject, deadline: loop.now + Self.erasurePatience) {
         case nil: throw .noLeader
-        case .erased(let cardCount, let rowCount, let links)?:
+        case .erased(let cardCount, let rowCount, let links, let files)?:
             return .erased(
                 cardCount: cardCount, rowCount: rowCount,
-                links: links.filter(linksWithCards.contains))
+                links: links.filter(linksWithCards.contains), sharedFiles: files)
         case let state?: return state
         }
     }

@@ -1,0 +1,175 @@
+import Payments
+import Primitives
+import Testing
+
+/// Every stored field that can hold text is emptied by an erasure, or is listed here with the
+/// reason why it stays. `docs/vault.md` tells operators the same.
+struct FreeTextTests {
+    private static let staying: [String: [String]] = [
+        "the merchant's or an operator's, about no buyer": [
+            "Account", "WebhookEndpoint", "AuditLine", "Payout", "PayoutPlan",
+        ],
+        "written for bank statements": [
+            "PaymentTerms.statementDescriptor", "PaymentTerms.statementDescriptorSuffix",
+            "TermsDetails.statementText",
+        ],
+        "shown on receipts": ["CardFacts.lastFour"],
+        "a code or a number of an acquirer or an issuer": [
+            "Approval.code", "CardholderAuthentication.transactionID",
+            "CardholderAuthentication.verificationValue", "Decline.responseCode",
+            "Dispute.caseNumber", "PaymentEvent.effectRefused.responseCode",
+            "RefundFailure.refused.responseCode", "State.refused.responseCode",
+            "PaymentMethod.networkTransactionID", "Status.succeeded.networkTransactionID",
+            "StoredCredential.networkTransactionID",
+        ],
+        "figures of a model, without a name or an address": ["RiskDecision.evidence"],
+        "made by the gateway, or taken from its configuration": [
+            "AcquirerTrace.link", "Candidate.link", "Route.policy", "Route.rule", "Route.shadow",
+            "CheckoutSession.form", "CheckoutTerms.origin", "Redirect.origin",
+            "PaymentCreated.clientSecret", "SetupCreated.clientSecret",
+        ],
+    ]
+
+    @Test("a stored field of free text is erased, or listed as staying") func stored() throws {
+        let staying = Set(Self.staying.values.joined())
+        var (before, after) = (TextCensus(skipping: staying), TextCensus(skipping: staying))
+        for outcome in try Self.outcomes() {
+            before.add(outcome)
+            after.add(outcome.erased)
+        }
+        let noted = PaymentEvent.disputeUpdated(number: 0, Samples.metadata)
+        for event in Samples.events + Samples.moreEvents + Samples.clearingEvents + [noted] {
+            before.add(event)
+            after.add(event.erased)
+        }
+        #expect(after.filled.sorted() == [], "erase these, or list them as staying")
+        #expect(before.unproven.sorted() == [], "give these a sample with text")
+        #expect(staying.subtracting(before.skipped).sorted() == [], "these are not stored")
+    }
+
+    @Test("a new field is found, with or without a sample") func census() {
+        struct Inner { var text = "" }
+        struct Stored {
+            var name = "Ada"
+            var note: String?
+            var parts: [Inner] = []
+            var count: Int?
+        }
+        var census = TextCensus(skipping: [])
+        census.add(Stored())
+        #expect(census.filled == ["Stored.name"])
+        #expect(census.unproven == ["Stored.note", "Inner"])
+    }
+
+    private static func outcomes() throws -> [Outcome] {
+        var decision = RiskDecision()
+        decision.rule = StoredRule(
+            id: RuleID(stem: Fixture.stem), action: .review, predicate: ":email: = 'ada@a.b'")
+        decision.afterCheck = [
+            RiskDecision.CheckVerdict(check: .fail, action: .block, rule: decision.rule)
+        ]
+        let presence = Presence(
+            redirect: Redirect(origin: "https://a", returnURL: "https://b/ada"),
+            screening: Screening(Payer(address: "192.0.2.1", device: "d"), decision: decision))
+        let route = Route(
+            policy: "p", rule: "r", reason: .only,
+            candidates: [Route.Candidate(link: "east", standing: .degraded)], shadow: "s")
+        var payment = Samples.payment
+        payment.attempts += Samples.attempts
+        let start = AttemptStarted(
+            number: 0, trace: Samples.trace, method: Samples.method, presence: presence,
+            at: Samples.at, route: route)
+        payment.attempts.append(Attempt(start, amount: 1099, capture: .automatic, state: .pending))
+        payment.refunds += Samples.refunds
+        payment.effects += Samples.effects
+        payment.disputes[0].metadata = Samples.metadata
+        let payments = Samples.statuses.map { status in
+            payment.status = status
+            return Outcome.payment(payment)
+        }
+        let records = try sessions() + Samples.moneyRecords.map { MerchantRecord.money($0) }
+        return Samples.outcomes + payments + records.map { .record($0) }
+    }
+
+    private static func sessions() throws -> [MerchantRecord] {
+        var item = LineItem(name: "For Ada", unitAmount: 1099, quantity: 1)
+        (item.description, item.images) = ("Ada's", ["https://b/ada.png"])
+        (item.metadata, item.productMetadata) = (Samples.metadata, Samples.metadata)
+        let purposes: [CheckoutTerms.Purpose] = [
+            .payment(Samples.fullTerms, [item]), .setup(description: "Ada", Samples.metadata, nil),
+        ]
+        return try purposes.map { purpose in
+            var terms = CheckoutTerms(purpose, origin: "https://a")
+            (terms.email, terms.reference, terms.locale) = ("ada@example.org", "Ada", "de")
+            (terms.successURL, terms.cancelURL) = ("https://b/ada", "https://c/ada")
+            (terms.metadata, terms.confirmation) = (Samples.metadata, "Thank you, Ada")
+            let session = CheckoutSession(
+                id: SessionID(stem: Fixture.stem), owner: Samples.owner, created: Samples.at,
+                expires: Samples.at.advanced(byMilliseconds: 1000), link: nil,
+                intent: Fixture.stem, terms: terms)
+            let tried = session.admitting(
+                Samples.method, form: "f", customer: nil, isNew: false, at: Samples.at)
+            return .checkout(.session(try tried.get()))
+        }
+    }
+}
+
+/// The fields of text or bytes in values, by reflection. A field is found by its declared type, so
+/// that one which every sample leaves empty is not missed.
+private struct TextCensus {
+    /// Types and fields that are not looked into.
+    let skipping: Set<String>
+    private(set) var skipped: Set<String> = []
+    /// Fields with text in some value.
+    private(set) var filled: Set<String> = []
+    /// Fields of text, and types that may have some.
+    private var declared: Set<String> = []
+    private var visited: Set<String> = []
+
+    init(skipping: Set<String>) { self.skipping = skipping }
+
+    /// Fields that no value fills, and types of which there was no value.
+    var unproven: Set<String> { declared.subtracting(filled).subtracting(visited) }
+
+    mutating func add(_ value: Any, in field: String = "") {
+        var held: Any.Type = type(of: value)
+        while held != [UInt8].self, let wrapper = held as? any Wrapper.Type {
+            held = wrapper.wrapped
+        }
+        guard !Self.isPlain(held) else { return }
+        let isText = held == String.self || held == [UInt8].self || held == MetadataEntry.self
+        let name = isText ? field : "\(held)"
+        guard !skipping.contains(name) else { return _ = skipped.insert(name) }
+        let mirror = Mirror(reflecting: value)
+        if mirror.displayStyle != .tuple { declared.insert(name) }
+        if type(of: value) != held {
+            for child in mirror.children { add(child.value, in: field) }
+        } else if isText {
+            if (value as? String)?.isEmpty == false || !mirror.children.isEmpty {
+                filled.insert(field)
+            }
+        } else {
+            visited.insert(name)
+            let owner = mirror.displayStyle == .tuple ? field : name
+            for child in mirror.children {
+                let label = (child.label ?? "").drop { $0 == "." }
+                add(child.value, in: "\(owner).\(label)")
+            }
+        }
+    }
+
+    /// Whether a type has no storage outside itself, and so no text.
+    private static func isPlain<Value>(_: Value.Type) -> Bool { _isPOD(Value.self) }
+}
+
+private protocol Wrapper {
+    static var wrapped: Any.Type { get }
+}
+
+extension Optional: Wrapper {
+    fileprivate static var wrapped: Any.Type { Wrapped.self }
+}
+
+extension Array: Wrapper {
+    fileprivate static var wrapped: Any.Type { Element.self }
+}
