@@ -43,7 +43,8 @@ def test_a_sale_is_settled_and_paid_out(own_demo):
 
     advance(own_demo, 1)
     assert [it.status for it in shop.payouts()] == ["paid", "paid"]
-    assert shop.events("payout.*")[::2] == ["payout.created", "payout.updated", "payout.paid"]
+    created = ["payout.created", "payout.reconciliation_completed"]
+    assert shop.events("payout.*") == 2 * created + 2 * ["payout.updated"] + 2 * ["payout.paid"]
     (flow,) = (it for it in operate(own_demo, "reconcile")["flows"] if it["currency"] == "isk")
     sides = ("settled_in_ledger", "settled_by_acquirers", "received_by_bank", "paid_out_by_bank")
     assert {flow[side] for side in sides} == {70_000}

@@ -146,7 +146,9 @@ extension Treasury {
             let payout = try? await createPayout(
                 amount.roundedDown, of: purse.owner, period: purse.period, nil, [])
         else { return }
-        _ = await shard.proposeCertainly([payout.fact(after: nil)])
+        let type: EventType =
+            shard.host.clusterVersion >= .eighth ? .payoutReconciled : .payoutCreated
+        _ = await shard.proposeCertainly([.recordChanged(.money(.payout(payout)), told: type)])
     }
 
     // MARK: The bank
