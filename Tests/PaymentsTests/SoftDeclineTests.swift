@@ -10,6 +10,8 @@ struct SoftDeclineTests {
         let authenticated = Presence(authentication: Fixture.authentication)
         #expect(reason(Fixture.mastercard, Presence()) == .authenticationRequired)
         #expect(reason(Fixture.mastercard, Presence(isOffSession: true)) == .authenticationRequired)
+        let maestro = Fixture.snapshot(lastFour: "0005", brand: .maestro)
+        #expect(reason(maestro, Presence()) == .authenticationRequired)
         #expect(reason(Fixture.mastercard, authenticated) == .velocityExceeded)
         #expect(reason(Fixture.visa, Presence()) == .velocityExceeded)
     }

@@ -47,7 +47,8 @@ public struct Decline: Hashable, Sendable {
     /// The same for one request. Mastercard has no 1A, and asks for authentication with 65; once
     /// the cardholder is authenticated, 65 is the limit that it is for other schemes.
     public init(responseCode: String, card: CardFacts, presence: Presence) {
-        if responseCode == "65", card.brand == .mastercard, presence.authentication == nil {
+        let isMastercards = card.brand == .mastercard || card.brand == .maestro
+        if responseCode == "65", isMastercards, presence.authentication == nil {
             self.init(reason: .authenticationRequired, responseCode: responseCode)
         } else {
             self.init(responseCode: responseCode)
