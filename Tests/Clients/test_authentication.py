@@ -139,3 +139,16 @@ def test_the_page_comes_from_the_address_that_the_shop_used(demo: Demo) -> None:
     )
     url = answer.json["next_action"]["redirect_to_url"]["url"]
     assert url.startswith("https://pay.shop.example/3ds/acct_")
+
+
+def test_with_manual_confirmation_the_server_confirms_after_the_challenge(demo: Demo) -> None:
+    payment = begin(demo, confirmation_method="manual")
+    assert "redirect_status=succeeded" in answer(payment, "approve").headers["Location"]
+    intents = demo.client.v1.payment_intents
+    passed = intents.retrieve(payment.id)
+    assert (passed.status, passed.confirmation_method) == ("requires_confirmation", "manual")
+    assert (passed.latest_charge, passed.next_action) == (None, None)
+    paid = intents.confirm(payment.id, {"expand": ["latest_charge"]})
+    assert paid.status == "succeeded"
+    shown = paid.latest_charge.payment_method_details.card.three_d_secure
+    assert (shown.result, shown.electronic_commerce_indicator) == ("authenticated", "05")

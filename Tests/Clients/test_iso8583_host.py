@@ -402,9 +402,9 @@ def test_a_hold_that_nobody_captures_is_given_back_also_after_a_restart(tmp_path
         ended = gateway.client.v1.payment_intents.retrieve(
             payment.id, {"expand": ["latest_charge"]}
         )
-        assert ended.cancellation_reason == "automatic"
+        assert ended.cancellation_reason == "expired"
         assert ended.amount_capturable == 0
-        assert ended.latest_charge.amount_refunded == payment.amount
+        assert ended.latest_charge.amount_refunded == 0
         assert not ended.latest_charge.captured
         [request, reversal] = eventually(
             lambda: len(found := gateway.host.of_amount(payment.amount)) == 2 and found

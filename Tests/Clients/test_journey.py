@@ -241,7 +241,7 @@ def hold(shop: Shop, ada: stripe.Customer) -> None:
     assert (room.status, room.amount_received) == ("requires_capture", 2000)
     room = shop.api().payment_intents.capture(room.id, {"amount_to_capture": 3500})
     assert (room.status, room.amount_received) == ("succeeded", 5500)
-    captured = ["charge.captured", HELD[2], "charge.captured", "payment_intent.succeeded"]
+    captured = [HELD[2], "charge.captured", "payment_intent.succeeded"]
     shop.note_sale(room, [*HELD, HELD[2], *captured])
 
     released = shop.api().payment_intents.create(terms)
@@ -253,7 +253,7 @@ def hold(shop: Shop, ada: stripe.Customer) -> None:
     with pytest.raises(stripe.InvalidRequestError) as caught:
         shop.api().payment_intents.capture(released.id)
     assert caught.value.code == "payment_intent_unexpected_state"
-    shop.note_sale(canceled, [*HELD, "charge.refunded", "payment_intent.canceled"])
+    shop.note_sale(canceled, [*HELD, "payment_intent.canceled"])
 
     cart = shop.api().payment_intents.create({"amount": 900, "currency": "usd"})
     cart = shop.api().payment_intents.cancel(cart.id)

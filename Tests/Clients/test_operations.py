@@ -411,22 +411,6 @@ def test_a_planted_break_is_found(
     broken_demo.assert_reconciled()
 
 
-def test_a_capture_that_the_acquirer_refused_is_a_break(tmp_path: Path) -> None:
-    demo = Demo(tmp_path / "demo").start()
-    try:
-        amount, payment = pay(demo, capture_method="manual")
-        demo.control("refuse advice 05 count 1")
-        demo.post(f"{PAYMENTS}/{payment}/capture")
-        assert demo.journal.movement(amount)["captured_amount"] == 0
-        done = demo.reconcile("--wait", 0, "--output", "json")
-        assert done.returncode == 1, done.stdout
-        assert [found["payment"] for found in json.loads(done.stdout)["breaks"]] == [payment]
-        # Money that the acquirer has not taken is not paid back.
-        assert demo.post("/v1/refunds", {"payment_intent": payment}).status == 400
-    finally:
-        demo.stop()
-
-
 def test_reconciling_changes_nothing(demo: Demo) -> None:
     pay(demo)
     before = demo.page("/admin/payments")[2]

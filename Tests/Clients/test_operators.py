@@ -198,11 +198,3 @@ def test_a_client_that_waits_to_be_told_to_go_on_is_told(demo: Demo) -> None:
         connection.sendall(body)
         with connection.makefile("rb") as stream:
             assert stream.readline().startswith(b"HTTP/1.1 200 ")
-
-
-def test_what_was_not_captured_counts_as_refunded(demo: Demo) -> None:
-    intents = demo.client.v1.payment_intents
-    payment = pay(demo.client, amount=1000, capture_method="manual")
-    intents.capture(payment.id, {"amount_to_capture": 600})
-    charge = demo.get(f"/v1/charges/{payment.latest_charge}").json
-    assert (charge["amount_captured"], charge["amount_refunded"]) == (600, 400)

@@ -188,7 +188,7 @@ def test_the_clock_ends_holds_and_retries_events_and_leaves_keys(own_demo):
     own_demo.kill_node()
     own_demo.restart_node()
     advance(own_demo, 1)
-    assert shop.v1.payment_intents.retrieve(held.id).cancellation_reason == "automatic"
+    assert shop.v1.payment_intents.retrieve(held.id).cancellation_reason == "expired"
     assert [time.gmtime(it.created).tm_wday for it in shop.payouts()] == [0]
     assert shop.v1.customers.create({}, {"idempotency_key": "kept"}).id == customer.id
     assert shop.pay(1000).created >= held.created + 7 * 86_400

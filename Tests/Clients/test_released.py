@@ -94,7 +94,7 @@ def test_a_hold_of_the_first_release_expires_after_its_week(tmp_path: Path) -> N
     with opened("three", 8 * DAY, tmp_path) as (demo, answers):
         path = f"/v1/payment_intents/{hold_of(answers)['id']}"
         eventually(
-            lambda: demo.get(path).json.get("cancellation_reason") == "automatic",
+            lambda: demo.get(path).json.get("cancellation_reason") == "expired",
             within=90,
             what="the hold has expired",
         )

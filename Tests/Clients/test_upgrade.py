@@ -9,6 +9,7 @@ import pytest
 import stripe
 from support.amounts import next_amount
 from support.demo import Demo, run
+from support.money import DISPUTE_FEE, Merchant, breaks
 from support.waiting import eventually
 
 RELEASED = os.environ.get("SUNNY_RELEASED")
@@ -82,6 +83,34 @@ def test_nodes_of_the_first_release_are_replaced_one_at_a_time(tmp_path: Path) -
         assert customers.declined == []
         for payment, amount in customers.paid.items():
             assert demo.client.v1.payment_intents.retrieve(payment).amount_received == amount
+        demo.assert_reconciled()
+    finally:
+        demo.stop()
+
+
+@pytest.mark.skipif(RELEASED is None, reason="make upgrade builds the release")
+def test_a_share_that_the_release_stored_wrongly_is_a_break_until_corrected(tmp_path: Path) -> None:
+    if "settlement" not in subprocess.getoutput(f"'{RELEASED}' --help"):
+        pytest.skip("this release has no disputes: make upgrade RELEASE=8853c88")
+    demo = Demo(tmp_path / "demo")
+    command = [str(RELEASED), "demo", "--dir", str(demo.folder), "--detach", "--nodes", "1"]
+    subprocess.run(command, check=True, stdout=subprocess.DEVNULL, timeout=120)
+    try:
+        shop = Merchant(demo, "manual")
+        payment = shop.pay(5000, "createMultipleDisputes")
+        eventually(lambda: len(shop.v1.disputes.list().data) == 2)
+        first, second = sorted(shop.v1.disputes.list().data, key=lambda it: it.id)
+        shop.answer(first, "winning_evidence", "won")
+        shop.answer(second, "losing_evidence", "lost")
+        demo.restart_node()
+        [found] = eventually(lambda: breaks(demo), within=60)
+        assert (found["subject"], shop.balance()[1]) == (payment.id, -2 * DISPUTE_FEE)
+        assert demo.reconcile("--wait", 0).returncode == 1
+
+        correct = ("settlement", "correct", payment.id, "--note", "told", "--dir", demo.folder)
+        eventually(lambda: run(*correct).returncode == 0, within=60)
+        assert shop.balance()[1] == -5000 - 2 * DISPUTE_FEE
+        assert shop.transactions()[0].description.startswith("Correction")
         demo.assert_reconciled()
     finally:
         demo.stop()

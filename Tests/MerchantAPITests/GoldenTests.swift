@@ -69,7 +69,7 @@ struct GoldenTests {
                 == "succeeded true false 0 0 false pass approved_by_network null null")
         #expect(
             await line(Samples.after(Samples.authorized, [.capture(amount: 300)]))
-                == "succeeded true true 300 700 false pass approved_by_network null null")
+                == "succeeded true true 300 0 false pass approved_by_network null null")
         #expect(
             await line(
                 Samples.after(
@@ -78,7 +78,7 @@ struct GoldenTests {
                 + "txn_0a0BBBBBBBBBBBBBB0 null")
         #expect(
             await line(Samples.after(Samples.authorized, [.cancel(reason: nil)]))
-                == "succeeded true false 0 1000 true pass approved_by_network null null")
+                == "succeeded true false 0 0 false pass approved_by_network null null")
         #expect(
             await line(
                 Samples.after(

@@ -38,7 +38,7 @@ struct ValidationTests {
         ("amount=1000&currency=xyz", "400 - currency Invalid currency: xyz"),
         ("amount=1000&currency=%0d%0a", "400 - currency Invalid currency: ??"),
         ("&capture_method=later", "400 - capture_method Invalid capture_method: must be one of "),
-        ("&confirmation_method=manual", "400 - confirmation_method Invalid confirmation_method:"),
+        ("&confirmation_method=later", "400 - confirmation_method Invalid confirmation_method:"),
         ("&confirm=yes", "400 - confirm Invalid boolean: yes"),
         ("&confirm=true", "400 payment_intent_unexpected_state payment_method You cannot confir"),
         ("&receipt_email=ada", "400 email_invalid receipt_email Invalid email"),

@@ -52,15 +52,16 @@ extension PaymentStatus {
     fileprivate var canonical: PaymentStatus {
         switch self {
         case .canceled(_, let reason): .canceled(at: noTime, reason: reason)
-        case .requiresAction(let challenge):
-            .requiresAction(
-                Challenge(
-                    number: 0, method: challenge.method, presence: challenge.presence,
-                    attempt: challenge.attempt, created: noTime))
-        case .requiresPaymentMethod, .requiresConfirmation, .processing, .requiresCapture,
-            .succeeded:
-            self
+        case .requiresAction(let challenge): .requiresAction(challenge.canonical)
+        case .requiresConfirmation(let passed): .requiresConfirmation(passed: passed?.canonical)
+        case .requiresPaymentMethod, .processing, .requiresCapture, .succeeded: self
         }
+    }
+}
+
+extension Challenge {
+    fileprivate var canonical: Challenge {
+        Challenge(number: 0, method: method, presence: presence, attempt: attempt, created: noTime)
     }
 }
 

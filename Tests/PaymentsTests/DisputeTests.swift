@@ -55,7 +55,7 @@ struct DisputeTests {
                 == .failure(.refundTooLarge(requested: 501, remaining: 500)))
         walk = walk.after(.refund(amount: 500, reason: nil, metadata: []))
         #expect(
-            walk.run(.refund(amount: 1, reason: nil, metadata: [])) == .failure(.alreadyRefunded))
+            walk.run(.refund(amount: 1, reason: nil, metadata: [])) == .failure(.chargeDisputed))
     }
 
     @Test("of more than is left flags the rest as a loss")

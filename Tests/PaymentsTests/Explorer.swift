@@ -13,6 +13,7 @@ struct ExplorerBounds {
     var captureCountMax = 1
     var refundCountMax = 0
     var disputeCountMax = 0
+    var confirmsManually = false
     var settles = false
     /// Whether lines of an acquirer's files come at any time.
     var readsFiles = false
@@ -59,7 +60,9 @@ struct Explorer {
         var frontier: [Walk] = []
         for capture in [CaptureMethod.automatic, .manual] {
             for method in [nil, Fixture.visa] {
-                var walk = Walk(amount: bounds.amount, capture, method: method)
+                var walk = Walk(
+                    amount: bounds.amount, capture, method: method,
+                    confirmsManually: bounds.confirmsManually)
                 walk.fees = FeeSchedule(
                     basisPoints: 2500, fixedMinorUnits: 0, disputeMinorUnits: 1)
                 if bounds.incrementCountMax + bounds.captureCountMax > 1 {
@@ -287,12 +290,16 @@ struct Explorer {
     ) {
         var names: [String] = []
         for event in events {
+            // Consequences have rows of their own.
+            if event.isConsequence { names = [] }
             let name = String("\(event)".prefix { $0.isLetter })
             if names.last != name { names.append(name) }
         }
+        let failed = names == ["captureFailed"]
         transitions.insert(
             Transition(
-                from: "\(from.name)", events: names.joined(separator: " "), to: "\(to.name)"))
+                from: failed ? "succeeded" : "\(from.name)", events: names.joined(separator: " "),
+                to: "\(to.name)"))
     }
 
     // MARK: What must hold
@@ -330,7 +337,8 @@ struct Explorer {
         }
     }
 
-    private static let hostileEvents = Samples.events + Samples.moreEvents + Samples.clearingEvents
+    private static let hostileEvents =
+        Samples.events + Samples.moreEvents + Samples.clearingEvents + Samples.eighthEvents
 
     private static let hostileCommands: [PaymentCommand] = {
         var commands: [PaymentCommand] = Samples.commands
@@ -434,6 +442,15 @@ struct Explorer {
         _ holds: Bool, _ promise: @autoclosure () -> String, _ walk: Walk
     ) {
         if !holds { violations.append("\(promise()): \(walk.payment)") }
+    }
+}
+
+extension PaymentEvent {
+    fileprivate var isConsequence: Bool {
+        switch self {
+        case .captureFailed, .disputeCovered: true
+        default: false
+        }
     }
 }
 

@@ -25,6 +25,14 @@ struct ExplorerTests {
                 refundCountMax: Self.isLarge ? 1 : 0), statuses: 7)
     }
 
+    @Test("challenges after which the merchant confirms again")
+    func manualConfirmation() {
+        explore(
+            "manual confirmation",
+            ExplorerBounds(attemptCountMax: 2, challengeCountMax: 3, confirmsManually: true),
+            statuses: 7)
+    }
+
     @Test("holds that are raised, captured in parts and above, and given back")
     func holds() {
         explore(

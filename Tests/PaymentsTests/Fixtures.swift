@@ -40,12 +40,15 @@ enum Fixture {
         overcapturePercent: 50)
 
     static func terms(
-        _ amount: Int64, _ capture: CaptureMethod, _ options: HoldOptions = allOptions
+        _ amount: Int64, _ capture: CaptureMethod, _ options: HoldOptions = allOptions,
+        confirmsManually: Bool = false
     ) -> PaymentTerms {
-        PaymentTerms(
+        var details = TermsDetails.none
+        details.confirmsManually = confirmsManually
+        return PaymentTerms(
             amount: Money(minorUnits: amount, currency: usd), capture: capture, description: nil,
             receiptEmail: nil, statementDescriptor: nil, statementDescriptorSuffix: nil,
-            metadata: [], holdOptions: options)
+            metadata: [], holdOptions: options, details: details)
     }
 
     static let authentication = CardholderAuthentication(
@@ -67,23 +70,26 @@ struct Walk {
     /// How the link's acquirer counts.
     var currencies = AcquirerCurrencies.standard
     var allowsSecondForms = true
+    var clusterVersion = SupportedVersions.current.newest
     /// The acquirer's host, as the messages leave it.
     var host = HostModel()
 
     init(
         amount: Int64 = 1000, _ capture: CaptureMethod = .manual,
-        method: PaymentMethodSnapshot? = Fixture.visa
+        method: PaymentMethodSnapshot? = Fixture.visa, confirmsManually: Bool = false
     ) {
         payment = Payment(
             PaymentCreated(
                 id: Fixture.payment, merchant: Fixture.merchant, isLive: false, at: now,
-                terms: Fixture.terms(amount, capture), clientSecret: "secret", method: method))
+                terms: Fixture.terms(amount, capture, confirmsManually: confirmsManually),
+                clientSecret: "secret", method: method))
     }
 
     var context: DecisionContext {
         DecisionContext(
             now: now, link: link, fees: fees, offer: offer, refundMaximum: refundMaximum,
-            currencies: currencies, allowsSecondForms: allowsSecondForms)
+            currencies: currencies, allowsSecondForms: allowsSecondForms,
+            clusterVersion: clusterVersion)
     }
 
     /// Decides and, unless refused, evolves; a second passes.

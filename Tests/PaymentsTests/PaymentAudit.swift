@@ -30,6 +30,9 @@ struct PaymentAudit {
         if payment.status.name == .canceled {
             expect(holding == 0 && payment.amountReceived == 0, "canceled, and money was taken")
         }
+        if payment.status.name == .succeeded {
+            expect(payment.amountReceived > 0, "succeeded, and no money has come")
+        }
     }
 
     private mutating func checkAmounts() {
@@ -57,7 +60,25 @@ struct PaymentAudit {
             expect(
                 paidBack + disputed <= collectible,
                 "refunds and disputes come to more than was captured")
+            checkShares(collectible: collectible, paidBack: paidBack, borne: disputed)
         }
+        expect(payment.amountReceived == collectible, "a refused capture counts as received")
+    }
+
+    /// The merchant bears disputes as far as it has money of the payment, and the cardholder is not
+    /// refunded what a dispute claims.
+    private mutating func checkShares(collectible: Int64, paidBack: Int64, borne: Int64) {
+        let claimed = payment.disputes.reduce(0) { $1.isOpenOrLost ? $0 + $1.amount : $0 }
+        var posted: Int64 = 0
+        for capture in payment.attempts.last?.hold?.captures ?? [] {
+            if case .posted = capture.state { posted += capture.amount }
+        }
+        expect(
+            borne >= min(claimed, posted - paidBack),
+            "the gateway bears a dispute while the merchant has the money")
+        let refundable = payment.amountRefundable
+        expect(
+            refundable == max(0, collectible - paidBack - claimed), "\(refundable) can be refunded")
     }
 
     private mutating func checkLedger() {
@@ -173,7 +194,8 @@ private struct ExpectedBalances {
 extension Attempt {
     fileprivate var holdsMoney: Bool {
         switch state {
-        case .authorized, .captured: true
+        case .authorized: true
+        case .captured: collectible > 0
         case .pending, .declined, .notSent, .reversing, .reversed, .voided: false
         }
     }

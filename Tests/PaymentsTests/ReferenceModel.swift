@@ -48,11 +48,27 @@ struct ReferenceModel {
     var isRaising: Bool { increments.contains { $0.state == "pending" } }
     /// The hold, and half of it above.
     var limit: Int64 { held + held / 2 }
-    var refundable: Int64 { max(0, good - paidBack - disputed) }
+    var claimed: Int64 {
+        disputes.reduce(0) { ["open", "review", "lost"].contains($1.state) ? $0 + $1.amount : $0 }
+    }
+    var refundable: Int64 { max(0, good - paidBack - claimed) }
     var openMessages: Int { outbox.count { $0.isOpen } }
 
     /// Runs the command; false when it is refused. `version` numbers the state after it.
     mutating func run(_ command: PaymentCommand, version: UInt64) -> Bool {
+        guard apply(command, version) else { return false }
+        if status == "succeeded", good == 0 { status = "canceled" }
+        for state in [["lost"], ["open", "review"]] {
+            for index in disputes.indices where state.contains(disputes[index].state) {
+                let free = max(0, posted - paidBack - disputed)
+                disputes[index].covered = min(
+                    disputes[index].amount, disputes[index].covered + free)
+            }
+        }
+        return true
+    }
+
+    private mutating func apply(_ command: PaymentCommand, _ version: UInt64) -> Bool {
         switch command {
         case .confirm(let method, let presence, let asks):
             guard status == "requires_payment_method" || status == "requires_confirmation",
@@ -92,7 +108,7 @@ struct ReferenceModel {
             if status == "requires_capture", now >= holdUntil, !isRaising { giveBack() }
         case .refund(let wanted, _, _):
             let amount = wanted ?? refundable
-            guard status == "succeeded", amount > 0, amount <= refundable, refunds.count < 62,
+            guard amount > 0, amount <= refundable, refunds.count < 62,
                 !disputes.contains(where: { ["open", "review"].contains($0.state) })
             else { return false }
             refunds.append((amount, "requested"))

@@ -151,7 +151,7 @@ struct ReferenceTests {
 
     private static func agree(_ walk: Walk, _ model: ReferenceModel) -> Bool {
         let payment = walk.payment
-        return payment.status.name.apiName == model.status && payment.amountReceived == model.taken
+        return payment.status.name.apiName == model.status && payment.amountReceived == model.good
             && payment.amountRefunded == model.paidBack && payment.amountDisputed == model.disputed
             && payment.amountRefundable == model.refundable
             && payment.amountCapturable

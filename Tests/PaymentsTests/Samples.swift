@@ -148,7 +148,8 @@ enum Samples {
 
     static let statuses: [PaymentStatus] = [
         .requiresPaymentMethod(lastFailure: nil), .requiresPaymentMethod(lastFailure: .attempt(4)),
-        .requiresPaymentMethod(lastFailure: .authentication(method)), .requiresConfirmation,
+        .requiresPaymentMethod(lastFailure: .authentication(method)),
+        .requiresConfirmation(passed: nil),
         .requiresAction(challenge), .processing(attempt: 0), .requiresCapture(attempt: 1),
         .succeeded(attempt: 61), .canceled(at: at, reason: nil),
         .canceled(at: at, reason: .requestedByCustomer),

@@ -36,7 +36,10 @@ struct StateTableTests {
     private static func seen() -> Set<Explorer.Transition> {
         let worlds = [
             ExplorerBounds(attemptCountMax: 2, challengeCountMax: 3),
+            ExplorerBounds(challengeCountMax: 1, confirmsManually: true),
             ExplorerBounds(incrementCountMax: 1, captureCountMax: 2, amounts: [1]),
+            ExplorerBounds(captureCountMax: 2, refundCountMax: 1, amounts: [1]),
+            ExplorerBounds(refundCountMax: 1, disputeCountMax: 1, amounts: []),
             ExplorerBounds(disputeCountMax: 1, settles: true, amounts: [1]),
             ExplorerBounds(refundCountMax: 1, answersInOrder: false),
             ExplorerBounds(refundCountMax: 1, updates: true, amounts: [1]),

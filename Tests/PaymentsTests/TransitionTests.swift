@@ -8,7 +8,7 @@ struct TransitionTests {
     @Test("created without a method it waits for one, with a method for the word")
     func created() {
         #expect(Walk(method: nil).payment.status == .requiresPaymentMethod(lastFailure: nil))
-        #expect(Walk().payment.status == .requiresConfirmation)
+        #expect(Walk().payment.status == .requiresConfirmation(passed: nil))
         #expect(Walk().payment.version == 1)
         #expect(!Walk().payment.hasUnfinishedWork)
     }
@@ -240,7 +240,7 @@ struct TransitionTests {
             walk.run(.effectRefused(number: 0, responseCode: "12"))
                 == .success([
                     .effectRefused(number: 0, responseCode: "12", at: at),
-                    .effectRefused(number: 2, responseCode: "12", at: at),
+                    .effectRefused(number: 2, responseCode: "12", at: at), .captureFailed(at: at),
                 ]))
         #expect(walk.openEffects == [1])
         #expect(
@@ -248,7 +248,7 @@ struct TransitionTests {
         #expect(walk.postedEntries.isEmpty)
         #expect(
             walk.run(.refund(amount: 100, reason: nil, metadata: []))
-                == .failure(.alreadyRefunded))
+                == .failure(.unexpectedStatus(operation: .refund, status: .canceled)))
     }
 
     @Test("a late approval leads to one more reversal and never to a success")

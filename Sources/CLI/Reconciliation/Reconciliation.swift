@@ -198,7 +198,7 @@ public struct Reconciliation {
         if payment.effects.contains(where: {
             $0.kind == .capture && $0.attempt == attempt.number && $0.state == .refused
         }) {
-            return report(.state, attempt.trace, payment, "they refused the capture")
+            return report(.state, attempt.trace, payment, ReconciliationReport.refusedCapture)
         }
         let refunded = payment.refundedAmount(of: attempt)
         func theirs(_ part: (AcquirerTransaction) -> Int64) -> Int64 {

@@ -1,3 +1,5 @@
+import AdminPages
+
 /// The result of comparing our payments with the acquirers' journals.
 public struct ReconciliationReport: Codable, Hashable, Sendable {
     public enum Verdict: String, Codable, Hashable, Sendable {
@@ -42,6 +44,14 @@ public struct ReconciliationReport: Codable, Hashable, Sendable {
         public var detail: String
     }
 
+    /// The part of a payment's open and lost disputes that the gateway bears. Not a break.
+    public struct Loss: Codable, Hashable, Sendable {
+        public var payment: String
+        public var merchant: String
+        public var currency: String
+        public var amount: Int64
+    }
+
     /// Sums in minor units, of one currency and one side.
     public struct Sums: Codable, Hashable, Sendable {
         /// Approved, neither captured nor given back.
@@ -67,6 +77,7 @@ public struct ReconciliationReport: Codable, Hashable, Sendable {
         public var receivedByBank: Int64 = 0
         public var paidOutInLedger: Int64 = 0
         public var paidOutByBank: Int64 = 0
+        public var lostByGateway: Int64 = 0
     }
 
     /// More of each are counted, and not listed.
@@ -81,6 +92,7 @@ public struct ReconciliationReport: Codable, Hashable, Sendable {
     /// By currency.
     public var totals: [Totals]
     public var flows: [Flows] = []
+    public var losses: [Loss] = []
     public var payoutCount = 0
     var unlistedBreakCount = 0
     var unlistedInFlightCount = 0
@@ -129,6 +141,23 @@ extension ReconciliationReport {
             Break(
                 kind: kind, acquirer: source, terminal: "", stan: 0, reference: reference,
                 payment: payment, detail: detail))
+    }
+
+    static let refusedCapture = "they refused the capture"
+
+    /// Drops the break of a refused capture that the nodes have recorded, and operators resolve.
+    package mutating func leaveRefusedCapture(of payment: String) {
+        breaks.removeAll { $0.payment == payment && $0.detail == Self.refusedCapture }
+    }
+
+    mutating func noteLoss(of payment: PaymentRecord) {
+        guard let amount = payment.loss else { return }
+        add(amount, payment.currency, to: \.lostByGateway)
+        guard losses.count < Self.listedCountMax else { return }
+        losses.append(
+            Loss(
+                payment: payment.id, merchant: payment.merchant, currency: payment.currency,
+                amount: amount))
     }
 
     mutating func note(_ id: String, _ detail: String) {

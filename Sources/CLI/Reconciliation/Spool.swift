@@ -101,6 +101,7 @@ package final class Spool {
     package func add(_ payment: PaymentRecord, json: [UInt8]) throws {
         report.paymentCount += 1
         units.noteLinks(of: payment)
+        report.noteLoss(of: payment)
         for attempt in payment.attempts {
             if !acquirers.contains(attempt.trace.link) {
                 missingJournals.insert(attempt.trace.link)

@@ -9,7 +9,7 @@ public struct ClearingBreak: Hashable, Sendable {
         case amount, currency, duplicate, late, state
     }
 
-    /// `SOURCE:FILE:LINE`, or the id of the overdue transaction or payout.
+    /// `SOURCE:FILE:LINE`, `PAYMENT:PART`, or the id of the overdue transaction or payout.
     public let id: String
     public var kind: Kind
     public let source: String
@@ -31,6 +31,12 @@ public struct ClearingBreak: Hashable, Sendable {
         self.detail = detail
         self.since = since
     }
+
+    /// The id for a capture that the acquirer has refused is this, and the capture's number.
+    public static func prefix(ofCapturesOf payment: String) -> String { "\(payment):capture-" }
+
+    /// The id for a loss that the merchant should bear.
+    public static func id(ofShareIn payment: String) -> String { "\(payment):share" }
 
     /// The party that has to act next.
     public var owner: String {

@@ -115,13 +115,14 @@ public struct PaymentAdoption {
         return .cancel(reason: nil)
     }
 
-    /// A capture does not say so: the next message does.
+    /// A capture does not say so: the next message about the hold does.
     private func isFinal(_ capture: Movement, _ amount: Int64) -> Bool {
         guard let hold = attempt?.hold, hold.options.allowsMulticapture else { return true }
         let next = record.movements.first {
-            $0.sequence > capture.sequence && ($0.kind != .reversal || $0.amount > 0)
+            $0.sequence > capture.sequence && $0.kind != .refund
+                && ($0.kind != .reversal || $0.amount > 0)
         }
-        return hold.captured + amount >= hold.authorized && (next == nil || next?.kind == .refund)
+        return hold.captured + amount >= hold.authorized && next == nil
     }
 
     private mutating func decide(_ command: PaymentCommand, as movement: Movement)
@@ -131,7 +132,8 @@ public struct PaymentAdoption {
             shard: AcquirerTrace.shard(ofReference: record.reference) ?? 0, next: movement.sequence)
         let then = DecisionContext(
             now: movement.time(near: context.now), link: record.link, fees: context.fees,
-            offer: context.offer, currencies: context.currencies)
+            offer: context.offer, currencies: context.currencies,
+            clusterVersion: context.clusterVersion)
         do {
             for event in try payment.decide(command, in: then, traces: &traces).get() {
                 try payment.evolve(event)

@@ -52,6 +52,11 @@ public struct PaymentClearing: Sendable {
         if let sale = payment.unknownSale { add(.cleared(.unsold(attempt: sale.number))) }
     }
 
+    /// Corrects a payment that is stored wrongly, at an operator's word.
+    public mutating func correct() {
+        for event in payment.corrections(at: context.now) { add(event) }
+    }
+
     private mutating func apply(_ line: ClearingLine, _ amount: Money, _ attempt: Attempt)
         throws(LineFault)
     {

@@ -188,6 +188,11 @@ public struct Capture: Hashable, Sendable {
         }
     }
 
+    /// The response code of the acquirer's refusal; nil for any other capture.
+    public var refusalCode: String? {
+        if case .refused(let code) = state { code } else { nil }
+    }
+
     /// The public API's limit for one payment.
     public static let countMax = 50
 }
@@ -402,7 +407,7 @@ public struct Attempt: Hashable, Sendable {
     public var captured: Int64 { hold?.captured ?? 0 }
 
     /// The amount that can be refunded, in minor units: captured, and not rejected by the acquirer.
-    var collectible: Int64 { hold?.collectible ?? 0 }
+    public var collectible: Int64 { hold?.collectible ?? 0 }
 
     /// True when the attempt appears as a charge: the issuer approved or declined, or the outcome
     /// was reversed. An issuer that wants to ask the cardholder first has not declined.
@@ -423,6 +428,8 @@ public struct Attempt: Hashable, Sendable {
             Decline(reason: check == .fail ? .incorrectCVC : .fraudulent)
         case .notSent where isBlocked: Decline(reason: .fraudulent)
         case .notSent, .reversed: Decline(reason: .processingError)
+        case .captured where collectible == 0:
+            Decline(reason: .processingError, responseCode: hold?.captures.last?.refusalCode ?? "")
         case .pending, .authorized, .captured, .reversing, .voided: nil
         }
     }

@@ -116,7 +116,9 @@ extension LedgerEntry.Cause {
     fileprivate var changesBalance: Bool {
         switch self {
         case .disputeLost, .settlement, .payout(.arrived): false
-        case .charge, .refund, .refundReturned, .dispute, .disputeWon, .payout: true
+        case .charge, .refund, .refundReturned, .dispute, .disputeWon, .disputeCovered,
+            .disputeCorrected, .payout:
+            true
         }
     }
 
@@ -126,7 +128,9 @@ extension LedgerEntry.Cause {
         case .charge(let attempt, let number): .capture(attempt: attempt, number: number)
         case .refund(let number): .refund(number: number)
         case .refundReturned(let number): .returnedRefund(number: number)
-        case .dispute, .disputeWon, .disputeLost, .settlement, .payout: nil
+        case .dispute, .disputeWon, .disputeLost, .disputeCovered, .disputeCorrected, .settlement,
+            .payout:
+            nil
         }
     }
 }

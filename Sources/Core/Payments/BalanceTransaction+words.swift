@@ -7,7 +7,7 @@ extension BalanceTransaction {
         case .charge: ("charge", "charge")
         case .refund: ("refund", "refund")
         case .refundReturned: ("refund_failure", "refund_failure")
-        case .dispute: ("adjustment", "dispute")
+        case .dispute, .disputeCovered, .disputeCorrected: ("adjustment", "dispute")
         case .disputeWon: ("adjustment", "dispute_reversal")
         case .payout(.left): ("payout", "payout")
         case .payout:

@@ -195,12 +195,18 @@ public struct CheckoutSession: Hashable, Sendable {
         return .success(next)
     }
 
-    /// The state that its intent's success leads to; nil where nothing changes.
+    /// The state that its intent's success, or a failed capture, leads to; nil where nothing changes.
     public func following(_ progress: CheckoutProgress) -> CheckoutSession? {
-        guard case .succeeded(_, _, let isCaptured) = progress,
-            status == .open || (status == .complete(isCaptured: false) && isCaptured)
-        else { return nil }
-        return with(.complete(isCaptured: isCaptured))
+        let isCaptured: Bool
+        switch (progress, status) {
+        case (.succeeded(_, _, let hasMoney), .open), (.succeeded(_, _, let hasMoney), .complete):
+            isCaptured = hasMoney
+        // The acquirer has refused the capture.
+        case (.canceled, .complete): isCaptured = false
+        default: return nil
+        }
+        return status == .complete(isCaptured: isCaptured)
+            ? nil : with(.complete(isCaptured: isCaptured))
     }
 
     /// The expired session, whose intent is canceled in the same entry.

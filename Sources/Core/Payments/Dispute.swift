@@ -75,7 +75,7 @@ public struct Dispute: Hashable, Sendable {
     /// The merchant's evidence, by the names of the public API.
     public package(set) var evidence: Metadata
     /// The part of the amount that the merchant's balance covers. The rest is this gateway's loss,
-    /// as more is disputed than was left of the payment.
+    /// as more is disputed than is left of the payment. It rises when money of the payment returns.
     public package(set) var covered: Int64
     /// At most one for the inquiry, and one for the chargeback.
     public package(set) var submissionCount = 0

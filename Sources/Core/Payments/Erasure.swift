@@ -70,10 +70,11 @@ extension Payment {
         copy.method = method?.erased
         switch status {
         case .requiresAction(let challenge): copy.status = .requiresAction(challenge.erased)
+        case .requiresConfirmation(let passed):
+            copy.status = .requiresConfirmation(passed: passed?.erased)
         case .requiresPaymentMethod(.authentication(let method)?):
             copy.status = .requiresPaymentMethod(lastFailure: .authentication(method.erased))
-        case .requiresPaymentMethod, .requiresConfirmation, .processing, .requiresCapture,
-            .succeeded, .canceled:
+        case .requiresPaymentMethod, .processing, .requiresCapture, .succeeded, .canceled:
             break
         }
         for place in attempts.indices { copy.attempts[place].start = attempts[place].start.erased }
@@ -92,6 +93,7 @@ extension PaymentEvent {
         case .created(let facts): return .created(facts.erased)
         case .attemptStarted(let start): return .attemptStarted(start.erased)
         case .actionRequired(let challenge): return .actionRequired(challenge.erased)
+        case .challengePassed(let challenge): return .challengePassed(challenge.erased)
         case .updated(let terms, let method): return .updated(terms.erased, method: method?.erased)
         case .refundCreated(var refund):
             refund.metadata = []
@@ -106,7 +108,7 @@ extension PaymentEvent {
         case .authenticationFailed, .incrementStarted, .approved, .declined, .notSent, .lost,
             .lateApproval, .captured, .released, .canceled, .refundCanceled, .refundConcluded,
             .effectAcknowledged, .effectRefused, .disputeEscalated, .disputeClosed, .settled,
-            .cleared:
+            .cleared, .disputeCovered, .captureFailed:
             return self
         }
     }

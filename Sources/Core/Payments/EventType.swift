@@ -3,6 +3,8 @@ public enum EventType: UInt8, CaseIterable, Sendable {
     case paymentCreated = 1
     case paymentRequiresAction, paymentFailed, paymentSucceeded, paymentCapturableUpdated
     case paymentCanceled
+    /// From version 8 of the cluster on.
+    case paymentProcessing
 
     case chargeSucceeded = 16
     case chargeFailed, chargeCaptured, chargeUpdated, chargeRefunded, chargeExpired
@@ -41,6 +43,7 @@ public enum EventType: UInt8, CaseIterable, Sendable {
         case .paymentSucceeded: "payment_intent.succeeded"
         case .paymentCapturableUpdated: "payment_intent.amount_capturable_updated"
         case .paymentCanceled: "payment_intent.canceled"
+        case .paymentProcessing: "payment_intent.processing"
         case .chargeSucceeded: "charge.succeeded"
         case .chargeFailed: "charge.failed"
         case .chargeCaptured: "charge.captured"
@@ -94,7 +97,7 @@ public enum EventType: UInt8, CaseIterable, Sendable {
     public var subject: Subject {
         switch self {
         case .paymentCreated, .paymentRequiresAction, .paymentFailed, .paymentSucceeded,
-            .paymentCapturableUpdated, .paymentCanceled:
+            .paymentCapturableUpdated, .paymentCanceled, .paymentProcessing:
             .payment
         case .chargeSucceeded, .chargeFailed, .chargeCaptured, .chargeUpdated, .chargeRefunded,
             .chargeExpired:
@@ -128,7 +131,7 @@ public enum EventType: UInt8, CaseIterable, Sendable {
             .disputeClosed, .fundsWithdrawn, .fundsReinstated, .fraudWarningCreated, .payoutCreated,
             .payoutPaid, .payoutFailed, .payoutCanceled, .balanceAvailable, .fileCreated,
             .payoutReconciled, .sessionCompleted, .sessionExpired, .linkCreated, .reviewOpened,
-            .reviewClosed:
+            .reviewClosed, .paymentProcessing:
             false
         }
     }

@@ -51,7 +51,8 @@ extension LedgerEntry.Cause {
     /// The largest posting of such an entry, in minor units.
     fileprivate var debitMaximum: Int64 {
         switch self {
-        case .charge, .refund, .refundReturned, .dispute, .disputeWon, .disputeLost, .settlement:
+        case .charge, .refund, .refundReturned, .dispute, .disputeWon, .disputeLost, .settlement,
+            .disputeCovered, .disputeCorrected:
             Money.movementMaximum
         // A payout covers many payments: a quarter of the range, so that four can be added.
         case .payout: .max / 4
@@ -74,6 +75,12 @@ extension LedgerEntry.Cause: BinaryCodable {
             writer.write(UInt8(6))
             writer.write(item)
         case .payout(let step): writer.write(UInt8(7), Int(step.rawValue))
+        case .disputeCovered(let number, let total):
+            writer.write(UInt8(8), number)
+            writer.writeSigned(total)
+        case .disputeCorrected(let number, let total):
+            writer.write(UInt8(9), number)
+            writer.writeSigned(total)
         }
     }
 
@@ -88,6 +95,10 @@ extension LedgerEntry.Cause: BinaryCodable {
         case 5: self = .disputeLost(number: try reader.readIndex())
         case 6: self = .settlement(try reader.read())
         case 7: self = .payout(try reader.readEnum())
+        case 8:
+            self = .disputeCovered(number: try reader.readIndex(), total: try reader.readAmount())
+        case 9:
+            self = .disputeCorrected(number: try reader.readIndex(), total: try reader.readAmount())
         default: throw .invalid(what: "ledger cause", offset: start)
         }
     }

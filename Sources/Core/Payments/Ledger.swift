@@ -48,6 +48,10 @@ public struct LedgerEntry: Hashable, Sendable {
         case dispute(number: Int)
         case disputeWon(number: Int)
         case disputeLost(number: Int)
+        /// The merchant's share of a dispute has risen to `total`.
+        case disputeCovered(number: Int, total: Int64)
+        /// The same, by an operator's correction.
+        case disputeCorrected(number: Int, total: Int64)
         /// The acquirer paid.
         case settlement(SettlementItem)
         /// A payout left for the bank, arrived, or came back.
@@ -125,6 +129,20 @@ public struct LedgerEntry: Hashable, Sendable {
         if loss > 0 { postings.append(.losses, debit: loss) }
         if fee > 0 { postings.append(.fees, debit: -fee) }
         return LedgerEntry(.dispute(number: dispute.number), .direct, at: at, postings)
+    }
+
+    /// Takes a part of the gateway's loss from the merchant, whose share rises to `total`.
+    static func disputeCovered(
+        _ dispute: Dispute, total: Int64, isCorrection: Bool, at: Timestamp
+    ) -> LedgerEntry {
+        var postings = LedgerPostings()
+        postings.append(.merchantAvailable, debit: total - dispute.covered)
+        postings.append(.losses, debit: dispute.covered - total)
+        let cause: Cause =
+            isCorrection
+            ? .disputeCorrected(number: dispute.number, total: total)
+            : .disputeCovered(number: dispute.number, total: total)
+        return LedgerEntry(cause, .direct, at: at, postings)
     }
 
     /// Returns the money of a won dispute. The fee is kept.

@@ -7,20 +7,28 @@
 //   approved, captured at once     charge.succeeded, payment_intent.succeeded
 //   approved, held                 charge.succeeded, payment_intent.amount_capturable_updated
 //   hold raised                    charge.updated, payment_intent.amount_capturable_updated
+//   no usable answer               payment_intent.processing *
 //   failed, or reversed            charge.failed, payment_intent.payment_failed
 //   the same, with a fallback      charge.failed
-//   captured                       charge.captured, and one of payment_intent.succeeded and
-//                                  payment_intent.amount_capturable_updated
-//   rest of the hold released      payment_intent.succeeded
+//   captured, more to follow       charge.updated *, payment_intent.amount_capturable_updated
+//   last capture                   charge.captured, payment_intent.succeeded
+//   rest of the hold released      charge.captured *, payment_intent.succeeded
+//   every capture refused          charge.failed, payment_intent.payment_failed and .canceled
 //   canceled                       charge.refunded or charge.expired if there was a hold, and
-//                                  payment_intent.canceled
+//                                  payment_intent.canceled; see `APIVersion` for the first
+//   terms of a charge changed      charge.updated *
 //   refund created                 refund.created, charge.refunded
-//   refund ended, or changed       refund.updated or refund.failed, and charge.refund.updated
-//   capture acknowledged           charge.updated
+//   refund ended, or changed       refund.updated, charge.refund.updated
+//   refund failed                  refund.failed, refund.updated *, charge.refund.updated
+//   capture answered               charge.updated
 //   dispute opened                 charge.dispute.created; funds_withdrawn unless an inquiry
 //   answered, escalated            charge.dispute.updated; funds_withdrawn if escalated
 //   decided                        funds_reinstated if won; charge.dispute.closed
+//   the merchant's share rises     charge.dispute.funds_withdrawn
 //   fraud reported                 radar.early_fraud_warning.created
+//
+// Entries from before version 8 of the cluster lack those with a star, and tell each capture as
+// charge.captured.
 
 /// One event for merchants.
 public struct Announcement: Hashable, Sendable {
@@ -37,9 +45,11 @@ public struct Announcement: Hashable, Sendable {
 extension Payment {
     /// What merchants are told of `event`, which led from the status `before` to this state.
     ///
-    /// - Parameter next: the event that was committed with it and follows it.
+    /// - Parameters:
+    ///   - next: the event that was committed with it and follows it.
+    ///   - tellsAll: false for an entry from before version 8 of the cluster.
     public func announcements(
-        of event: PaymentEvent, before: PaymentStatus?, next: PaymentEvent?
+        of event: PaymentEvent, before: PaymentStatus?, next: PaymentEvent?, tellsAll: Bool = true
     ) -> [Announcement] {
         switch event {
         case .created:
@@ -65,11 +75,24 @@ extension Payment {
         case .captured(let capture):
             let isOver = if case .succeeded = status { true } else { false }
             return [
-                Announcement(.chargeCaptured, capture.attempt),
+                Announcement(
+                    isOver || !tellsAll ? .chargeCaptured : .chargeUpdated, capture.attempt),
                 Announcement(isOver ? .paymentSucceeded : .paymentCapturableUpdated),
             ]
         case .released:
-            return [Announcement(.paymentSucceeded)]
+            if case .captureFailed? = next { return [] }
+            let charge = tellsAll ? [Announcement(.chargeCaptured, attempts.count - 1)] : []
+            return charge + [Announcement(.paymentSucceeded)]
+        case .captureFailed:
+            return failure(of: attempts.count - 1) + [Announcement(.paymentCanceled)]
+        case .lost(.authorization, let reason, _) where tellsAll:
+            // The outcome of a payment that a rule blocks is known.
+            if case .blocked = reason { return [] }
+            return [Announcement(.paymentProcessing)]
+        case .updated where tellsAll:
+            return attemptWithMoney.map { [Announcement(.chargeUpdated, $0)] } ?? []
+        case .disputeCovered(let number, _, _, _):
+            return [Announcement(.fundsWithdrawn, number)]
         case .canceled(let reason, _, _):
             guard case .requiresCapture(let number)? = before else {
                 return [Announcement(.paymentCanceled)]
@@ -80,12 +103,14 @@ extension Payment {
             ]
         case .refundCreated(let refund):
             return [Announcement(.refundCreated, refund.number)]
-                + (chargeWithMoney.map { [Announcement(.chargeRefunded, $0)] } ?? [])
+                + (attemptWithMoney.map { [Announcement(.chargeRefunded, $0)] } ?? [])
+        case .refundUpdated(let number, _) where tellsAll:
+            return change(ofRefund: number)
         case .refundCanceled(let number, _), .refundConcluded(let number, _, _),
             .refundUpdated(let number, _):
-            return end(ofRefund: number)
+            return end(ofRefund: number, tellsAll)
         case .effectAcknowledged(let number, _, _), .effectRefused(let number, _, _):
-            return announcements(ofEffect: number, before: before, next: next)
+            return announcements(ofEffect: number, before: before, next: next, tellsAll)
         case .disputeOpened(let dispute, _):
             return [Announcement(.disputeCreated, dispute.number)]
                 + (dispute.status.holdsMoney ? [Announcement(.fundsWithdrawn, dispute.number)] : [])
@@ -99,7 +124,7 @@ extension Payment {
         case .cleared(.unsold(let number)): return failure(of: number)
         case .cleared(.fraudWarned): return [Announcement(.fraudWarningCreated)]
         case .attemptStarted, .incrementStarted, .declined, .notSent, .lost, .lateApproval,
-            .settled, .updated, .cleared:
+            .settled, .updated, .cleared, .challengePassed:
             return []
         }
     }
@@ -112,16 +137,18 @@ extension Payment {
         return [Announcement(.chargeFailed, attempt), Announcement(.paymentFailed)]
     }
 
-    private func end(ofRefund number: Int) -> [Announcement] {
-        let hasFailed = if case .failed = refunds[number].state { true } else { false }
-        return [
-            Announcement(hasFailed ? .refundFailed : .refundUpdated, number),
-            Announcement(.chargeRefundUpdated, number),
-        ]
+    private func end(ofRefund number: Int, _ tellsAll: Bool) -> [Announcement] {
+        guard case .failed = refunds[number].state else { return change(ofRefund: number) }
+        return [Announcement(.refundFailed, number)]
+            + change(ofRefund: number).dropFirst(tellsAll ? 0 : 1)
+    }
+
+    private func change(ofRefund number: Int) -> [Announcement] {
+        [Announcement(.refundUpdated, number), Announcement(.chargeRefundUpdated, number)]
     }
 
     private func announcements(
-        ofEffect number: Int, before: PaymentStatus?, next: PaymentEvent?
+        ofEffect number: Int, before: PaymentStatus?, next: PaymentEvent?, _ tellsAll: Bool
     ) -> [Announcement] {
         switch effects[number].kind {
         case .reversal(.authorization(let attempt)):
@@ -131,12 +158,21 @@ extension Payment {
             else { return [] }
             return failure(of: attempt, next: next)
         case .reversal(.increment), .partialReversal: return []
-        case .capture(let attempt, _, _): return [Announcement(.chargeUpdated, attempt)]
-        case .refund(let refund): return end(ofRefund: refund)
+        case .capture(let attempt, _, _):
+            if case .captureFailed? = next { return [] }
+            return [Announcement(.chargeUpdated, attempt)]
+        case .refund(let refund): return end(ofRefund: refund, tellsAll)
         }
     }
+}
 
-    private var chargeWithMoney: Int? {
-        if case .succeeded(let number) = status { number } else { nil }
+extension PaymentEvent {
+    /// Whether its announcements depend on `tellsAll`.
+    public var isToldInTwoWays: Bool {
+        switch self {
+        case .captured(let capture): !capture.isFinal
+        case .lost, .released, .updated, .refundUpdated, .refundConcluded, .effectRefused: true
+        default: false
+        }
     }
 }

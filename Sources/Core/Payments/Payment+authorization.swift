@@ -18,10 +18,21 @@ extension Payment {
         guard let method = given ?? method else { return .failure(.methodMissing) }
         guard attempts.count < PartID.countMax else { return .failure(.attemptsExhausted) }
         guard let link = context.link else { return .failure(.noLinkAvailable) }
+        if let passed = passedChallenge(of: method), context.now < passed.expires {
+            return start(passed.method, passed.presence, link, context, &traces).map { [$0] }
+        }
         if authenticates, presence.canAuthenticate {
             return .success([.actionRequired(challenge(method, presence, nil, context, after: 1))])
         }
         return start(method, presence, link, context, &traces).map { [$0] }
+    }
+
+    /// The challenge whose proof a confirmation continues with, unless it brings another card.
+    public func passedChallenge(of given: PaymentMethodSnapshot?) -> Challenge? {
+        guard case .requiresConfirmation(let passed?) = status,
+            given == nil || given?.id == passed.method.id
+        else { return nil }
+        return passed
     }
 
     func decideChallenge(
@@ -35,8 +46,14 @@ extension Payment {
             return .success([.authenticationFailed(at: context.now)])
         }
         guard attempts.count < PartID.countMax else { return .failure(.attemptsExhausted) }
-        guard let link = context.link else { return .failure(.noLinkAvailable) }
         let presence = challenge.presence.with(authentication)
+        if terms.details.confirmsManually {
+            let passed = Challenge(
+                number: number, method: challenge.method, presence: presence,
+                attempt: challenge.attempt, created: context.now)
+            return .success([.challengePassed(passed)])
+        }
+        guard let link = context.link else { return .failure(.noLinkAvailable) }
         return start(challenge.method, presence, link, context, &traces).map { [$0] }
     }
 
@@ -190,10 +207,21 @@ extension Payment {
         status = .requiresAction(challenge)
     }
 
+    mutating func pass(_ challenge: Challenge) throws(Misfit) {
+        guard case .requiresAction(let open) = status else { throw .unexpectedState }
+        guard challenge.number == open.number else { throw .unexpectedNumber }
+        status = .requiresConfirmation(passed: challenge)
+    }
+
     mutating func failAuthentication() throws(Misfit) {
-        guard case .requiresAction(let challenge) = status else { throw .unexpectedState }
-        status = .requiresPaymentMethod(lastFailure: .authentication(challenge.method))
-        method = nil
+        switch status {
+        case .requiresAction(let challenge), .requiresConfirmation(let challenge?):
+            status = .requiresPaymentMethod(lastFailure: .authentication(challenge.method))
+            method = nil
+        case .requiresPaymentMethod, .requiresConfirmation, .processing, .requiresCapture,
+            .succeeded, .canceled:
+            throw .unexpectedState
+        }
     }
 
     mutating func approve(

@@ -94,13 +94,13 @@ extension Payment {
     ) -> [PaymentEvent] {
         guard let expires, context.now >= expires else { return [] }
         switch status {
-        case .requiresAction:
+        case .requiresAction, .requiresConfirmation:
             return [.authenticationFailed(at: context.now)]
         case .requiresCapture(let number):
             // An increment in flight ends within the link's timeout.
             guard let hold = attempts[number].hold, !hold.hasPendingIncrement else { return [] }
             return [giveBack(hold, number, .automatic, context, &traces)]
-        case .requiresPaymentMethod, .requiresConfirmation, .processing, .succeeded, .canceled:
+        case .requiresPaymentMethod, .processing, .succeeded, .canceled:
             return []
         }
     }

@@ -191,9 +191,12 @@ extension TermsDetails: BinaryCodable {
         static let hasSession: UInt8 = 128
         /// No flags are these alone: a judgement follows, and then the flags.
         static let judged = isEnabled
+        /// Nor this one: it stands before all else, for a manual confirmation.
+        static let manual = allowsRedirects
     }
 
     public func encode(to writer: inout ByteWriter) {
+        if confirmsManually { writer.write(Flag.manual) }
         if judgement != .none {
             writer.write(Flag.judged)
             writer.write(judgement)
@@ -223,6 +226,8 @@ extension TermsDetails: BinaryCodable {
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         var (flags, judgement) = (try reader.readByte(), Judgement.none)
+        let confirmsManually = flags == Flag.manual
+        if confirmsManually { flags = try reader.readByte() }
         if flags == Flag.judged { (judgement, flags) = (try reader.read(), try reader.readByte()) }
         let saysOfMethods = flags & (Flag.isEnabled | Flag.allowsRedirects) != 0
         let storesCard = flags & Flag.storesCard != 0
@@ -241,6 +246,7 @@ extension TermsDetails: BinaryCodable {
             statementText: try reader.readOptionalString(),
             futureUsage: storesCard ? (isForOffSession ? .offSession : .onSession) : nil)
         self.judgement = judgement
+        self.confirmsManually = confirmsManually
         if flags & Flag.hasMore != 0 {
             customer = try reader.readOptional()
             shipping = try reader.readOptional()
@@ -297,12 +303,11 @@ extension Challenge: BinaryCodable {
         writer.write(created)
     }
 
-    public init(from reader: inout ByteReader) throws(DecodingError) {
-        number = try reader.readVarint()
-        method = try reader.read()
-        presence = try reader.read()
-        attempt = try reader.readBool() ? try reader.readIndex() : nil
-        created = try reader.read()
+    public convenience init(from reader: inout ByteReader) throws(DecodingError) {
+        self.init(
+            number: try reader.readVarint(), method: try reader.read(), presence: try reader.read(),
+            attempt: try reader.readBool() ? try reader.readIndex() : nil,
+            created: try reader.read())
     }
 }
 
@@ -333,8 +338,11 @@ extension PaymentStatus: BinaryCodable {
         case .requiresPaymentMethod(let lastFailure):
             writer.write(UInt8(0))
             writer.writeOptional(lastFailure)
-        case .requiresConfirmation:
+        case .requiresConfirmation(nil):
             writer.write(UInt8(1))
+        case .requiresConfirmation(let challenge?):
+            writer.write(UInt8(7))
+            writer.write(challenge)
         case .processing(let attempt):
             writer.write(UInt8(2), attempt)
         case .requiresCapture(let attempt):
@@ -355,12 +363,13 @@ extension PaymentStatus: BinaryCodable {
         let start = reader.offset
         switch try reader.readByte() {
         case 0: self = .requiresPaymentMethod(lastFailure: try reader.readOptional())
-        case 1: self = .requiresConfirmation
+        case 1: self = .requiresConfirmation(passed: nil)
         case 2: self = .processing(attempt: try reader.readIndex())
         case 3: self = .requiresCapture(attempt: try reader.readIndex())
         case 4: self = .succeeded(attempt: try reader.readIndex())
         case 5: self = .canceled(at: try reader.read(), reason: try reader.readOptionalEnum())
         case 6: self = .requiresAction(try reader.read())
+        case 7: self = .requiresConfirmation(passed: try reader.read(Challenge.self))
         default: throw .invalid(what: "payment status", offset: start)
         }
     }
@@ -479,6 +488,7 @@ extension Payment: BinaryCodable {
             .settlement(.returnedRefund(let number)):
             refunds.indices.contains(number)
         case .dispute(let number), .disputeWon(let number), .disputeLost(let number),
+            .disputeCovered(let number, _), .disputeCorrected(let number, _),
             .settlement(.dispute(let number)):
             disputes.indices.contains(number)
         case .payout:

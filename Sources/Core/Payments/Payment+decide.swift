@@ -6,6 +6,16 @@ extension Payment {
     public func decide(
         _ command: PaymentCommand, in context: DecisionContext, traces: inout TraceAllocator
     ) -> Result<[PaymentEvent], Refusal> {
+        let decision = decideAlone(command, context, &traces)
+        guard context.clusterVersion >= .eighth, case .success(let events) = decision,
+            mayHaveConsequences(events)
+        else { return decision }
+        return .success(events + consequences(of: events, at: context.now))
+    }
+
+    private func decideAlone(
+        _ command: PaymentCommand, _ context: DecisionContext, _ traces: inout TraceAllocator
+    ) -> Result<[PaymentEvent], Refusal> {
         switch command {
         case .confirm(let method, let presence, let authenticates):
             decideConfirm(method, presence, authenticates, context, &traces)

@@ -11,7 +11,7 @@ extension Payment {
 
     /// The amount that a dispute can withdraw from the merchant: posted, not refunded, not disputed
     /// already.
-    private var disputable: Int64 {
+    var disputable: Int64 {
         max(0, posted - amountRefunded - amountDisputed)
     }
 
@@ -39,7 +39,7 @@ extension Payment {
             reason: opened.reason, opened: context.now, evidenceDue: opened.evidenceDue,
             status: opened.isInquiry ? .warningNeedsResponse : .needsResponse,
             covered: opened.isInquiry ? 0 : min(amount, disputable))
-        let fee = opened.isInquiry ? 0 : context.fees.disputeMinorUnits
+        let fee = opened.isInquiry ? 0 : context.fees.disputeFee(in: terms.amount.currency)
         return .success([.disputeOpened(dispute, fee: fee)])
     }
 
@@ -70,7 +70,8 @@ extension Payment {
             let covered = min(disputes[number].amount, disputable)
             return .success([
                 .disputeEscalated(
-                    number: number, covered: covered, fee: context.fees.disputeMinorUnits,
+                    number: number, covered: covered,
+                    fee: context.fees.disputeFee(in: terms.amount.currency),
                     at: context.now)
             ])
         case .needsResponse, .underReview, .won, .lost:

@@ -62,6 +62,12 @@ extension Payment {
             disputes[number].metadata = metadata
         case .cleared(let event):
             try clear(event)
+        case .disputeCovered(let number, let total, let isCorrection, let at):
+            try cover(number, total, isCorrection, at)
+        case .captureFailed(let at):
+            try failCapture(at)
+        case .challengePassed(let challenge):
+            try pass(challenge)
         }
         version += 1
     }

@@ -9,10 +9,13 @@ extension Payment {
         _ requested: Int64?, _ reason: RefundReason?, _ metadata: Metadata,
         _ context: DecisionContext, _ traces: inout TraceAllocator
     ) -> Result<[PaymentEvent], Refusal> {
-        guard case .succeeded(let number) = status else { return unexpectedStatus(.refund) }
+        guard let number = attemptWithMoney else { return unexpectedStatus(.refund) }
+        if case .requiresCapture = status, amountCaptured == 0 || context.clusterVersion < .eighth {
+            return unexpectedStatus(.refund)
+        }
         guard !hasOpenDispute else { return .failure(.chargeDisputed) }
         let remaining = amountRefundable
-        guard remaining > 0 else { return .failure(.alreadyRefunded) }
+        guard remaining > 0 else { return .failure(reasonForNothingToRefund) }
         let amount = requested ?? remaining
         if let refusal = refusal(ofAmount: amount) { return .failure(refusal) }
         guard amount <= remaining else {
@@ -30,6 +33,12 @@ extension Payment {
             created: context.now, trace: trace(for: number, context, &traces),
             state: .requested)
         return .success([.refundCreated(refund)])
+    }
+
+    /// Shops take `alreadyRefunded` for a success, so it is only said where it is true.
+    private var reasonForNothingToRefund: Refusal {
+        if amountReceived == 0 { return .nothingCaptured }
+        return amountRefunded < amountReceived ? .chargeDisputed : .alreadyRefunded
     }
 
     func decideCancelRefund(
@@ -92,13 +101,13 @@ extension Payment {
 
 extension Payment {
     mutating func append(_ refund: Refund) throws(Misfit) {
-        guard case .succeeded = status, refund.state == .requested else {
-            throw .unexpectedState
-        }
+        guard attemptWithMoney != nil, refund.state == .requested else { throw .unexpectedState }
         guard refund.number == refunds.count, refund.number < PartID.countMax else {
             throw .unexpectedNumber
         }
-        guard refund.amount > 0, refund.amount <= amountRefundable else {
+        // Old logs may have a refund of money that a dispute had taken from the gateway.
+        guard refund.amount > 0, refund.amount <= amountReceived - amountRefunded - amountDisputed
+        else {
             throw .unexpectedAmount
         }
         refunds.append(refund)

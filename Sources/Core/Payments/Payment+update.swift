@@ -81,11 +81,16 @@ extension Payment {
     ) throws(Misfit) {
         if let method {
             switch status {
-            case .requiresPaymentMethod, .requiresConfirmation: status = .requiresConfirmation
+            case .requiresPaymentMethod, .requiresConfirmation:
+                status = .requiresConfirmation(passed: nil)
             case .requiresAction, .processing, .requiresCapture, .succeeded, .canceled:
                 throw .unexpectedState
             }
             self.method = method
+        }
+        // The cardholder has approved one amount.
+        if case .requiresConfirmation = status, terms.amount != self.terms.amount {
+            status = .requiresConfirmation(passed: nil)
         }
         facts = PaymentCreated(
             id: facts.id, merchant: facts.merchant, isLive: facts.isLive, at: facts.at,

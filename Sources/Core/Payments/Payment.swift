@@ -31,6 +31,8 @@ public import Primitives
 //  requiresPaymentMethod  confirm, authenticating    actionRequired           requiresAction
 //  requiresConfirmation   confirm, authenticating    actionRequired           requiresAction
 //  requiresAction         authenticated              attemptStarted           processing
+//  requiresAction         authenticated, manual      challengePassed          requiresConfirmation
+//  requiresConfirmation   expiry of that proof       authenticationFailed     requiresPaymentMethod
 //  requiresAction         not authenticated, expire  authenticationFailed     requiresPaymentMethod
 //  processing             approved (0200)            approved                 succeeded
 //  processing             approved (0100)            approved                 requiresCapture
@@ -53,20 +55,24 @@ public import Primitives
 //  requiresConfirmation   cancel                     canceled                 canceled
 //  requiresAction         cancel                     canceled                 canceled
 //  succeeded              refund                     refundCreated            succeeded
-//  succeeded              refund canceled            refundCanceled           succeeded
-//  succeeded              refund paid, returned      refundConcluded          succeeded
-//  succeeded              refund's metadata changed  refundUpdated            succeeded
+//  requiresCapture        refund of a capture        refundCreated            requiresCapture
+//  succeeded              every capture refused      captureFailed            canceled
+//  any                    refund canceled            refundCanceled           unchanged
+//  any                    refund paid, returned      refundConcluded          unchanged
+//  any                    refund's metadata changed  refundUpdated            unchanged
 //  any                    other effect acknowledged  effectAcknowledged       unchanged
 //  any                    other effect refused       effectRefused            unchanged
 //  any                    dispute of what was taken  disputeOpened            unchanged
 //  any                    inquiry becomes a dispute  disputeEscalated         unchanged
 //  any                    evidence                   disputeAnswered          unchanged
 //  any                    dispute decided            disputeClosed            unchanged
+//  any                    money for a loss returns   disputeCovered           unchanged
 //  any                    settlement                 settled                  unchanged
 //  any                    dispute's metadata         disputeUpdated           unchanged
 //  any                    late approval              lateApproval             unchanged
 //
 // A fallback starts an attempt in the entry that ends the last (`Payment+fallback.swift`).
+// `captureFailed` and `disputeCovered` follow other events (`Payment+consequences.swift`).
 // An acquirer's files add `cleared` events (`Payment+clearing.swift`).
 //
 // Every other pair is a `Refusal`, or has no event, and nothing changes. `StateTableTests` holds
@@ -78,7 +84,7 @@ public import Primitives
 public enum CancellationReason: UInt8, Sendable, CaseIterable {
     case abandoned = 0
     case duplicate, fraudulent, requestedByCustomer
-    /// The hold expired.
+    /// The hold or the session expired, or the acquirer refused the capture.
     case automatic
 
     public var name: String {
@@ -92,8 +98,9 @@ public enum CancellationReason: UInt8, Sendable, CaseIterable {
     }
 }
 
-/// A step that the cardholder has to take before the issuer approves (3-D Secure).
-public struct Challenge: Hashable, Sendable {
+/// A step that the cardholder has to take before the issuer approves (3-D Secure). An object, so
+/// that statuses and events stay small.
+public final class Challenge: Hashable, Sendable {
     /// The payment's version at the start of the challenge: unique within the payment.
     public let number: UInt64
     public let method: PaymentMethodSnapshot
@@ -117,6 +124,17 @@ public struct Challenge: Hashable, Sendable {
     public static let lifetimeMilliseconds: Int64 = 3_600_000
 
     public var expires: Timestamp { created.advanced(byMilliseconds: Self.lifetimeMilliseconds) }
+
+    public static func == (left: Challenge, right: Challenge) -> Bool {
+        left.number == right.number && left.method == right.method
+            && left.presence == right.presence && left.attempt == right.attempt
+            && left.created == right.created
+    }
+
+    public func hash(into hasher: inout Hasher) {
+        hasher.combine(number)
+        hasher.combine(created)
+    }
 }
 
 /// The reason why a payment needs another card.
@@ -130,17 +148,18 @@ public enum PaymentFailure: Hashable, Sendable {
 public enum PaymentStatus: Hashable, Sendable {
     /// Needs a card. After a failure, with its reason.
     case requiresPaymentMethod(lastFailure: PaymentFailure?)
-    /// Has a card, and needs a confirmation.
-    case requiresConfirmation
+    /// Has a card, and needs a confirmation. A challenge that was passed has its proof, and is
+    /// dated from then.
+    case requiresConfirmation(passed: Challenge?)
     /// The cardholder has to authenticate.
-    indirect case requiresAction(Challenge)
+    case requiresAction(Challenge)
     /// The attempt's outcome is unknown so far.
     case processing(attempt: Int)
     /// The attempt holds money that can be captured.
     case requiresCapture(attempt: Int)
-    /// The attempt's money was captured. Final.
+    /// The attempt's money was captured. Final, unless the acquirer refuses every capture.
     case succeeded(attempt: Int)
-    /// Nothing was captured, and nothing will be. Final.
+    /// No money has come, and none will. Final.
     case canceled(at: Timestamp, reason: CancellationReason?)
 }
 
@@ -180,8 +199,9 @@ public struct Payment: Hashable, Sendable {
 
     /// The ledger entries that a payment can have: a capture has one that is pending, one that
     /// resolves it, and the settlement; a refund two more when it is returned; a dispute its
-    /// withdrawal, its result, and the settlement.
-    static let ledgerCountMax = 3 * Capture.countMax + 5 * PartID.countMax + 3 * PartID.countMax
+    /// withdrawal, its result, and the settlement. A share of a dispute rises until it is whole, or
+    /// until the money is used up that a capture, a refund, a won dispute or a correction brought.
+    static let ledgerCountMax = 4 * Capture.countMax + 6 * PartID.countMax + 5 * PartID.countMax + 1
 
     /// The next message of the outbox; later ones wait for its answer.
     public var nextEffect: Effect? {
@@ -197,7 +217,8 @@ public struct Payment: Hashable, Sendable {
     /// The time at which `expire` will have an effect, unless something else happens first.
     public var expires: Timestamp? {
         switch status {
-        case .requiresAction(let challenge): challenge.expires
+        case .requiresAction(let challenge), .requiresConfirmation(let challenge?):
+            challenge.expires
         case .requiresCapture(let attempt): attempts[attempt].hold?.expires
         case .requiresPaymentMethod, .requiresConfirmation, .processing, .succeeded, .canceled:
             nil
@@ -219,8 +240,13 @@ public struct Payment: Hashable, Sendable {
         openHold.map { max(0, $0.authorized - $0.captured) } ?? 0
     }
 
-    /// The captured amount, in minor units.
+    /// The captured amount in minor units, without captures that the acquirer has refused.
     public var amountReceived: Int64 {
+        attempts.sum { $0.collectible }
+    }
+
+    /// The same with the refused ones.
+    public var amountCaptured: Int64 {
         attempts.sum { $0.captured }
     }
 
@@ -229,21 +255,19 @@ public struct Payment: Hashable, Sendable {
         refunds.sum { $0.amountThatCounts }
     }
 
-    /// The amount that disputes have withdrawn or may withdraw, in minor units.
+    /// The amount that open and lost disputes have withdrawn from the merchant, in minor units.
     public var amountDisputed: Int64 {
         disputes.reduce(0) { $1.status.holdsMoney ? $0 + $1.covered : $0 }
     }
 
-    /// The amount that can still be refunded, in minor units. Rejected captures cannot, as they
-    /// brought no money.
+    /// The amount that can still be refunded, in minor units: received, and neither refunded nor
+    /// disputed, whichever side bears the dispute.
     public var amountRefundable: Int64 {
-        guard let number = attemptWithMoney else { return 0 }
-        let collectible = attempts.look(number) { $0.collectible }
-        return max(0, collectible - amountRefunded - amountDisputed)
+        max(0, amountReceived - amountRefunded - amountDisputed - loss)
     }
 
     /// Only one attempt can ever have captured money.
-    private var attemptWithMoney: Int? {
+    var attemptWithMoney: Int? {
         switch status {
         case .requiresCapture(let attempt), .succeeded(let attempt): attempt
         case .requiresPaymentMethod, .requiresConfirmation, .requiresAction, .processing,
@@ -265,7 +289,7 @@ extension Payment {
             PaymentParts(
                 facts: facts, version: 1,
                 status: facts.method == nil
-                    ? .requiresPaymentMethod(lastFailure: nil) : .requiresConfirmation,
+                    ? .requiresPaymentMethod(lastFailure: nil) : .requiresConfirmation(passed: nil),
                 method: facts.method))
     }
 }

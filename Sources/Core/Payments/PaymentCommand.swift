@@ -118,7 +118,7 @@ public enum Refusal: Error, Hashable, Sendable {
     case evidenceTooLarge
     /// Disputed money is not refunded as well.
     case chargeDisputed
-    /// A dispute without a capture, or a settlement of an item that is not posted.
+    /// A dispute or refund without a capture, or a settlement of an item that is not posted.
     case nothingCaptured
     case alreadySettled
     case settlementMismatch(expected: Int64, found: Int64)
@@ -176,12 +176,16 @@ public struct DecisionContext: Sendable {
     public let currencies: AcquirerCurrencies
     /// Whether every replica can read the forms that release 65bbff1 does not know.
     public let allowsSecondForms: Bool
+    /// Limits the events that a decision may have.
+    public let clusterVersion: ClusterVersion
 
     public init(
         now: Timestamp, link: String?, fees: FeeSchedule, offer: HoldOptions = .none,
         refundMaximum: Int64? = nil, currencies: AcquirerCurrencies = .standard,
-        allowsSecondForms: Bool = true, route: Route? = nil
+        allowsSecondForms: Bool = true, route: Route? = nil,
+        clusterVersion: ClusterVersion = SupportedVersions.current.newest
     ) {
+        self.clusterVersion = clusterVersion
         self.route = route
         self.currencies = currencies
         self.allowsSecondForms = allowsSecondForms

@@ -114,6 +114,13 @@ extension PaymentEvent: BinaryCodable {
             writer.writeArray(metadata)
         case .disputeUpdated(let number, let metadata): writer.fields(26, number, metadata)
         case .cleared(let event): writer.fields(27, event)
+        case .disputeCovered(let number, let total, let isCorrection, let at):
+            writer.write(UInt8(29), number)
+            writer.writeSigned(total)
+            writer.write(isCorrection)
+            writer.write(at)
+        case .captureFailed(let at): writer.fields(30, at)
+        case .challengePassed(let challenge): writer.fields(31, challenge)
         }
     }
 
@@ -189,6 +196,12 @@ extension PaymentEvent: BinaryCodable {
             let scale: AcquirerScale = try reader.read()
             let route: Route = try reader.read()
             self = .attemptStarted(try AttemptStarted(from: &reader, scale: scale, route: route))
+        case 29:
+            self = .disputeCovered(
+                number: try reader.readIndex(), total: try reader.readAmount(),
+                isCorrection: try reader.readBool(), at: try reader.read())
+        case 30: self = .captureFailed(at: try reader.read())
+        case 31: self = .challengePassed(try reader.read())
         default: throw .invalid(what: "payment event", offset: start)
         }
     }

@@ -6,7 +6,7 @@ public enum PaymentEvent: Hashable, Sendable {
     /// The payment was confirmed: a message may be sent to the acquirer once this is committed.
     case attemptStarted(AttemptStarted)
     /// The cardholder has to act first.
-    indirect case actionRequired(Challenge)
+    case actionRequired(Challenge)
     case authenticationFailed(at: Timestamp)
     /// An increment of the hold by `amount` has started.
     case incrementStarted(attempt: Int, amount: Int64, trace: AcquirerTrace, at: Timestamp)
@@ -43,6 +43,13 @@ public enum PaymentEvent: Hashable, Sendable {
     /// From version 5 of the cluster on, as what follows.
     case disputeUpdated(number: Int, Metadata)
     indirect case cleared(ClearingEvent)
+    /// The merchant's share of a dispute rises to `total`, and the gateway's loss falls. This and
+    /// later cases need version 8 of the cluster.
+    case disputeCovered(number: Int, total: Int64, isCorrection: Bool, at: Timestamp)
+    /// The acquirer has refused every capture, and no more can follow.
+    case captureFailed(at: Timestamp)
+    /// The cardholder has passed the challenge, and the merchant has to confirm again.
+    case challengePassed(Challenge)
 
     /// The traces that the event uses up.
     public func forEachTrace(_ body: (AcquirerTrace) -> Void) {
@@ -59,7 +66,8 @@ public enum PaymentEvent: Hashable, Sendable {
         case .created, .actionRequired, .authenticationFailed, .approved, .declined, .notSent,
             .refundCanceled, .refundConcluded, .effectAcknowledged, .effectRefused,
             .disputeOpened, .disputeEscalated, .disputeAnswered, .disputeClosed, .settled,
-            .updated, .refundUpdated, .disputeUpdated, .cleared:
+            .updated, .refundUpdated, .disputeUpdated, .cleared, .disputeCovered, .captureFailed,
+            .challengePassed:
             break
         }
     }

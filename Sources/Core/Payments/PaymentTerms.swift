@@ -91,6 +91,8 @@ public struct TermsDetails: Hashable, Sendable {
     /// The session whose page confirms the payment. From version 7 of the cluster on.
     public package(set) var session: SessionID?
     public package(set) var judgement = Judgement.none
+    /// After a challenge the merchant confirms again. From version 8 of the cluster on.
+    public package(set) var confirmsManually = false
 
     public init(
         capturesAsynchronously: Bool = false, automaticMethods: AutomaticMethods? = nil,

@@ -153,7 +153,8 @@ extension Payment {
         case .disputed: "\(charge.captured > 0 && !disputes.isEmpty)"
         // In full, in part, or not at all.
         case .refunded:
-            charge.captured > 0 && amountRefunded > 0 ? "\(amountRefunded >= charge.captured)" : nil
+            charge.collectible > 0 && amountRefunded > 0
+                ? "\(amountRefunded >= charge.collectible)" : nil
         case .cardBrand: charge.method.card.brand.name
         case .lastFour: charge.method.card.lastFour
         case .expiryMonth: "\(charge.method.card.expiry.month)"

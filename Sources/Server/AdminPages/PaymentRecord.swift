@@ -15,7 +15,7 @@ public struct PaymentRecord: Codable, Hashable, Sendable {
         /// The requested amount.
         public var amount: Int64
         public var state: State
-        /// The captured amount; 0 before a capture.
+        /// The captured amount, without captures that the acquirer has refused.
         public var capturedAmount: Int64
         /// Later increments.
         public var increments: [Increment]
@@ -130,6 +130,8 @@ public struct PaymentRecord: Codable, Hashable, Sendable {
     public var settledAmount: Int64?
     /// The numbers of its disputes' cases; nil without any.
     public var cases: [String]?
+    /// The part of its disputes that the gateway bears, in the API's units; nil without any.
+    public var loss: Int64?
 
     package init(
         id: String, merchant: String, isLive: Bool, version: UInt64, currency: String,
@@ -163,6 +165,7 @@ extension PaymentRecord {
             settledAmount = settled.signum() * charged.units(of: abs(settled))
         }
         if !payment.disputes.isEmpty { cases = payment.disputes.map(\.caseNumber) }
+        if payment.loss > 0 { loss = payment.loss }
     }
 }
 
@@ -180,7 +183,7 @@ extension PaymentRecord.Attempt {
         exponent = places == currency.exponent ? nil : places
         trace = PaymentRecord.Trace(attempt.trace, reference: attempt.trace.reference)
         amount = attempt.units(of: attempt.amount)
-        capturedAmount = attempt.units(of: attempt.captured)
+        capturedAmount = attempt.units(of: attempt.collectible)
         increments = (attempt.hold?.increments ?? []).map {
             PaymentRecord.Increment($0, of: attempt)
         }

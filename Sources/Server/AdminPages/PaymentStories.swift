@@ -132,7 +132,8 @@ extension PaymentEvent {
         switch self {
         case .created(let facts): facts.at
         case .attemptStarted(let start): start.at
-        case .actionRequired(let challenge): challenge.created
+        case .actionRequired(let challenge), .challengePassed(let challenge): challenge.created
+        case .disputeCovered(_, _, _, let at), .captureFailed(let at): at
         case .approved(_, let approval, _, _, _): approval.at
         case .captured(let capture): capture.at
         case .refundCreated(let refund): refund.created
@@ -221,6 +222,11 @@ extension PaymentEvent {
             return "terms changed" + (method == nil ? "" : ", and the card")
         case .refundUpdated(let number, _): return "metadata of refund \(number) changed"
         case .disputeUpdated(let number, _): return "metadata of dispute \(number) changed"
+        case .disputeCovered(let number, let total, let isCorrection, _):
+            return (isCorrection ? "corrected by an operator: " : "")
+                + "the merchant's share of dispute \(number) rose to \(money(total))"
+        case .captureFailed: return "canceled: the acquirer refused every capture"
+        case .challengePassed: return "the cardholder authenticated: the merchant has to confirm"
         case .cleared(.sold): return "the acquirer's file has the sale: it is not reversed"
         case .cleared(.unsold): return "the acquirer's file does not have the sale"
         case .cleared(.fraudWarned): return "the issuer reported fraud"

@@ -44,6 +44,7 @@ package enum SettlementChange {
             return switch name {
             case "clock": try await setClock(parameters, node)
             case "resolve": try await resolve(parameters, node)
+            case "correct": try await correct(parameters, node)
             case "plan": try await plan(parameters, node)
             default: wrong("no such change")
             }
@@ -81,6 +82,18 @@ package enum SettlementChange {
             }
         }
         return (404, "there is no such break; that of a file ends once it is read\n", nil)
+    }
+
+    private static func correct(_ parameters: [String: String], _ node: Node)
+        async throws(MoneyObstacle) -> Result
+    {
+        guard let note = parameters["note"], !note.isEmpty, note.isShortLine else {
+            return wrong("a note is one line of up to 100 characters")
+        }
+        guard let id = parameters["id"].flatMap({ PaymentID($0) }),
+            let isChanged = try await node.correct(id, note: note)
+        else { return (404, "there is no such payment\n", nil) }
+        return (200, "\(id) \(isChanged ? "is corrected" : "needs no correction")\n", nil)
     }
 
     private static func plan(_ parameters: [String: String], _ node: Node)

@@ -27,7 +27,7 @@ extension AwaitedOutcome {
                 .lost, .lateApproval, .released, .canceled, .refundCanceled, .refundConcluded,
                 .effectAcknowledged, .effectRefused, .disputeOpened, .disputeEscalated,
                 .disputeAnswered, .disputeClosed, .settled, .updated, .refundUpdated,
-                .disputeUpdated, .cleared:
+                .disputeUpdated, .cleared, .disputeCovered, .captureFailed, .challengePassed:
                 continue
             }
         }
@@ -56,7 +56,7 @@ extension AwaitedOutcome {
                 .incrementDeclined(attempt: attempt, number: number)
             }
         case .capture:
-            payment.hasOpenCapture ? nil : .payment
+            payment.outcomeOfCapture
         case .refund(_, let number):
             payment.refunds[number].state == .requested ? nil : .refund(number: number)
         }
@@ -130,7 +130,12 @@ extension Payment {
         return challenge.attempt == attempt
     }
 
-    fileprivate var hasOpenCapture: Bool {
+    fileprivate var outcomeOfCapture: OutcomeReference? {
+        if case .canceled = status { return .declined(attempt: attempts.count - 1) }
+        return hasOpenCapture ? nil : .payment
+    }
+
+    private var hasOpenCapture: Bool {
         effects.contains { effect in
             if case .capture = effect.kind { effect.state == .open } else { false }
         }

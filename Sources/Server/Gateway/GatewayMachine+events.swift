@@ -12,6 +12,7 @@ struct EntryContext {
     let stamp: Timestamp
     let keepsEvents: Bool
     let keepsTotals: Bool
+    let tellsAllChanges: Bool
     let requestID: String?
     /// Nil before version 5 of the cluster.
     private(set) var testLead: Int64?
@@ -21,6 +22,7 @@ struct EntryContext {
         stamp = entry.stamp
         keepsEvents = entry.keepsEvents
         keepsTotals = entry.keepsTotals
+        tellsAllChanges = entry.tellsAllChanges
         requestID = entry.requestID
         if case .testClock(let lead)? = entry.events.dropFirst().first { testLead = lead }
     }
@@ -44,8 +46,20 @@ extension ShardEntry {
         events.contains { if case .clockCorrected = $0 { true } else { false } }
     }
 
+    var tellsAllChanges: Bool {
+        events.contains { if case .allChangesTold = $0 { true } else { false } }
+    }
+
     var keepsTotals: Bool {
         if case .totalsKept? = events.dropFirst(2).first { true } else { false }
+    }
+}
+
+extension ShardEvent {
+    /// Whether its entry needs `allChangesTold`.
+    var isToldInTwoWays: Bool {
+        guard case .payment(_, _, let events) = self else { return false }
+        return events.contains { $0.isToldInTwoWays }
     }
 }
 

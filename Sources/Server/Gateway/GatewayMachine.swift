@@ -68,7 +68,7 @@ public enum GatewayMachine: ShardMachine {
             case .recordCarried(let record):
                 keys.known.append(.record(record, in: group))
             case .clockCorrected, .eventsKept, .testClock, .stored, .backup, .jumped, .totalsKept,
-                .auditPlaced, .radar:
+                .auditPlaced, .radar, .allChangesTold:
                 break
             }
         }
@@ -155,7 +155,8 @@ public enum GatewayMachine: ShardMachine {
             case .completed: return key
             }
         case .clockCorrected, .eventsKept, .delivered, .cardsResealed, .erased, .testClock, .stored,
-            .balanceTold, .backup, .recordCarried, .jumped, .totalsKept, .auditPlaced, .radar:
+            .balanceTold, .backup, .recordCarried, .jumped, .totalsKept, .auditPlaced, .radar,
+            .allChangesTold:
             return nil
         }
     }
@@ -226,7 +227,7 @@ public enum GatewayMachine: ShardMachine {
             table.set(place.key(in: group), .auditPlace(place))
         case .radar(let rows):
             for row in rows { table.set(row.key(in: group), .radar(row)) }
-        case .clockCorrected, .eventsKept, .totalsKept:
+        case .clockCorrected, .eventsKept, .totalsKept, .allChangesTold:
             break
         }
     }
@@ -241,7 +242,7 @@ public enum GatewayMachine: ShardMachine {
             if case .payment(let recorded) = table.take(key) { recorded } else { nil }
         let postedCount = current?.payment.ledger.count ?? 0
         let wasDue = current?.payment.expires
-        let received = current?.payment.amountReceived ?? 0
+        let captured = current?.payment.amountCaptured ?? 0
         var lines: [EventLine] = []
         for (place, event) in events.enumerated() {
             facts.note(tracesOf: event)
@@ -264,7 +265,8 @@ public enum GatewayMachine: ShardMachine {
             }
             guard context.keepsEvents else { continue }
             let next = events.indices.contains(place + 1) ? events[place + 1] : nil
-            let told = current!.payment.announcements(of: event, before: before, next: next)
+            let told = current!.payment.announcements(
+                of: event, before: before, next: next, tellsAll: context.tellsAllChanges)
             for one in told { lines.append(context.line(of: one, current!.payment)) }
             if let told = follow(review, of: current!.payment, group, &table) {
                 lines.append(context.line(of: told, current!.payment))
@@ -278,7 +280,7 @@ public enum GatewayMachine: ShardMachine {
         }
         table.set(key, .payment(current!))
         if context.keepsTotals {
-            count(events, of: scope, captured: payment.amountReceived - received, context, &table)
+            count(events, of: scope, captured: payment.amountCaptured - captured, context, &table)
         }
         if context.keepsEvents { list(events, of: payment, group, &table) }
         tell(lines, to: MerchantMode(scope), group, &table)

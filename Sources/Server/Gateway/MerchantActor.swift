@@ -99,6 +99,10 @@ actor MerchantActor: LoopActor {
                 payment, charge: charge,
                 .refund(amount: amount, reason: reason, metadata: metadata), request, key)
         case .cancelRefund(let payment, let number):
+            // The refund's money may go to a dispute, from the available balance.
+            let treasury = await shard.treasury
+            await treasury?.enterLane()
+            defer { treasury?.onLoop { $0.leaveLane() } }
             return await run(.cancelRefund(number: number), on: payment, request, key)
         case .updatePayment(let payment, let update, let source):
             return await self.update(payment, update, source, request, key)
@@ -266,10 +270,8 @@ actor MerchantActor: LoopActor {
                 found.attempts.indices.contains(charge), found.attempts[charge].isCharge
             else { return await refuse(.noSuchPart(PartID(payment: payment, number: charge)), key) }
             // A failed charge has nothing to refund, whatever a later one charged.
-            guard case .captured = found.attempts[charge].state else {
-                let refusal = Refusal.unexpectedStatus(
-                    operation: .refund, status: .requiresPaymentMethod)
-                return await refuse(refusal, key)
+            guard found.attempts[charge].failure == nil else {
+                return await refuse(.nothingCaptured, key)
             }
         }
         return await run(command, on: payment, request, key)

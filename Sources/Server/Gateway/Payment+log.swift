@@ -56,6 +56,10 @@ extension PaymentEvent {
         case .updated: "updated"
         case .refundUpdated: "refund_updated"
         case .disputeUpdated: "dispute_updated"
+        case .disputeCovered(_, _, let isCorrection, _):
+            isCorrection ? "dispute_corrected" : "dispute_covered"
+        case .captureFailed: "capture_failed"
+        case .challengePassed: "challenge_passed"
         case .cleared(.sold): "sale_in_file"
         case .cleared(.unsold): "sale_not_in_file"
         case .cleared(.fraudWarned): "fraud_warning"

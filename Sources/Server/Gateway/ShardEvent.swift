@@ -72,6 +72,8 @@ public enum ShardEvent: Hashable, Sendable {
     case totalsKept
     indirect case auditPlaced(AuditPlace)
     case radar([RadarRow])
+    /// Merchants get the announcements that version 8 of the cluster has added.
+    case allChangesTold
 }
 
 /// A row within its shard.
@@ -141,7 +143,7 @@ public struct ShardEntry: Hashable, Sendable {
             case .keyClaimed(let facts, _), .keyCompleted(let facts, _, _): return facts.requestID
             case .payment, .methodCreated, .clockCorrected, .eventsKept, .recordChanged,
                 .delivered, .cardsResealed, .erased, .testClock, .stored, .balanceTold, .backup,
-                .recordCarried, .jumped, .totalsKept, .auditPlaced, .radar:
+                .recordCarried, .jumped, .totalsKept, .auditPlaced, .radar, .allChangesTold:
                 continue
             }
         }
@@ -294,6 +296,7 @@ extension ShardEvent: BinaryCodable {
         case .recordCarried(let record): writer.fields(14, record)
         case .jumped(let eras, let traces): writer.fields(15, eras, traces)
         case .totalsKept: writer.fields(40)
+        case .allChangesTold: writer.fields(56)
         case .auditPlaced(let place): writer.fields(41, place)
         case .radar(let rows): writer.fields(50, rows)
         }
@@ -323,6 +326,7 @@ extension ShardEvent: BinaryCodable {
         case 14: self = .recordCarried(try reader.field())
         case 15: self = .jumped(eras: try reader.field(), traces: try reader.field())
         case 40: self = .totalsKept
+        case 56: self = .allChangesTold
         case 41: self = .auditPlaced(try reader.field())
         case 50: self = .radar(try reader.field())
         default: throw .invalid(what: "shard event", offset: start)

@@ -40,6 +40,9 @@ extension ShardGateway {
             kept.append(.totalsKept)
         }
         kept += events
+        if host.clusterVersion >= .eighth, events.contains(where: { $0.isToldInTwoWays }) {
+            kept.append(.allChangesTold)
+        }
         if let rows = radar.profiles?.takeRows(), !rows.isEmpty { kept.append(.radar(rows)) }
         if stamps.isCorrected { kept.append(.clockCorrected) }
         return ShardEntry(stamp: stamp, events: kept)

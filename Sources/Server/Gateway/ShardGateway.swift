@@ -244,7 +244,7 @@ actor ShardGateway: LoopActor {
             now: now(isLive: payment.isLive), link: link, fees: fees,
             offer: options.offer(isLive: payment.isLive), refundMaximum: refundMaximum,
             currencies: currencies ?? .standard, allowsSecondForms: host.clusterVersion >= .second,
-            route: route)
+            route: route, clusterVersion: host.clusterVersion)
         return payment.decide(command, in: context, traces: &traces)
     }
 
@@ -317,7 +317,7 @@ actor ShardGateway: LoopActor {
                 deliveries.onLoop { $0.eventsCommitted(of: balance.owner) }
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
                 .recordChanged, .delivered, .cardsResealed, .erased, .testClock, .stored, .backup,
-                .recordCarried, .jumped, .totalsKept, .auditPlaced, .radar:
+                .recordCarried, .jumped, .totalsKept, .auditPlaced, .radar, .allChangesTold:
                 continue
             }
         }

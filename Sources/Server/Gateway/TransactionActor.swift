@@ -307,7 +307,11 @@ actor TransactionActor: LoopActor {
     /// Commits the decision on an input, with the records of all commands that it answers.
     func advance(_ command: PaymentCommand?) async {
         guard await enterMailbox(isInternal: true) else { return }
-        defer { leaveMailbox() }
+        let treasury = await enterLane(ifNeededBy: command)
+        defer {
+            leaveMailbox()
+            treasury?.onLoop { $0.leaveLane() }
+        }
         guard let payment = await shard.payment(id) else { return }
         var events: [PaymentEvent] = []
         if let command, case .success(let decided) = await shard.decide(payment, command) {
@@ -328,6 +332,9 @@ actor TransactionActor: LoopActor {
         var facts: [ShardEvent] = []
         if !events.isEmpty {
             facts.append(.payment(PaymentScope(after), base: payment.version, events: events))
+            if shard.host.clusterVersion >= .fifth, let found = after.refusedCapture(in: events) {
+                facts.append(.stored([.break(found)]))
+            }
         }
         for pending in resolved {
             if let reference = pending.awaited.reference(in: after) {
@@ -363,6 +370,22 @@ actor TransactionActor: LoopActor {
             }
             finish(pending, .outcome(reference.outcome(of: after), replayOf: nil))
         }
+    }
+
+    /// Takes the treasury's lane for an answer to the outbox that may move a loss to the merchant's
+    /// available balance. The lane comes before the mailbox, which is given up meanwhile.
+    private func enterLane(ifNeededBy command: PaymentCommand?) async -> Treasury? {
+        switch command {
+        case .effectAcknowledged, .effectRefused: break
+        default: return nil
+        }
+        guard let payment = await shard.payment(id), payment.loss > 0,
+            let treasury = await shard.treasury
+        else { return nil }
+        leaveMailbox()
+        await treasury.enterLane()
+        _ = await enterMailbox(isInternal: true)
+        return treasury
     }
 
     /// The deadline of the caller that waits for an attempt, if there is time for a fallback. A

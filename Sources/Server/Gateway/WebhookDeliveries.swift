@@ -17,12 +17,13 @@ import Vault
 /// The parts with which events leave a node.
 public struct WebhookParts: Sendable {
     let sender: any WebhookSender
-    let render: @Sendable (MerchantEvent) -> [UInt8]
+    let render: @Sendable (MerchantEvent, APIVersion) -> [UInt8]
     let activity: MerchantActivity?
 
     /// - Parameter render: the body for an event: the same whenever it is called.
     public init(
-        sender: any WebhookSender, render: @escaping @Sendable (MerchantEvent) -> [UInt8],
+        sender: any WebhookSender,
+        render: @escaping @Sendable (MerchantEvent, APIVersion) -> [UInt8],
         activity: MerchantActivity? = nil
     ) {
         self.activity = activity
@@ -193,10 +194,23 @@ actor WebhookDeliveries: LoopActor {
                 lanes[id]!.progress.skip(to: index * UInt64(FeedPage.lineCountMax) + 1)
                 continue
             }
-            for line in lines[Int(next - page.first)...] where lanes[id]!.progress.hasRoom {
-                lanes[id]!.progress.take(isWanted: lane.endpoint.wants(line.type), at: now)
+            for line in lines[Int(next - page.first)...] {
+                let number = lanes[id]!.progress.next
+                guard lanes[id]!.progress.hasRoom else { break }
+                let isWanted = await isWanted(line, by: lane.endpoint)
+                // The endpoint may have been disabled meanwhile.
+                guard lanes[id]?.progress.next == number else { break }
+                lanes[id]!.progress.take(isWanted: isWanted, at: now)
             }
         }
+    }
+
+    private func isWanted(_ line: EventLine, by endpoint: WebhookEndpoint) async -> Bool {
+        guard endpoint.wants(line.type) else { return false }
+        guard line.type == .chargeRefunded, case .payment(let id, _, _) = line.subject,
+            let payment = await shard.replica.payment(id)
+        else { return true }
+        return APIVersion(endpoint.apiVersion).tells(line.type, of: payment)
     }
 
     private func deliver(_ one: DeliveryProgress.Waiting, to id: EndpointID) async {
@@ -233,7 +247,7 @@ actor WebhookDeliveries: LoopActor {
     private func send(
         _ event: MerchantEvent, _ one: DeliveryProgress.Waiting, to endpoint: WebhookEndpoint
     ) async -> WebhookAnswer {
-        let body = parts.render(event)
+        let body = parts.render(event, APIVersion(endpoint.apiVersion))
         let now = await shard.nextStamp()
         func post(_ body: [UInt8], _ headers: [(name: String, value: String)]) async
             -> WebhookAnswer

@@ -77,8 +77,9 @@ private enum Challenged {
     /// The way back to the shop, as long as it is known.
     var redirect: Redirect? {
         if let challenge { return challenge.presence.redirect }
-        if case .payment(let payment) = self { return payment.attempts.last?.presence.redirect }
-        return nil
+        guard case .payment(let payment) = self else { return nil }
+        return (payment.passedChallenge(of: nil)?.presence ?? payment.attempts.last?.presence)?
+            .redirect
     }
 
     func command(_ challenge: Challenge, _ proof: CardholderAuthentication?) -> MerchantCommand {
@@ -96,6 +97,8 @@ private enum Challenged {
     /// The status for the shop, and its parameters' prefix.
     var result: (status: String, kind: String, id: String) {
         switch self {
+        case .payment(let payment) where payment.passedChallenge(of: nil) != nil:
+            ("succeeded", "payment_intent", payment.id.description)
         case .payment(let payment):
             (payment.status.name.result, "payment_intent", payment.id.description)
         case .setup(let intent):

@@ -8,6 +8,7 @@ private struct ChargeFacts {
     var isCaptured = false
     var amountCaptured: Int64 = 0
     var amountRefunded: Int64 = 0
+    var isRefunded = false
     var hold: Hold?
     var decline: Decline?
     let blockedCheck: VerificationCodeCheck?
@@ -15,21 +16,25 @@ private struct ChargeFacts {
     var outcomeType = "authorized"
     var addressChecks: (line: String?, postalCode: String?)
 
-    init(_ attempt: Attempt, of payment: Payment) {
+    init(_ attempt: Attempt, of payment: Payment, in version: APIVersion) {
         hold = attempt.hold
         blockedCheck = attempt.blockedCheck
         if !payment.isLive { addressChecks = TestCards.addressChecks(of: attempt.method.card) }
-        amountCaptured = attempt.captured
+        amountCaptured = attempt.collectible
         switch attempt.state {
         case .authorized:
-            break
+            amountRefunded = payment.amountRefunded
+        case .captured where attempt.failure != nil:
+            fail(attempt, networkStatus: "declined_by_network", type: "invalid")
         case .captured(let hold):
             isCaptured = true
-            // The rest of the hold was given back too.
-            amountRefunded = payment.amountRefunded + max(0, hold.authorized - hold.captured)
+            let released =
+                version.refundsReleasedHolds ? max(0, hold.authorized - hold.captured) : 0
+            amountRefunded = payment.amountRefunded + released
+            isRefunded = payment.amountRefunded == amountCaptured
         case .voided(let hold):
-            // A hold that was given back shows as refunded in full.
-            amountRefunded = hold.authorized
+            isRefunded = version.refundsReleasedHolds
+            amountRefunded = isRefunded ? hold.authorized : 0
         case .declined:
             fail(attempt, networkStatus: "declined_by_network", type: "issuer_declined")
         case .notSent:
@@ -62,7 +67,7 @@ private struct ChargeFacts {
 extension JSONWriter {
     /// The members of a `charge`.
     mutating func charge(_ attempt: Attempt, of payment: Payment, _ expansion: Expansion) {
-        let facts = ChargeFacts(attempt, of: payment)
+        let facts = ChargeFacts(attempt, of: payment, in: version)
         let terms = payment.terms
         member("id", payment.chargeID(attempt))
         member("object", "charge")
@@ -108,8 +113,7 @@ extension JSONWriter {
         member("receipt_email", terms.receiptEmail)
         null("receipt_number")
         null("receipt_url")
-        let refundable = max(facts.amountCaptured, attempt.shownAmount)
-        member("refunded", facts.amountRefunded > 0 && facts.amountRefunded == refundable)
+        member("refunded", facts.isRefunded)
         if let expansion = expansion["refunds"] { refunds(attempt, of: payment, expansion) }
         review(of: payment, charge: attempt.number, expansion)
         shipping(terms.details.shipping)
@@ -177,8 +181,21 @@ extension JSONWriter {
                 "status", granted.overcapturePercent > 0 ? "available" : "unavailable")
         }
         null("regulated_status")
-        null("three_d_secure")
+        threeDSecure(attempt.presence.authentication)
         null("wallet")
+    }
+
+    private mutating func threeDSecure(_ proof: CardholderAuthentication?) {
+        guard let proof else { return null("three_d_secure") }
+        object("three_d_secure") { writer in
+            writer.member("authentication_flow", "challenge")
+            writer.member("electronic_commerce_indicator", "0\(proof.indicator)")
+            writer.null("exemption_indicator")
+            writer.member("result", "authenticated")
+            writer.null("result_reason")
+            writer.member("transaction_id", proof.transactionID)
+            writer.member("version", "2.2.0")
+        }
     }
 
     private mutating func availability(_ name: String, _ isAvailable: Bool) {

@@ -35,11 +35,17 @@ extension CommandDraft {
             context.clusterVersion >= .third
                 || (customer == nil && shipping == nil && futureUsage == nil)
         else { throw .beingUpdated }
-        let details = TermsDetails(
+        var details = TermsDetails(
             capturesAsynchronously: capture?.isAsynchronous ?? false,
             automaticMethods: automaticMethods,
             statementText: StatementText.make(name: context.merchantName, suffix: suffix),
             customer: customer, shipping: shipping, futureUsage: futureUsage)
+        details.confirmsManually =
+            try parameters.choice(
+                "confirmation_method", of: [("automatic", false), ("manual", true)]) ?? false
+        guard context.clusterVersion >= .eighth || !details.confirmsManually else {
+            throw .beingUpdated
+        }
         let terms = PaymentTerms(
             amount: amount, capture: capture?.0 ?? .automatic, description: description,
             receiptEmail: receiptEmail, statementDescriptor: nil,
@@ -110,7 +116,6 @@ extension CommandDraft {
     private static func readMethodRules(
         _ parameters: inout Parameters, confirm: Bool, in context: ReadingContext
     ) throws(APIError) -> (TermsDetails.AutomaticMethods?, Presence?) {
-        _ = try parameters.choice("confirmation_method", of: [("automatic", true)])
         let types = try parameters.takeArray("payment_method_types")
         if let place = types.firstIndex(where: { $0 != "card" }) {
             throw .invalid(

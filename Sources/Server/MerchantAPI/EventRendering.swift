@@ -4,8 +4,8 @@ import Primitives
 /// Renders events as the public API does: for webhooks, and for those who ask.
 public enum EventRendering {
     /// The body of a webhook message.
-    public static func body(of event: MerchantEvent) -> [UInt8] {
-        JSONWriter.object { $0.event(event) }
+    public static func body(of event: MerchantEvent, in version: APIVersion) -> [UInt8] {
+        JSONWriter.object(in: version) { $0.event(event) }
     }
 }
 
@@ -57,8 +57,8 @@ extension JSONWriter {
 
     /// The members whose value was another before, with that.
     private mutating func changes(of event: MerchantEvent) {
-        let now = JSONMembers(JSONWriter.object { $0.subject(of: event, before: false) })
-        let before = JSONMembers(JSONWriter.object { $0.subject(of: event, before: true) })
+        let now = JSONMembers(Self.object(in: version) { $0.subject(of: event, before: false) })
+        let before = JSONMembers(Self.object(in: version) { $0.subject(of: event, before: true) })
         object("previous_attributes") { writer in
             for (name, value) in before.values where now[name] != value {
                 if name == "metadata" {
@@ -124,6 +124,12 @@ extension JSONWriter {
 }
 
 extension MerchantEvent {
+    /// Whether callers of the version see it in lists.
+    func isTold(in version: APIVersion) -> Bool {
+        guard case .payment(let payment, _, _) = subject else { return true }
+        return version.tells(type, of: payment)
+    }
+
     fileprivate var hasEarlierState: Bool {
         switch subject {
         case .payment(_, let before, _): before != nil

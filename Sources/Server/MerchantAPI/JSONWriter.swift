@@ -1,19 +1,26 @@
+package import Payments
+
 /// Writes one JSON text (RFC 8259) member by member, in the order of the calls, two blanks to a
 /// level. The same calls give the same bytes everywhere.
 package struct JSONWriter {
     package private(set) var bytes: [UInt8] = []
+    /// Decides the shapes that differ between versions.
+    let version: APIVersion
     private var depth = 0
     /// Whether something was already written at this level, so that a comma has to come next.
     private var isFollower = false
 
-    package init() {
+    package init(in version: APIVersion = .newest) {
+        self.version = version
         // A payment with its charge takes about four KiB.
         bytes.reserveCapacity(4096)
     }
 
     /// The root object.
-    package static func object(_ body: (inout JSONWriter) -> Void) -> [UInt8] {
-        var writer = JSONWriter()
+    package static func object(
+        in version: APIVersion = .newest, _ body: (inout JSONWriter) -> Void
+    ) -> [UInt8] {
+        var writer = JSONWriter(in: version)
         writer.object(body)
         writer.bytes.append(UInt8(ascii: "\n"))
         return writer.bytes

@@ -218,12 +218,36 @@ extension MerchantService {
     ) async throws(APIError) -> Answer {
         let page = try parameters.eventPage(of: asker.caller)
         try parameters.finish(unsupported: ["delivery_success"])
-        guard case .events(let events, let hasMore) = try await service.askNew(.events(page), asker)
-        else { throw .unavailable }
+        let (events, hasMore) = try await service.events(page, in: Answer.version, asker)
         return Answer { writer in
             writer.list(url: "/v1/events", hasMore: hasMore) { writer in
                 for event in events { writer.object { $0.event(event) } }
             }
+        }
+    }
+
+    /// A page without the events that the version does not have, filled up from the next ones.
+    private func events(
+        _ page: EventPage, in version: APIVersion, _ asker: Asker
+    ) async throws(APIError) -> ([MerchantEvent], hasMore: Bool) {
+        let isBackwards = if case .before = page.cursor { true } else { false }
+        var (told, next) = ([MerchantEvent](), page)
+        while true {
+            guard case .events(let found, let hasMore) = try await askNew(.events(next), asker)
+            else { throw .unavailable }
+            let kept = found.filter { $0.isTold(in: version) }
+            told = isBackwards ? kept + told : told + kept
+            if told.count > page.limit {
+                return (
+                    Array(isBackwards ? told.suffix(page.limit) : told.prefix(page.limit)), true
+                )
+            }
+            guard hasMore, kept.count < found.count, told.count < page.limit,
+                let edge = (isBackwards ? found.first : found.last)?.id.number
+            else { return (told, hasMore) }
+            next = EventPage(
+                limit: 100, cursor: isBackwards ? .before(edge) : .after(edge), types: page.types,
+                createdFrom: page.createdFrom, createdThrough: page.createdThrough)
         }
     }
 

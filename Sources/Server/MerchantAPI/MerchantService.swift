@@ -92,23 +92,28 @@ public actor MerchantService {
         defer { request.body.wipe() }
         if let page = Page(request) { return (await show(page, request, exchange.deadline), nil) }
         if tracer != nil { exchange.timeline = Timeline(from: request.receivedAt) }
-        let answer: Answer
-        do throws(APIError) {
-            guard requestsInFlight < limits.requestsInFlightMax else {
-                throw APIError.overloaded
-            }
-            requestsInFlight += 1
-            defer { requestsInFlight -= 1 }
-            answer = try await serve(&exchange)
-        } catch {
-            answer = Answer(error)
-        }
+        let version = APIVersion(request.header("stripe-version"))
+        let answer =
+            version == .newest
+            ? await admit(&exchange)
+            : await Answer.$version.withValue(version) { await admit(&exchange) }
         record(&exchange, status: answer.status)
         log(exchange, answer)
         if let fault = exchange.fault, answer.replayOf == nil {
             return (await spoiled(exchange.response(answer), by: fault), answer)
         }
         return (exchange.response(answer), answer)
+    }
+
+    private func admit(_ exchange: inout Exchange) async -> Answer {
+        guard requestsInFlight < limits.requestsInFlightMax else { return Answer(.overloaded) }
+        requestsInFlight += 1
+        defer { requestsInFlight -= 1 }
+        do throws(APIError) {
+            return try await serve(&exchange)
+        } catch {
+            return Answer(error)
+        }
     }
 
     /// Ends a request in the metrics and in its trace.
@@ -275,6 +280,9 @@ struct Exchange: Sendable {
 
 /// A status and a body, before the headers that every answer has.
 struct Answer: Sendable {
+    /// The version of the request that is being served, so that no route can leave it out.
+    @TaskLocal static var version = APIVersion.newest
+
     var status: Int
     var body: [UInt8]
     var contentType = "application/json"
@@ -290,7 +298,7 @@ struct Answer: Sendable {
     /// 200 with an object.
     init(_ body: (inout JSONWriter) -> Void) {
         status = 200
-        self.body = JSONWriter.object(body)
+        self.body = JSONWriter.object(in: Self.version, body)
     }
 
     /// 200 with a page of a list.
@@ -316,6 +324,6 @@ struct Answer: Sendable {
         errorCode = error.code
         shouldRetry = error.shouldRetry
         location = error.location
-        body = JSONWriter.object { $0.error(error) }
+        body = JSONWriter.object(in: Self.version) { $0.error(error) }
     }
 }

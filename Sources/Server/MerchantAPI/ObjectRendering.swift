@@ -101,12 +101,7 @@ extension Payment {
 
     /// The charge whose money refunds pay back.
     var capturedCharge: Attempt? {
-        attempts.last {
-            switch $0.state {
-            case .captured: true
-            case .pending, .authorized, .declined, .notSent, .reversing, .reversed, .voided: false
-            }
-        }
+        attempts.last { $0.captured > 0 }
     }
 }
 

@@ -20,7 +20,8 @@ extension JSONWriter {
             payment.terms.details.capturesAsynchronously
                 ? "automatic_async" : payment.terms.capture.word)
         member("client_secret", payment.clientSecretText)
-        member("confirmation_method", "automatic")
+        member(
+            "confirmation_method", payment.terms.details.confirmsManually ? "manual" : "automatic")
         member("created", payment.created.seconds)
         member("currency", payment.terms.amount.currency.code)
         customer(payment.terms.details.customer, expansion)
@@ -73,7 +74,8 @@ extension JSONWriter {
         switch payment.status {
         case .canceled(let at, let reason):
             member("canceled_at", at.seconds)
-            member("cancellation_reason", reason?.name)
+            let isNamed = payment.isExpiredHold && !version.refundsReleasedHolds
+            member("cancellation_reason", isNamed ? "expired" : reason?.name)
         case .requiresPaymentMethod, .requiresConfirmation, .requiresAction, .processing,
             .requiresCapture, .succeeded:
             null("canceled_at")
@@ -87,6 +89,13 @@ extension JSONWriter {
         where payment.attempts.indices.contains(number):
             let attempt = payment.attempts[number]
             guard let decline = attempt.failure else { return null("last_payment_error") }
+            object("last_payment_error") {
+                $0.decline(decline, of: attempt, in: payment, includesPayment: false)
+            }
+        case .canceled:
+            guard let attempt = payment.capturedCharge, let decline = attempt.failure else {
+                return null("last_payment_error")
+            }
             object("last_payment_error") {
                 $0.decline(decline, of: attempt, in: payment, includesPayment: false)
             }
@@ -104,7 +113,7 @@ extension JSONWriter {
                 writer.member("type", APIError.Kind.invalidRequest.rawValue)
             }
         case .requiresPaymentMethod, .requiresConfirmation, .requiresAction, .processing,
-            .requiresCapture, .succeeded, .canceled:
+            .requiresCapture, .succeeded:
             null("last_payment_error")
         }
     }
@@ -186,6 +195,13 @@ extension Payment {
     /// The payment's amount, in minor units: the hold's, once it was incremented.
     var shownAmount: Int64 {
         max(terms.amount.minorUnits, latestChargedAttempt?.shownAmount ?? 0)
+    }
+
+    fileprivate var isExpiredHold: Bool {
+        guard case .canceled(_, .automatic) = status, case .voided? = attempts.last?.state else {
+            return false
+        }
+        return true
     }
 
     /// Why a request brought nothing; nil when it did, or is not known yet.

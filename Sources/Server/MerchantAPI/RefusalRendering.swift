@@ -59,10 +59,11 @@ extension CommandDraft {
             .incrementTooSmall, .incrementsExhausted, .incrementPending,
             .incrementAfterOvercapture:
             return holdError(for: refusal, payment)
-        case .noSuchRefund, .refundNotCancelable, .chargeDisputed, .insufficientBalance:
+        case .noSuchRefund, .refundNotCancelable, .chargeDisputed, .insufficientBalance,
+            .nothingCaptured:
             return refundError(for: refusal, payment)
         case .currencyMismatch, .noSuchChallenge, .noSuchDispute, .unexpectedDisputeStatus,
-            .disputesExhausted, .evidenceTooLarge, .nothingCaptured, .alreadySettled,
+            .disputesExhausted, .evidenceTooLarge, .alreadySettled,
             .settlementMismatch, .unexpectedPayoutStatus:
             // Worded above, or caused by acquirers alone.
             return .state("The object's state does not allow this operation.", payment)
@@ -136,6 +137,10 @@ extension CommandDraft {
             return .invalid(
                 "Charge \(charge ?? namedObject) has been charged back; cannot issue a refund.",
                 code: "charge_disputed")
+        case .nothingCaptured:
+            return .state(
+                "\(namedObject) has no money to refund: the charge or its capture has failed.",
+                payment)
         case .insufficientBalance(let requested, let available):
             return .insufficientBalance(requested, available, payment)
         default:
@@ -310,6 +315,9 @@ extension APIError {
                     + "\(status.word). Its description, receipt_email, shipping and metadata can "
                     + "be changed at any time; the rest only with one of the following statuses: "
                     + "requires_payment_method, requires_confirmation."
+            case (.refund, .requiresCapture):
+                "This PaymentIntent does not have a successful charge to refund: it has a status "
+                    + "of requires_capture. Cancel it to release the hold."
             case (.refund, _):
                 "This PaymentIntent does not have a successful charge to refund: it has a status "
                     + "of \(status.word)."

@@ -2,7 +2,7 @@ import Payments
 
 /// The settings in the headers of a request, beside its key.
 struct RequestHeaders: Sendable {
-    /// The version whose shapes all answers have, and which is echoed when a caller names none.
+    /// The version of a request that names none.
     static let defaultVersion = "2026-10-28.endive"
     /// As the public API has it.
     private static let idempotencyKeyLengthMax = 255

@@ -965,7 +965,7 @@ paths:
                   type: string
                   enum: [automatic, automatic_async, manual]
                   default: automatic
-                confirmation_method: {type: string, enum: [automatic]}
+                confirmation_method: {type: string, enum: [automatic, manual]}
                 payment_method: {$ref: "#/components/schemas/PaymentMethodParameter"}
                 payment_method_data: {$ref: "#/components/schemas/PaymentMethodData"}
                 payment_method_options:
@@ -3780,7 +3780,21 @@ components:
             maximum_amount_capturable: {$ref: "#/components/schemas/Amount"}
             status: {type: string, enum: [available, unavailable]}
         regulated_status: {type: "null"}
-        three_d_secure: {type: "null"}
+        three_d_secure:
+          description: Set where the cardholder has passed a challenge.
+          type: [object, "null"]
+          required: [
+            authentication_flow, electronic_commerce_indicator, exemption_indicator, result,
+            result_reason, transaction_id, version
+          ]
+          properties:
+            authentication_flow: {type: string, enum: [challenge]}
+            electronic_commerce_indicator: {type: string}
+            exemption_indicator: {type: "null"}
+            result: {type: string, enum: [authenticated]}
+            result_reason: {type: "null"}
+            transaction_id: {type: string}
+            version: {type: string}
         wallet: {type: "null"}
     CardChecks:
       type: object
@@ -3926,6 +3940,7 @@ components:
               charge.refunded, charge.succeeded, charge.updated, customer.created, customer.deleted,
               customer.updated, file.created, payment_intent.amount_capturable_updated,
               payment_intent.canceled, payment_intent.created, payment_intent.payment_failed,
+              payment_intent.processing,
               payment_intent.requires_action, payment_intent.succeeded, payment_method.attached,
               payment_method.detached, payment_method.updated, payout.canceled, payout.created,
               payout.failed, payout.paid, payout.updated, radar.early_fraud_warning.created,
@@ -3975,10 +3990,10 @@ components:
         canceled_at: {type: [integer, "null"]}
         cancellation_reason:
           type: [string, "null"]
-          enum: [abandoned, automatic, duplicate, fraudulent, requested_by_customer, null]
+          enum: [abandoned, automatic, duplicate, expired, fraudulent, requested_by_customer, null]
         capture_method: {type: string, enum: [automatic, automatic_async, manual]}
         client_secret: {type: string}
-        confirmation_method: {type: string, enum: [automatic]}
+        confirmation_method: {type: string, enum: [automatic, manual]}
         created: {$ref: "#/components/schemas/Time"}
         currency: {$ref: "#/components/schemas/Currency"}
         customer: {$ref: "#/components/schemas/ExpandableCustomer"}

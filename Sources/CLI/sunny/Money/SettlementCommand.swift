@@ -13,7 +13,7 @@ struct SettlementCommand: ParsableCommand {
             """,
         subcommands: [
             SettlementListCommand.self, SettlementShowCommand.self, SettlementBreaksCommand.self,
-            SettlementResolveCommand.self,
+            SettlementResolveCommand.self, SettlementCorrectCommand.self,
         ])
 
 }
@@ -121,6 +121,35 @@ struct SettlementResolveCommand: ParsableCommand {
         let answer = try node.change(
             "settlement", "resolve?\(query)", remedy: "sunny settlement breaks shows them")
         output.tell(["id": id, "result": answer.line], answer.line)
+    }
+}
+
+struct SettlementCorrectCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "correct", abstract: "Correct a payment that is stored wrongly.",
+        discussion: """
+            EXAMPLE:
+              sunny settlement correct pi_1a0… --note "merchant informed" --dir /tmp/shop
+
+            Takes the share of a dispute that the merchant should have borne from its balance, by \
+            an entry that says so. Cancels a payment that has succeeded though its capture was \
+            refused. sunny audit shows the note.
+            """)
+
+    @Argument(help: "The payment, as `sunny settlement breaks` names it.")
+    var payment: String
+
+    @Option(help: "Why it is corrected.")
+    var note: String
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let query = PercentCoding.query([("id", payment), ("note", note)])
+        let answer = try node.change(
+            "settlement", "correct?\(query)", remedy: "sunny settlement breaks shows them")
+        output.tell(["id": payment, "result": answer.line], answer.line)
     }
 }
 

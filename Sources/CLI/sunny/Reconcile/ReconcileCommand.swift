@@ -1,6 +1,7 @@
 import Acquirer
 import AdminPages
 import ArgumentParser
+import Clearing
 import Environment
 import Glibc
 import Payments
@@ -193,6 +194,10 @@ struct ReconcileCommand: ParsableCommand {
                 return try spool.compare()
             }
             for found in page?.breaks ?? [] {
+                if found.id.hasPrefix(ClearingBreak.prefix(ofCapturesOf: found.subject)) {
+                    report.leaveRefusedCapture(of: found.subject)
+                }
+                guard found.resolution == nil else { continue }
                 report.add(
                     .init(rawValue: found.kind) ?? .state, found.source, reference: found.id,
                     payment: PaymentID(found.subject)?.description, found.detail)
@@ -210,7 +215,7 @@ struct ReconcileCommand: ParsableCommand {
     /// Nil where the nodes run a release without settlement, or none answers.
     private func settlement(_ sides: Sides) throws(CommandFailure) -> SettlementPage? {
         for (name, address) in sides.nodes {
-            guard let answer = try? LocalHTTP.get("/admin/settlement?breaks=open", from: address)
+            guard let answer = try? LocalHTTP.get("/admin/settlement?breaks=all", from: address)
             else { continue }
             guard answer.status != 503 else {
                 throw CommandFailure(

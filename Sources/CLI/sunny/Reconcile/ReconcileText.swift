@@ -15,6 +15,7 @@ enum ReconcileText {
         let totals: [ReconciliationReport.Totals]
         let payouts: Int
         let flows: [ReconciliationReport.Flows]
+        let losses: [ReconciliationReport.Loss]
         let breakCount: Int
         let inFlightCount: Int
     }
@@ -25,7 +26,8 @@ enum ReconcileText {
                 status: report.verdict, payments: report.paymentCount,
                 attempts: report.attemptCount, transactions: report.transactionCount,
                 breaks: report.breaks, inFlight: report.inFlight, totals: report.totals,
-                payouts: report.payoutCount, flows: report.flows, breakCount: report.breakCount,
+                payouts: report.payoutCount, flows: report.flows, losses: report.losses,
+                breakCount: report.breakCount,
                 inFlightCount: report.inFlightCount))
     }
 
@@ -49,6 +51,7 @@ enum ReconcileText {
         ]
         if !report.totals.isEmpty { parts.append(totals(report)) }
         if !report.flows.isEmpty { parts.append(flows(report, hasBank: hasBank)) }
+        if !report.losses.isEmpty { parts.append(losses(report)) }
         if !report.breaks.isEmpty { parts.append(breaks(report)) }
         if !report.inFlight.isEmpty {
             let lines = report.inFlight.map { "  \($0.payment)  \($0.detail)" }
@@ -84,6 +87,17 @@ enum ReconcileText {
             if hasBank {
                 table.add(flow.currency, "bank", "\(flow.receivedByBank)", "\(flow.paidOutByBank)")
             }
+        }
+        return table.text
+    }
+
+    private static func losses(_ report: ReconciliationReport) -> String {
+        var table = TextTable("GATEWAY'S LOSS", "MERCHANT", "CURRENCY", "AMOUNT")
+        for loss in report.losses {
+            table.add(loss.payment, loss.merchant, loss.currency, "\(loss.amount)")
+        }
+        for flow in report.flows where flow.lostByGateway > 0 {
+            table.add("all", "-", flow.currency, "\(flow.lostByGateway)")
         }
         return table.text
     }

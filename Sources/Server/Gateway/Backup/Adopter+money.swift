@@ -63,7 +63,8 @@ extension Adopter {
         let context = DecisionContext(
             now: await shard.now(isLive: link.isLive), link: link.name,
             fees: await shard.account(merchant)?.settings.fees ?? shard.options.fees,
-            offer: shard.options.offer(isLive: link.isLive), currencies: link.currencies)
+            offer: shard.options.offer(isLive: link.isLive), currencies: link.currencies,
+            clusterVersion: shard.host.clusterVersion)
         if let known {
             return facts(
                 of: try PaymentAdoption(of: known, to: record, in: context), base: known.version)

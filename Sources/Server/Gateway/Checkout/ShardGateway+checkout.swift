@@ -80,8 +80,11 @@ extension ShardGateway {
 
     /// The facts with which a session follows the next state of its intent.
     func follow(_ id: SessionID, _ progress: CheckoutProgress) async -> [ShardEvent] {
-        guard case .succeeded = progress, let session = await replica.session(id),
-            let next = session.following(progress)
+        switch progress {
+        case .succeeded, .canceled: break
+        case .untried, .declined, .notAuthenticated, .challenged, .processing: return []
+        }
+        guard let session = await replica.session(id), let next = session.following(progress)
         else { return [] }
         return [next.fact(told: session.status == .open ? .sessionCompleted : nil)]
     }

@@ -1,4 +1,5 @@
 package import Clearing
+package import Payments
 package import Primitives
 
 /// A request to a shard's leader, from the reader of a folder or from an operator.
@@ -13,6 +14,8 @@ package enum ClearingAsk: Hashable, Sendable {
     case files(source: String, through: Int, count: Int)
     case breaks(areOpen: Bool)
     case resolve(id: String, note: String)
+    /// From version 8 of the cluster on.
+    case correct(PaymentID, note: String)
 
     /// Its first byte, which no other ask of a merchant shard has.
     private static let mark: UInt8 = 0xC1
@@ -33,6 +36,8 @@ package enum ClearingAnswer: Hashable, Sendable {
     case standing(ShardStanding)
     case files([FileProgress])
     case breaks([ClearingBreak])
+    /// Nil from a shard that does not have the payment.
+    case corrected(eventCount: Int?)
 }
 
 /// How far a shard is with its sources.
@@ -57,6 +62,7 @@ extension ClearingAsk: BinaryCodable {
         case .files(let source, let number, let count): writer.fields(5, source, number, count)
         case .breaks(let areOpen): writer.fields(6, areOpen)
         case .resolve(let id, let note): writer.fields(7, id, note)
+        case .correct(let id, let note): writer.fields(8, id, note)
         }
     }
 
@@ -75,6 +81,7 @@ extension ClearingAsk: BinaryCodable {
                 source: try reader.field(), through: try reader.field(), count: try reader.field())
         case 6: self = .breaks(areOpen: try reader.field())
         case 7: self = .resolve(id: try reader.field(), note: try reader.field())
+        case 8: self = .correct(try reader.field(), note: try reader.field())
         default: throw .invalid(what: "ask about clearing", offset: start)
         }
     }
@@ -87,6 +94,7 @@ extension ClearingAnswer: BinaryCodable {
         case .standing(let standing): writer.fields(1, standing)
         case .files(let files): writer.fields(2, files)
         case .breaks(let breaks): writer.fields(3, breaks)
+        case .corrected(let count): writer.fields(4, count)
         }
     }
 
@@ -97,6 +105,7 @@ extension ClearingAnswer: BinaryCodable {
         case 1: self = .standing(try reader.field())
         case 2: self = .files(try reader.field())
         case 3: self = .breaks(try reader.field())
+        case 4: self = .corrected(eventCount: try reader.field())
         default: throw .invalid(what: "answer about clearing", offset: start)
         }
     }

@@ -134,7 +134,7 @@ extension BalanceTransaction {
 extension PaymentEvent {
     var mayChangeAvailable: Bool {
         switch self {
-        case .settled, .disputeOpened, .disputeEscalated, .disputeClosed: true
+        case .settled, .disputeOpened, .disputeEscalated, .disputeClosed, .disputeCovered: true
         default: false
         }
     }

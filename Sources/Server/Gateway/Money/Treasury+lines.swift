@@ -146,7 +146,7 @@ extension Treasury {
         return if case .attempt(let place)? = await replica.fetch(key) { place } else { nil }
     }
 
-    private func hold(_ id: PaymentID) async -> (TransactionActor, PaymentClearing) {
+    func hold(_ id: PaymentID) async -> (TransactionActor, PaymentClearing) {
         let actor = await shard.transaction(id)
         await actor.hold()
         guard let payment = await replica.payment(id) else {
@@ -154,7 +154,7 @@ extension Treasury {
         }
         let context = DecisionContext(
             now: await shard.now(isLive: payment.isLive), link: nil,
-            fees: await shard.fees(of: payment.merchant))
+            fees: await shard.fees(of: payment.merchant), clusterVersion: shard.host.clusterVersion)
         return (actor, PaymentClearing(payment, in: context))
     }
 
@@ -245,7 +245,7 @@ extension Treasury {
 }
 
 extension PaymentClearing {
-    fileprivate var fact: ShardEvent? {
+    var fact: ShardEvent? {
         guard !events.isEmpty else { return nil }
         return .payment(
             PaymentScope(payment), base: payment.version - UInt64(events.count), events: events)

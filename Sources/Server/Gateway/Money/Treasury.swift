@@ -11,8 +11,8 @@ import StateStore
 //   a payout ─────────▶ lane ─▶ balance ─▶ entry
 //   a file ends, the clock moves, 30 s pass ─▶ chores: overdue items, payouts, evidence
 //
-// Only lines and payouts change an available balance, and the lane admits one of them at a time:
-// a payout is decided on the balance that it will meet.
+// Only lines, payouts and rising shares of disputes change an available balance, and the lane
+// admits one of them at a time: a payout is decided on the balance that it will meet.
 actor Treasury: LoopActor {
     let shard: ShardGateway
     nonisolated let replica: Replica<GatewayMachine>
@@ -26,6 +26,8 @@ actor Treasury: LoopActor {
     private var hasClockMoved = false
     /// By source, the closing file behind which overdue items were looked for.
     var swept: [String: ClearingHeader] = [:]
+    /// The cluster's version at this term's last look for payments that are stored wrongly.
+    var auditedIn: ClusterVersion?
     /// By bank, the day whose payouts wait for the acquirers' files, and since when.
     var waitingDays: [String: (day: CivilDay, since: MonotonicInstant)] = [:]
     /// The last orders of payouts that are unknown.
@@ -43,10 +45,16 @@ actor Treasury: LoopActor {
 
     /// Callers are bounded: by a merchant's mailbox, and by the asks of a node.
     func inLane<Value: Sendable>(_ work: (isolated Treasury) async -> Value) async -> Value {
-        if lane.tryEnter() != .entered { await loop.suspend { lane.wait($0) } }
-        defer { lane.leave() }
+        await enterLane()
+        defer { leaveLane() }
         return await work(self)
     }
+
+    func enterLane() async {
+        if lane.tryEnter() != .entered { await loop.suspend { lane.wait($0) } }
+    }
+
+    func leaveLane() { lane.leave() }
 
     /// Nil when a change was not committed.
     func answer(_ ask: ClearingAsk) async -> ClearingAnswer? {
@@ -81,6 +89,8 @@ actor Treasury: LoopActor {
                 treasury.wake()
                 return await treasury.store([.break(found)]) ? .breaks([found]) : nil
             }
+        case .correct(let payment, let note):
+            return await inLane { await $0.correct(payment, note: note) }
         }
     }
 
@@ -146,6 +156,7 @@ actor Treasury: LoopActor {
         }
         guard !sources.isEmpty, shard.host.clusterVersion >= .fifth else { return }
         await sendEvidence()
+        await auditDisputes()
         for source in sources where !source.isBank { await sweep(source) }
         await tellBalances()
         for bank in sources where bank.isBank { await schedulePayouts(by: bank) }

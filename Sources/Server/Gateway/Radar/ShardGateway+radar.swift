@@ -22,7 +22,7 @@ extension ShardGateway {
     ) async -> Result<[PaymentEvent], Refusal> {
         let command = payment.screened(given)
         if case .confirm(let given, let presence, let authenticates) = command,
-            let method = given ?? payment.method
+            let method = given ?? payment.method, !continues(payment, with: method)
         {
             if presence.screening != nil { host.prove(.seventh) }
             if host.clusterVersion >= .seventh {
@@ -37,6 +37,12 @@ extension ShardGateway {
             radar.count(decline, of: payment.attempts[number], payment, at: now)
         }
         return decision
+    }
+
+    /// Whether a confirmation follows a passed challenge, whose own confirmation was screened.
+    private func continues(_ payment: Payment, with method: PaymentMethodSnapshot) -> Bool {
+        payment.passedChallenge(of: method).map { now(isLive: payment.isLive) < $0.expires }
+            ?? false
     }
 
     private func confirm(

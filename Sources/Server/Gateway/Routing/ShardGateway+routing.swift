@@ -13,6 +13,8 @@ extension ShardGateway {
         let method: PaymentMethodSnapshot?
         let kind: PaymentKind
         switch (command, payment.status) {
+        case (.confirm(let given, _, _), _) where payment.passedChallenge(of: given) != nil:
+            (method, kind) = (payment.method, .authenticated)
         case (.confirm(let given, let presence, _), _):
             (method, kind) = (given ?? payment.method, PaymentKind(payment.terms.capture, presence))
         case (.authenticated, .requiresAction(let challenge)):

@@ -86,7 +86,7 @@ actor SearchKeeper: LoopActor {
                 }
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
                 .delivered, .cardsResealed, .testClock, .stored, .balanceTold, .backup, .jumped,
-                .totalsKept, .auditPlaced, .radar:
+                .totalsKept, .auditPlaced, .radar, .allChangesTold:
                 continue
             }
         }

@@ -109,7 +109,9 @@ extension ConsoleService {
             case .events(let events, let hasMore) = try await service.ask(
                 .console(query), of: user.merchant, isLive: call.isLive, call)
         else { throw .consoleUnavailable }
-        return .console(list: events, more: { $0.member("has_more", hasMore) }, { $0.event($1) })
+        return .console(
+            list: events.filter { $0.isTold(in: .newest) },
+            more: { $0.member("has_more", hasMore) }, { $0.event($1) })
     }
 
     /// The faults that a request of test mode can order.

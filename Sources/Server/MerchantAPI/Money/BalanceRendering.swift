@@ -48,7 +48,13 @@ extension JSONWriter {
         member("created", entry.at.seconds)
         member("currency", currency)
         switch transaction.source {
-        case .payment(let payment): member("description", payment.terms.description)
+        case .payment(let payment):
+            let isCorrection = if case .disputeCorrected = entry.cause { true } else { false }
+            member(
+                "description",
+                isCorrection
+                    ? "Correction: \(transaction.sourceID) had taken too little"
+                    : payment.terms.description)
         case .payout(let payout): member("description", payout.terms.description)
         }
         null("exchange_rate")
@@ -144,7 +150,9 @@ extension LedgerEntry.Cause {
     /// The number of the dispute that takes or returns the money.
     var dispute: Int? {
         switch self {
-        case .dispute(let number), .disputeWon(let number): number
+        case .dispute(let number), .disputeWon(let number), .disputeCovered(let number, _),
+            .disputeCorrected(let number, _):
+            number
         default: nil
         }
     }
@@ -166,7 +174,8 @@ extension BalanceTransaction {
             case .charge(let number, _): return .charge(payment.attempts[number], payment)
             case .refund(let number), .refundReturned(let number):
                 return .refund(payment.refunds[number], payment)
-            case .dispute(let number), .disputeWon(let number):
+            case .dispute(let number), .disputeWon(let number), .disputeCovered(let number, _),
+                .disputeCorrected(let number, _):
                 return .dispute(payment.disputes[number], payment)
             case .disputeLost, .settlement, .payout: preconditionFailure("\(id) changes no balance")
             }

@@ -170,11 +170,7 @@ extension PaymentModel.Snapshot {
             let received = intent["amount_received"]?.integer
         else { return nil }
         let charge = status == .succeeded ? intent["latest_charge"] : nil
-        // The uncaptured part of the hold was released, and shows as refunded as well.
-        let refunded = charge?["amount_refunded"]?.integer.map { refunded in
-            let held = charge?["amount"]?.integer ?? 0
-            return refunded - max(0, held - (charge?["amount_captured"]?.integer ?? 0))
-        }
+        let refunded = charge?["amount_refunded"]?.integer
         self.init(
             id: id, status: status, amount: amount, capturable: capturable, received: received,
             refunded: refunded)

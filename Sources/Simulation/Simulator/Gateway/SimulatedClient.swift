@@ -275,7 +275,7 @@ package final class SimulatedClient {
             return false
         }
         switch intent["status"]?.text {
-        case "canceled": return intent["cancellation_reason"]?.text == "automatic"
+        case "canceled": return intent["cancellation_reason"]?.text == "expired"
         case "succeeded": return records.last?.capturedAmount != nil
         default: return false
         }

@@ -54,6 +54,9 @@ struct MoneyChecks {
         if payment.amountRefunded + payment.amountDisputed > payment.amountReceived {
             return "P6 \(payment.id): more was taken back than captured"
         }
+        if payment.misplacedLoss > 0 {
+            return "P6 \(payment.id): the gateway bears a dispute while the merchant has the money"
+        }
         let isOpen =
             payment.hasUnfinishedWork || payment.expires != nil
             || payment.disputes.contains { $0.status.isOpen }

@@ -54,7 +54,6 @@ export interface Charge extends Stored, Money {
   status: "succeeded" | "failed" | "pending";
   payment_intent: string;
   amount_captured: number;
-  /** Includes the part of a hold that was released. */
   amount_refunded: number;
   captured: boolean;
   disputed: boolean;

@@ -66,9 +66,9 @@ function NextStep({ payment }: { payment: Payment }): JSX.Element | null {
   return error && <Notice tone="warn">The last attempt failed: <q>{error.message}</q></Notice>;
 }
 
-const CHARGE_COLUMNS: Column<Charge>[] = [
+const chargeColumns = (payment: Payment): Column<Charge>[] => [
   { title: "Card", cell: (charge) => cardName(charge.payment_method_details.card) },
-  { title: "Status", cell: (charge) => <Status of={statusOfCharge(charge)} /> },
+  { title: "Status", cell: (charge) => <Status of={statusOfCharge(charge, payment)} /> },
   { title: "ID", fill: true, from: "tablet", cell: ({ id }) => <code className="soft">{id}</code> },
   { title: "Created", end: true, from: "tablet", cell: (charge) => <Time at={charge.created} /> },
 ];
@@ -88,7 +88,7 @@ function Story({ life }: { life: Life }): JSX.Element {
         {refunds.length > 0 && <Card title="Refunds"><RefundTable rows={refunds} brief /></Card>}
         {charges.length > 0 && (
           <Card title="Charges">
-            <Table label="Charges" columns={CHARGE_COLUMNS} rows={charges} rowKey={byId} />
+            <Table label="Charges" columns={chargeColumns(payment)} rows={charges} rowKey={byId} />
           </Card>
         )}
         <Card title="Events" lead={events.data?.isComplete === false && "Some may be missing."}>

@@ -7,13 +7,20 @@ import { statusOfCharge, statusOfPayment } from "./status";
 
 /** The parameter with which lists of payments come as the table needs them. */
 export const WITH_CHARGES = { expand: ["data.latest_charge"] };
+/** The same for charges. */
+export const WITH_PAYMENTS = { expand: ["data.payment_intent"] };
+
+type BareCharge = Omit<Charge, "payment_intent">;
+type FoundCharge = BareCharge & { payment_intent: { id: string; status: string } };
 
 /** Searches for a card find charges, which stand for their payments. */
-export type PaymentRow = Payment | Charge;
+export type PaymentRow = Payment | FoundCharge;
 
-const isCharge = (row: PaymentRow): row is Charge => "payment_intent" in row;
-const chargeOf = (row: PaymentRow): Charge | null => isCharge(row) ? row : row.latest_charge;
-const paymentOf = (row: PaymentRow): string => isCharge(row) ? row.payment_intent : row.id;
+const isCharge = (row: PaymentRow): row is FoundCharge => "payment_intent" in row;
+const chargeOf = (row: PaymentRow): BareCharge | null => isCharge(row) ? row : row.latest_charge;
+const paymentOf = (row: PaymentRow): string => isCharge(row) ? row.payment_intent.id : row.id;
+const statusOf = (row: PaymentRow): string =>
+  isCharge(row) ? statusOfCharge(row, row.payment_intent) : statusOfPayment(row);
 
 function payer(row: PaymentRow): ReactNode {
   const billing = chargeOf(row)?.billing_details;
@@ -29,10 +36,7 @@ function card(row: PaymentRow): ReactNode {
 
 const COLUMNS: Column<PaymentRow>[] = [
   { title: "Amount", end: true, cell: money },
-  {
-    title: "Status",
-    cell: (row) => <Status of={isCharge(row) ? statusOfCharge(row) : statusOfPayment(row)} />,
-  },
+  { title: "Status", cell: (row) => <Status of={statusOf(row)} /> },
   {
     title: "Description",
     fill: true,

@@ -6,7 +6,7 @@ import { List } from "../api/objects";
 import { NoPayments, TestPayment } from "../developers/TestPayment";
 import { Export } from "../parts/Export";
 import { Paged, useFilter, usePaged } from "../parts/Paged";
-import { PaymentRow, PaymentTable, WITH_CHARGES } from "./PaymentTable";
+import { PaymentRow, PaymentTable, WITH_CHARGES, WITH_PAYMENTS } from "./PaymentTable";
 import { Reading, readingsOf } from "./readings";
 
 const FILTERS = [
@@ -73,7 +73,7 @@ function Search({ text }: { text: string }): JSX.Element {
 }
 
 function Matches({ reading: { source, query } }: { reading: Reading }): JSX.Element {
-  const values = source === "charges" ? { query } : { query, ...WITH_CHARGES };
+  const values = { query, ...(source === "charges" ? WITH_PAYMENTS : WITH_CHARGES) };
   const list = usePaged<PaymentRow>(`/v1/${source}/search`, values);
   const empty = (
     <Empty title="No payment matches">

@@ -38,7 +38,6 @@ export function amountRefunded({ refunds }: Life): number {
 
 export function amountRefundable(life: Life): number {
   const { payment, disputes } = life;
-  if (payment.status !== "succeeded") return 0;
   if (disputes.some((dispute) => !dispute.is_charge_refundable)) return 0;
   const lost = total(disputes.filter(({ status }) => status === "lost"));
   return Math.max(payment.amount_received - amountRefunded(life) - lost, 0);

@@ -10,7 +10,10 @@ function ofCharge(charge: PostedCharge): Moment[] {
   if (charge.status === "failed") {
     const reason = charge.outcome.reason && `(${charge.outcome.reason})`;
     const detail = [charge.failure_message, reason].filter(Boolean).join(" ");
-    return [{ at: charge.created, title: `${card} was declined`, detail, tone: "bad" }];
+    const title = charge.authorization_code
+      ? `The capture on ${card} was refused`
+      : `${card} was declined`;
+    return [{ at: charge.created, title, detail, tone: "bad" }];
   }
   const title = `${money(charge)} authorized on ${card}`;
   const moments: Moment[] = [{ at: charge.created, title, tone: "good" }];

@@ -1,19 +1,21 @@
 // The one word for the state of a payment. The API's `status` stays "succeeded" after a refund.
 import { Charge, Payment } from "../api/objects";
 
-export function statusOfCharge(charge: Charge): string {
+/** A charge whose hold was released looks like an open one: only its payment tells them apart. */
+export function statusOfCharge(
+  charge: Omit<Charge, "payment_intent">,
+  payment: { status: string },
+): string {
   if (charge.status !== "succeeded") return charge.status;
-  if (!charge.captured) return charge.amount_refunded > 0 ? "canceled" : "uncaptured";
+  if (!charge.captured) return payment.status === "canceled" ? "canceled" : "uncaptured";
   if (charge.disputed) return "disputed";
-  const released = Math.max(charge.amount - charge.amount_captured, 0);
-  const refunded = charge.amount_refunded - released;
-  if (refunded <= 0) return "succeeded";
-  return refunded < charge.amount_captured ? "partly_refunded" : "refunded";
+  if (charge.amount_refunded === 0) return "succeeded";
+  return charge.amount_refunded < charge.amount_captured ? "partly_refunded" : "refunded";
 }
 
 export function statusOfPayment({ status, latest_charge, last_payment_error }: Payment): string {
   switch (status) {
-    case "succeeded": return latest_charge ? statusOfCharge(latest_charge) : status;
+    case "succeeded": return latest_charge ? statusOfCharge(latest_charge, { status }) : status;
     case "requires_capture": return "uncaptured";
     case "requires_confirmation": return "incomplete";
     case "requires_payment_method": return last_payment_error ? "failed" : "incomplete";

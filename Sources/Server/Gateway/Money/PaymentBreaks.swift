@@ -1,0 +1,79 @@
+import Clearing
+import Cluster
+import Payments
+import Primitives
+import StateStore
+
+// Breaks that no line of a file causes: a capture that the acquirer has refused, and a payment
+// that an earlier release has stored wrongly.
+
+extension Payment {
+    /// The break for a capture that these events, which led to this state, refuse.
+    func refusedCapture(in events: [PaymentEvent]) -> ClearingBreak? {
+        guard case .effectRefused(let effect, let code, let at)? = events.first,
+            case .capture(_, let number, let amount) = effects[effect].kind
+        else { return nil }
+        return ClearingBreak(
+            id: ClearingBreak.prefix(ofCapturesOf: "\(id)") + "\(number)", kind: .state,
+            source: effects[effect].trace.link, subject: "\(id)",
+            detail: "they refused the capture of \(amount) \(terms.amount.currency.code) "
+                + "with response code \(code)", since: at)
+    }
+
+    fileprivate func misplacedLossBreak(at now: Timestamp) -> ClearingBreak? {
+        guard misplacedLoss > 0, let link = attempts.last?.trace.link else { return nil }
+        return ClearingBreak(
+            id: ClearingBreak.id(ofShareIn: "\(id)"), kind: .state, source: link, subject: "\(id)",
+            detail: "the gateway bears \(misplacedLoss) \(terms.amount.currency.code) of a dispute "
+                + "that the merchant should: sunny settlement correct \(id)", since: now)
+    }
+}
+
+extension Treasury {
+    /// Reports disputes whose share is stored wrongly: once in a term, and again when the cluster's
+    /// version rises, as decisions before version 8 may add more.
+    func auditDisputes() async {
+        let version = shard.host.clusterVersion
+        guard auditedIn != version else { return }
+        auditedIn = version
+        var portions = replica.portions(.disputePlace) { aggregates in
+            aggregates.compactMap { aggregate -> PaymentID? in
+                guard case .place(let place) = aggregate, place.number == 0 else { return nil }
+                return place.payment
+            }
+        }
+        while !shard.hasEnded, let ids = await portions.next() {
+            for id in ids where await replica.payment(id)?.misplacedLoss ?? 0 > 0 {
+                await inLane { await $0.reportMisplacedLoss(of: id) }
+            }
+        }
+    }
+
+    private func reportMisplacedLoss(of id: PaymentID) async {
+        guard let payment = await replica.payment(id),
+            let found = payment.misplacedLossBreak(at: await shard.now(isLive: payment.isLive)),
+            await replica.clearingBreak(found.id) == nil
+        else { return }
+        await store([.break(found)])
+    }
+
+    /// Corrects a payment, and resolves its break in the same entry. In the lane.
+    func correct(_ id: PaymentID, note: String) async -> ClearingAnswer? {
+        guard await replica.payment(id) != nil else { return .corrected(eventCount: nil) }
+        shard.host.prove(.eighth)
+        var (actor, clearing) = await hold(id)
+        clearing.correct()
+        var isCommitted = true
+        if let fact = clearing.fact {
+            var facts = [fact]
+            if var found = await replica.clearingBreak(ClearingBreak.id(ofShareIn: "\(id)")) {
+                found.resolution = "corrected: \(note)"
+                facts.append(.stored([.break(found)]))
+            }
+            isCommitted = await shard.proposeCertainly(facts)
+        }
+        await actor.release()
+        wake()
+        return isCommitted ? .corrected(eventCount: clearing.events.count) : nil
+    }
+}
