@@ -124,7 +124,7 @@ extension JSONWriter {
                 }
             }
             writer.object("payments") { writer in
-                writer.member("statement_descriptor", name.isEmpty ? nil : name)
+                writer.member("statement_descriptor", StatementText.make(name: name))
             }
         }
         member("type", "standard")

@@ -58,7 +58,7 @@ extension CommandDraft {
         }
         var terms = try parameters.checkoutTerms(purpose, in: context)
         terms.customer = try parameters.customerUpdate().applied(to: nil)
-        terms.email = try parameters.emailAddress("customer_email")
+        terms.email = try parameters.payerEmailAddress("customer_email")
         for name in ["customer_email", "customer_creation"]
         where terms.customer != nil && parameters.has(name) {
             throw .invalid(
