@@ -71,7 +71,7 @@ extension Adopter {
         }
         let creation = try record.creation(
             for: MerchantMode(merchant: merchant, isLive: link.isLive), in: context,
-            random: shard.random)
+            random: shard.random, version: shard.host.clusterVersion)
         let method = PaymentMethod(
             id: creation.method!.id, merchant: merchant, isLive: link.isLive, created: creation.at,
             card: creation.method!.card, sealedCard: [], billing: BillingDetails(), metadata: [],
