@@ -210,9 +210,22 @@ def test_a_revoked_operator_changes_nothing_at_any_node(cluster: OperatedCluster
             done = attempt(name, folder, *words)
             assert done.returncode == 78 and "anna is revoked" in done.stderr
     assert "operator/anna" not in ends(cluster, "eu-2")
-    assert "revoked operators: ana, anna" in must("cluster", "status", *cluster.asked("eu-1"))
+    status = must("cluster", "status", *cluster.asked("eu-1"))
+    assert re.search(r"revoked operators: .*ana, anna", status)
     # What she did before stays verifiable.
     assert "revoke operator=anna" in must("audit", "--verify", *cluster.asked("eu-3"))
+
+
+def test_a_model_that_a_revoked_operator_has_signed_is_refused(
+    cluster: OperatedCluster, tmp_path: Path
+) -> None:
+    payments, model = tmp_path / "payments.csv", tmp_path / "fraud.model"
+    payments.write_text(must("risk", "generate", "--cards", 300, "--days", 6))
+    must("risk", "train", payments, "--to", model, "--train-days", 5)
+    must("risk", "sign", model, "--operator", operator(cluster, "mona"))
+    must("cluster", "operator", "revoke", "mona", *cluster.asked("eu-1"))
+    done = run("risk", "install", model, *cluster.asked("eu-1"))
+    assert done.returncode != 0 and "mona is revoked" in done.stderr
 
 
 def test_a_removed_node_stays_down_and_gets_no_key(cluster: OperatedCluster) -> None:
@@ -243,6 +256,9 @@ def test_a_joined_node_has_the_paths_and_listeners_of_the_others(tmp_path: Path)
     edit(first, "    mode: test\n", "    mode: test\n    folder: ../acquirer\n")
     listen = "  https: 10.0.0.1:443\n  certificate: /etc/a.crt\n  key: /etc/a.key\n"
     edit(first, "\nlisten:\n", f"\nlisten:\n{listen}  cluster: 0.0.0.0:7001\n")
+    edit(
+        first, "\nlisten:\n", "\ntrusted_proxies: [10.1.0.0/16]\nlisten:\n  proxy_protocol: true\n"
+    )
     edit(first, "    name: First shop\n", "")
     with first.open("a") as file:
         file.write("backup: {destination: ../backups}\n")
@@ -257,6 +273,8 @@ def test_a_joined_node_has_the_paths_and_listeners_of_the_others(tmp_path: Path)
         assert joined["listen"]["https"] == f"10.0.0.{host}:{https}"
         assert joined["listen"]["certificate"] == "/etc/a.crt"
         assert joined["listen"]["cluster"] == "0.0.0.0:7002"
+        assert joined["listen"]["proxy_protocol"] is True
+        assert joined["trusted_proxies"] == ["10.1.0.0/16"]
         assert joined["monitoring"] == {
             "listen": f"0.0.0.0:{monitoring}",
             "token_file": "secrets/token",
