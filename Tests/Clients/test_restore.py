@@ -272,3 +272,22 @@ def test_each_jurisdiction_is_restored_from_its_own_destination_with_its_own_hsm
     copy.await_all_ready()
     copy.pay(3000)
     assert sorted(copy.payments()) == [1000, 2000, 3000]
+
+
+def test_latest_never_guesses_the_first_state_of_a_recovered_cluster(site: Site) -> None:
+    original = SiteCluster(site).start()
+    original.back_up()
+    # Only the survivor gets the payment.
+    volume = site.backups.rename(site.folder / "volume")
+    original.pay(1100)
+    original.kill("eu-1")
+    volume.rename(site.backups)
+    copy = SiteCluster(site, like=original)
+    must("cluster", "recover", "--from", original.shop / "eu-1/data", "--accept-loss", *copy.files)
+    copy.start(until="restored, and closed")
+    must(*copy.reconcile, "--adopt", "--accept-conflicts")
+    copy.await_all_ready()
+    copy.processes["eu-1"].terminate()
+    assert copy.processes["eu-1"].wait(30) == 0
+    files = SiteCluster(site, like=original).files
+    assert "a copy has taken over" in refused(1, "backup", "restore", "--latest", *files)
