@@ -86,7 +86,8 @@ struct FallbackTests {
             try Paying(declined("54")), try Paying(declined("1A")), try Paying(declined("")),
             try Paying(
                 .answered(
-                    first, .declined(Decline(reason: .authenticationRequired, responseCode: "65")))),
+                    first,
+                    .declined(Decline(reason: .authenticationRequired, responseCode: "65")))),
         ] { #expect(paying.fallback() == nil, "\(paying.payment.status)") }
     }
 

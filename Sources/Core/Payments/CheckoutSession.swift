@@ -195,7 +195,7 @@ public struct CheckoutSession: Hashable, Sendable {
         return .success(next)
     }
 
-    /// The state that its intent's success, or a failed capture, leads to; nil where nothing changes.
+    /// The state after its intent's success, or a failed capture; nil where nothing changes.
     public func following(_ progress: CheckoutProgress) -> CheckoutSession? {
         let isCaptured: Bool
         switch (progress, status) {

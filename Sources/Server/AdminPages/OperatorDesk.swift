@@ -109,8 +109,8 @@ package struct OperatorDesk: Sendable {
         return (status, text)
     }
 
-    /// Asks the topology's leader, so that a revocation holds at every node once it is made. Changes
-    /// that may repair a cluster without one go by this node's copy then.
+    /// Asks the topology's leader, so that a revocation holds at every node once it is made.
+    /// Changes that may repair a cluster without one go by this node's copy then.
     private func refusal(of name: String, _ rule: Rule) async -> (status: Int, text: String)? {
         var isRevoked = await node.revokedOperators.contains(name)
         if !isRevoked {

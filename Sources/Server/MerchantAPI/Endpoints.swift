@@ -135,7 +135,8 @@ extension Endpoint {
             "GET", "/v1/radar/early_fraud_warnings", .list(.fraudWarning), CaseKind.warnings.listing
         ),
         query(
-            "GET", "/v1/radar/early_fraud_warnings/:id", .fraudWarning, CaseKind.warnings.retrieval),
+            "GET", "/v1/radar/early_fraud_warnings/:id", .fraudWarning,
+            CaseKind.warnings.retrieval),
         query("GET", "/v1/reviews", .list(.review), MerchantService.reviews),
         query("GET", "/v1/reviews/:id", .review, MerchantService.review),
         command("POST", "/v1/reviews/:id/approve", .review, CommandDraft.readApproval),

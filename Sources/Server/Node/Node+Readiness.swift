@@ -82,8 +82,8 @@ extension Node {
     /// True while there is no such reason.
     public func isReady() async -> Bool { await unreadyReasons().isEmpty }
 
-    /// The reasons that lie with this node. A balancer that acted on the others would drop all nodes
-    /// at once, though they still answer reads and serve the other shards.
+    /// The reasons that lie with this node. A balancer that acted on the others would drop all
+    /// nodes at once, though they still answer reads and serve the other shards.
     public func ownFaults() async -> [UnreadyReason] {
         let reasons = await unreadyReasons()
         guard !reasons.isEmpty else { return [] }

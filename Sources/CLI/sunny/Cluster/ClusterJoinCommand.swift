@@ -16,9 +16,9 @@ struct ClusterJoinCommand: ParsableCommand {
             the node joins by itself; shards that have too few replicas, or could be spread \
             better, get one there.
 
-            Paths stay as they are written, and files that they name in the other node's folder are \
-            copied. listen.https and monitoring keep their ports, or get the next free ones on a \
-            machine that has a node already.
+            Paths stay as they are written, and files that they name in the other node's folder \
+            are copied. listen.https and monitoring keep their ports, or get the next free ones on \
+            a machine that has a node already.
 
             The new node's file lists all nodes of the folder, so that it can ask any of them. It \
             is added to the lists of the others, too: to the files in the folder, which are read \

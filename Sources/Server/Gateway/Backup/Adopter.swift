@@ -108,8 +108,8 @@ actor Adopter: LoopActor {
             try await archiver.run { try $0.write(successor: own, of: last) }
             if try await archiver.run({ try $0.head(of: restoration.history) }) == nil {
                 conflicts.append(
-                    "backup.destination lacks the original's log of shard \(replica.group.rawValue): "
-                        + "its later revocations and erasures are lost")
+                    "backup.destination lacks the original's log of shard "
+                        + "\(replica.group.rawValue): its later revocations and erasures are lost")
             }
             for history in histories {
                 // The log of a copy begins behind its restored state.

@@ -112,8 +112,8 @@ struct Descent {
                 guard way.isEmpty else { throw ArchiveError.copyWithoutBackup }
                 guard time == nil else { return nil }
                 throw ArchiveError(
-                    "the newest log of shard \(archive.group.rawValue) has no backup to start from; "
-                        + "--backup or --at returns to a moment before it")
+                    "the newest log of shard \(archive.group.rawValue) has no backup to start "
+                        + "from; --backup or --at returns to a moment before it")
             }
             let copy = try self.copy(history, openBy: time)
             way.insert(copy, at: 0)
