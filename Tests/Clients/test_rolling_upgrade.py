@@ -65,7 +65,7 @@ def test_a_cluster_is_upgraded_under_load_and_held_until_it_is_confirmed(demo, t
     assert "cannot go back" in refused(64, "cluster", "upgrade", "--abort", "--revert", "true")
     assert not {"402", "503"} & set(load.outcomes)
     demo.assert_reconciled()
-    load.check()
+    load.check(across_releases=OLD != binary())
 
 
 def test_an_upgrade_that_does_harm_goes_back(demo, tmp_path):

@@ -155,7 +155,7 @@ class Load:
 
     # Checks of the answers
 
-    def check(self) -> None:
+    def check(self, *, across_releases: bool = False) -> None:
         """Every answer is still true, is given again to a retry, and moved money once."""
         assert self.payments
         movements: dict[int, list[Any]] = {}
@@ -168,18 +168,23 @@ class Load:
                 refunds[row["original_id"]] += row["amount"]
 
         def check(payment: Payment) -> None:
-            self._check_retries(payment)
+            self._check_retries(payment, across_releases)
             self._check_truth(payment, movements.get(payment.amount, []), refunds)
 
         with ThreadPoolExecutor(8) as threads:
             list(threads.map(check, self.payments))
 
-    def _check_retries(self, payment: Payment) -> None:
+    def _check_retries(self, payment: Payment, across_releases: bool) -> None:
         for request, answer in payment.told:
             again = self._try(request)
             assert again is not None
             assert again.headers.get("idempotent-replayed") == "true", request
-            assert (again.status, again.body) == (answer.status, answer.body), request
+            assert again.status == answer.status, request
+            if across_releases:
+                # A later release may add members, and changes none.
+                assert answer.json.items() <= again.json.items(), request
+            else:
+                assert again.body == answer.body, request
 
     def _check_truth(self, payment: Payment, rows: list[Any], refunds: Counter[int]) -> None:
         answer = wire.send(self.base, "GET", f"{PAYMENTS}/{payment.id}", headers=self.headers)
