@@ -69,6 +69,19 @@ struct PaymentModelTests {
             ]))
     }
 
+    @Test("An open hold is refunded as far as it is captured")
+    func openHold() {
+        let start: [(command: Command?, key: String, answer: Output?)] = [
+            (Self.manual, "a", .shown(held())),
+            (.capture(amount: 400, isFinal: false), "b", .shown(held(received: 400))),
+        ]
+        let after = snapshot(.requiresCapture, capturable: 600, received: 400, refunded: 400)
+        let all = (Command.refund(amount: 400), "c", Output.refund(number: 0, amount: 400))
+        let more = (Command.refund(amount: 401), "c", Output.refund(number: 0, amount: 401))
+        #expect(isAllowed(start + [all] + [look(after)]))
+        #expect(!isAllowed(start + [more]))
+    }
+
     @Test("A hold that captures went beyond is not raised")
     func overcaptured() {
         let beyond = snapshot(.requiresCapture, received: 1100)

@@ -92,7 +92,11 @@ public struct PaymentModel: SequentialModel {
         let next: [PaymentPossibility]
         switch input {
         case .submit(let command, let request):
-            next = state.all.compactMap { $0.submitting(command, request) }
+            // Open holds are refunded from cluster version 8 on, and a history has no version.
+            let choices = if case .refund = command { [true, false] } else { [true] }
+            next = choices.flatMap { choice in
+                state.all.compactMap { $0.submitting(command, request, refundsOpenHolds: choice) }
+            }
         case .outcome(let request):
             guard let output else { return state }
             next = state.all.compactMap { $0.telling(output, of: request) }

@@ -66,19 +66,21 @@ public struct PaymentPossibility: Hashable, Sendable {
 extension PaymentPossibility {
     /// After a request took effect; nil when it cannot at this moment. One whose key is known does
     /// nothing.
-    func submitting(_ command: Command, _ request: String) -> PaymentPossibility? {
+    func submitting(
+        _ command: Command, _ request: String, refundsOpenHolds: Bool
+    ) -> PaymentPossibility? {
         if let claim = claims.first(where: { $0.request == request }) {
             return claim.command == command ? self : nil
         }
         var next = self
-        guard let progress = next.act(command) else { return nil }
+        guard let progress = next.act(command, refundsOpenHolds) else { return nil }
         let place = claims.firstIndex { $0.request > request } ?? claims.count
         next.claims.insert(
             Claim(request: request, command: command, progress: progress), at: place)
         return next
     }
 
-    private mutating func act(_ command: Command) -> Progress? {
+    private mutating func act(_ command: Command, _ refundsOpenHolds: Bool) -> Progress? {
         switch command {
         case .create(let amount, let isManual, let isFlexible, let confirms):
             guard status == nil else { return nil }
@@ -98,7 +100,7 @@ extension PaymentPossibility {
         case .increment(let total): return increment(to: total)
         case .capture(let part, let isFinal): return capture(part, isFinal)
         case .cancel: return cancel()
-        case .refund(let part): return refund(part)
+        case .refund(let part): return refund(part, refundsOpenHolds)
         }
     }
 
@@ -144,9 +146,9 @@ extension PaymentPossibility {
         return shown
     }
 
-    private mutating func refund(_ part: Int64) -> Progress? {
+    private mutating func refund(_ part: Int64, _ refundsOpenHolds: Bool) -> Progress? {
         guard let status else { return nil }
-        guard status == .succeeded else { return unexpected }
+        guard status == .succeeded || refundsOpenHolds && received > 0 else { return unexpected }
         guard refunded < received else {
             return .answered(.refused("charge_already_refunded", nil))
         }

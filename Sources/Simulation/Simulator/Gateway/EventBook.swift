@@ -16,6 +16,8 @@ package final class EventBook {
 
     private(set) var deliveries: [UInt64: Delivery] = [:]
     private(set) var faults: [String] = []
+    /// The `charge.refunded` in front of each canceled hold, which only older API versions get.
+    private var skipped: Set<UInt64> = []
 
     package init() {}
 
@@ -33,6 +35,17 @@ package final class EventBook {
         deliveries[number] = Delivery(
             type: type, object: json["data"]?["object"]?["id"]?.text ?? "", previous: previous,
             body: body)
+        if type == "payment_intent.canceled", number > 2, previous == number - 2 {
+            skipped.insert(number - 1)
+        }
+    }
+
+    private func isMissing(_ number: UInt64) -> Bool {
+        deliveries[number] == nil && !skipped.contains(number)
+    }
+
+    private func predecessor(of number: UInt64) -> UInt64 {
+        skipped.contains(number - 1) && deliveries[number - 1] == nil ? number - 2 : number - 1
     }
 
     /// Whether no event is missing between the server's first and `newest`.
@@ -41,8 +54,8 @@ package final class EventBook {
             deliveries[first]?.previous == 0
         else { return false }
         // Asked after every step, where counting mostly says enough. Later events count too.
-        return deliveries.count >= Int(newest - first + 1)
-            && (first...newest).allSatisfy { deliveries[$0] != nil }
+        return deliveries.count + skipped.count >= Int(newest - first + 1)
+            && !(first...newest).contains(where: isMissing)
     }
 
     /// What is wrong with the events at the end of a run.
@@ -53,10 +66,10 @@ package final class EventBook {
     package func violations(newest: UInt64, payments: [Payment]) -> [String] {
         var found = faults.map { "P8 \($0)" }
         guard let first = deliveries.keys.min() else { return found + ["P8 no event came"] }
-        let missing = (first...max(first, newest)).filter { deliveries[$0] == nil }
+        let missing = (first...max(first, newest)).filter(isMissing)
         if !missing.isEmpty { found.append("P8 events \(missing.prefix(5)) never came") }
         for (number, delivery) in deliveries.sorted(by: { $0.key < $1.key })
-        where delivery.previous != (number == first ? 0 : number - 1) {
+        where delivery.previous != (number == first ? 0 : predecessor(of: number)) {
             found.append("P8 event \(number) names \(delivery.previous) as the one before it")
         }
         return found + doubles() + gaps(payments)
