@@ -107,7 +107,7 @@ def use_money(shop: Merchant) -> None:
 
 @pytest.fixture(scope="module")
 def shop(own_demo: Demo) -> Merchant:
-    """A merchant to whom everything has happened."""
+    """A merchant with every kind of object and event."""
     shop = Merchant(own_demo)
     use_cards(shop)
     use_checkout(shop)

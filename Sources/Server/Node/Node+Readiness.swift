@@ -25,7 +25,7 @@ public enum UnreadyReason: Hashable, Sendable {
     case awaitsFounder(String)
 }
 
-/// What tells a node's own faults from those that every node has.
+/// Separates a node's own faults from faults of the whole cluster.
 package struct FaultScope: Sendable {
     /// Groups whose leader this node does not know.
     package var leaderless: Set<GroupID> = []

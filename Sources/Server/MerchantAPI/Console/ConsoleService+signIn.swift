@@ -108,7 +108,7 @@ extension ConsoleService {
         return (member, .passkey(id: passkey.id, challenge: challenge, counter: response.counter))
     }
 
-    /// The member whom the user handle names. An authenticator that was given a list of passkeys
+    /// The member named by the user handle. An authenticator that was given a list of passkeys
     /// may omit it: the cookie then names the member, and the signature is the proof either way.
     private static func passkeyHolder(
         _ call: inout ConsoleCall
