@@ -36,6 +36,20 @@ func room(
     .target(name: name, dependencies: dependencies, exclude: files, swiftSettings: settings)
 }
 
+/// A program that runs where no Swift is installed. Tests share all objects with it, and have the
+/// runtime as a library.
+func program(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
+    .executableTarget(
+        name: name, dependencies: dependencies, swiftSettings: strict,
+        linkerSettings: [
+            .unsafeFlags(["-static-stdlib"]),
+            // Before the C library, whose `malloc` it replaces for the whole process.
+            .linkedLibrary("mimalloc"),
+            .linkedLibrary("CoreFoundation"), .linkedLibrary("_FoundationICU"),
+            .linkedLibrary("_FoundationCShims"), .linkedLibrary("_FoundationCollections"),
+        ])
+}
+
 /// The targets that stand below the next one.
 var lower: Set<String> = []
 
@@ -58,10 +72,8 @@ func tests(of name: String, _ dependencies: [Target.Dependency] = []) -> Target 
         swiftSettings: strict)
 }
 
-let collections: [Target.Dependency] = [
-    .product(name: "DequeModule", package: "swift-collections"),
-    .product(name: "HeapModule", package: "swift-collections"),
-]
+let deque: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
+let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 let crypto: Target.Dependency = .product(name: "Crypto", package: "swift-crypto")
 let grdb: Target.Dependency = .product(name: "GRDB", package: "GRDB.swift")
 let sqlite: Target.Dependency = .product(name: "GRDBSQLite", package: "GRDB.swift")
@@ -91,10 +103,10 @@ let core = layer(
         .target(name: "CChecksum"),
         room("Primitives", ["CChecksum"]),
         room("Payments", ["Primitives"]),
-        room("Clearing", ["Primitives", "Payments"]),
+        room("Clearing", ["Payments", "Primitives"]),
         room("Raft", ["Primitives"]),
         room("Liveness", ["Primitives"]),
-        room("Gossip", ["Primitives"] + collections),
+        room("Gossip", ["Primitives", heap]),
         room("Linearizability", ["Primitives"]),
         room("Resilience", ["Primitives"]),
         room("ISO8583", ["Primitives"]),
@@ -102,9 +114,9 @@ let core = layer(
         room("Topology", ["Primitives"]),
         room("Renewal", ["Primitives"]),
         room("Keyring", ["Primitives"]),
-        room("Routing", ["Primitives", "Payments"]),
+        room("Routing", ["Payments", "Primitives"]),
         room("Risk", ["Primitives"]),
-        room("Rules", ["Primitives"]),
+        room("Rules"),
     ])
 
 let system = layer(
@@ -114,25 +126,24 @@ let system = layer(
         room("Environment", ["Primitives"]),
         .systemLibrary(name: "CLibUV", pkgConfig: "libuv", providers: [.apt(["libuv1-dev"])]),
         room(
-            "Transport", ["CLibUV", "Primitives", "Environment"] + collections,
+            "Transport", ["CLibUV", "Environment", "Primitives", deque, heap],
             settings: strictMemory),
         .systemLibrary(name: "COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
         room(
-            "NodeTLS", ["COpenSSL", "Primitives", "Environment", "Renewal"],
-            settings: strictMemory),
-        room("Journal", ["Primitives", "Environment", crypto]),
+            "NodeTLS", ["COpenSSL", "Environment", "Primitives", "Renewal"], settings: strictMemory),
+        room("Journal", ["Environment", "Primitives", crypto]),
         .systemLibrary(name: "CFileRange"),
-        room("StateStore", ["CFileRange", "Primitives", "Environment", grdb, sqlite]),
+        room("StateStore", ["CFileRange", "Environment", "Primitives", grdb, sqlite]),
         .systemLibrary(name: "CCipher", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
         room(
-            "Vault", ["CCipher", "Primitives", "Environment", "Keyring", crypto],
+            "Vault", ["CCipher", "Environment", "Keyring", "Primitives", crypto],
             settings: strictMemory),
         .systemLibrary(name: "CPKCS11", providers: [.apt(["libsofthsm2-dev"])]),
         room("HSM", ["CPKCS11", "Primitives", "Vault"], settings: strictMemory),
-        room("PostQuantum", ["Primitives", "Environment", "NodeTLS", "Vault", crypto]),
-        room("Telemetry", ["Primitives", logging]),
+        room("PostQuantum", ["Environment", "NodeTLS", "Primitives", "Vault", crypto]),
+        room("Telemetry", ["Primitives"]),
         .systemLibrary(name: "CXGBoost"),
-        room("Boosting", ["CXGBoost", "Primitives", "Risk"], settings: strictMemory),
+        room("Boosting", ["CXGBoost", "Risk"], settings: strictMemory),
         .target(
             name: "CProcess",
             linkerSettings: [
@@ -146,90 +157,88 @@ let server = layer(
         room(
             "Cluster",
             [
-                "Primitives", "Environment", "PeerWire", "Raft", "Liveness", "Gossip",
-                "Topology", "Resilience", "Journal", "StateStore",
-            ] + collections),
-        room("Archive", ["Primitives", "Environment", "StateStore", "Cluster"]),
+                "Environment", "Gossip", "Journal", "Liveness", "PeerWire", "Primitives", "Raft",
+                "Resilience", "StateStore", "Topology",
+            ]),
+        room("Archive", ["Cluster", "Environment", "Primitives", "StateStore"]),
         room(
             "Gateway",
             [
-                "Primitives", "Environment", "Payments", "Resilience", "ISO8583", "StateStore",
-                "Vault", "Telemetry", "Cluster", "Clearing", "Archive", "Routing", "Risk", "Rules",
-            ] + collections),
+                "Archive", "Clearing", "Cluster", "Environment", "ISO8583", "Payments",
+                "Primitives", "Resilience", "Risk", "Routing", "Rules", "StateStore", "Telemetry",
+                "Vault", deque,
+            ]),
         .target(name: "CDocuments"),
         .target(name: "CWebAssets", sources: ["assets.c"]),
         room("WebAssets", ["CWebAssets"]),
         room(
             "MerchantAPI",
             [
-                "Primitives", "Environment", "Payments", "Gateway", "Vault", "Telemetry",
-                "CDocuments", "WebAssets", "Risk", "Rules",
+                "CDocuments", "Environment", "Gateway", "Payments", "Primitives", "Risk", "Rules",
+                "Telemetry", "Vault", "WebAssets",
             ], excluding: ["openapi.yaml"]),
         room(
             "Node",
             [
-                "Primitives", "Environment", "Payments", "Raft", "Topology", "Journal",
-                "StateStore", "Vault", "Telemetry", "Cluster", "Gateway", "MerchantAPI",
-                "Resilience", "Keyring", "Clearing", "Archive", "Routing", "Risk", "Rules",
+                "Archive", "Clearing", "Cluster", "Environment", "Gateway", "Journal", "Keyring",
+                "MerchantAPI", "Payments", "Primitives", "Raft", "Resilience", "Risk", "StateStore",
+                "Telemetry", "Topology", "Vault",
             ]),
-        room("Signing", ["Primitives", "Environment", "PeerWire", "Renewal", "NodeTLS"]),
+        room("Signing", ["Environment", "NodeTLS", "PeerWire", "Primitives", "Renewal"]),
         room(
             "Ingress",
             [
-                "Primitives", "Environment", "MerchantAPI", "Telemetry", "Vault", hummingbird,
-                hummingbirdCore, hummingbirdHTTP2, httpTypes, nio, nioHTTP1, nioSSL, lifecycle,
-                logging, "WebAssets",
+                "Environment", "MerchantAPI", "Primitives", "Telemetry", "Vault", httpTypes,
+                hummingbird, hummingbirdCore, hummingbirdHTTP2, logging, nio, nioHTTP1, nioSSL,
+                lifecycle,
             ]),
-        room("Webhooks", ["Primitives", "Environment", nio, nioPosix, nioHTTP1, nioSSL]),
-
+        room("Webhooks", ["Environment", "Primitives", nio, nioHTTP1, nioPosix, nioSSL]),
         room(
             "Settings",
             [
-                "Primitives", "Environment", "Payments", "Vault", "Cluster", "Gateway",
-                "MerchantAPI", "Node", "NodeTLS", "Topology", "Keyring", "Clearing", "Telemetry",
-                "Webhooks", "Routing", "Risk", "Rules", yams,
+                "Clearing", "Cluster", "Environment", "Gateway", "Keyring", "MerchantAPI", "Node",
+                "NodeTLS", "Payments", "Primitives", "Routing", "Telemetry", "Topology", "Vault",
+                "Webhooks", yams,
             ]),
         room(
             "Remote",
             [
-                "Primitives", "Environment", "Vault", "Telemetry", "Webhooks", "Settings", nio,
-                nioPosix, nioHTTP1, nioSSL,
+                "Environment", "Primitives", "Settings", "Telemetry", "Vault", "Webhooks", nio,
+                nioHTTP1, nioPosix, nioSSL,
             ]),
         room(
             "AdminPages",
             [
-                "Primitives", "Environment", "Payments", "Topology", "Renewal", "Resilience",
-                "NodeTLS", "Vault", "Cluster", "Gateway", "MerchantAPI", "Node", "Settings",
-                "Keyring", "Clearing", "Archive", "Telemetry", "Routing", "Risk", "Rules",
+                "Archive", "Clearing", "Cluster", "Environment", "Gateway", "Keyring",
+                "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives", "Renewal", "Resilience",
+                "Risk", "Routing", "Settings", "Telemetry", "Topology", "Vault",
             ]),
     ])
 
 let simulation = layer(
     "Simulation",
     [
-        room("BackOffice", ["Primitives", "Environment", "Clearing", grdb]),
+        room("BackOffice", ["Clearing", "Environment", "Primitives", grdb]),
         room(
             "Acquirer",
-            ["Primitives", "Environment", "ISO8583", "Payments", "Clearing", "BackOffice", grdb]),
-        room("Bank", ["Primitives", "Environment", "Clearing", "BackOffice"]),
+            ["BackOffice", "Clearing", "Environment", "ISO8583", "Payments", "Primitives", grdb]),
+        room("Bank", ["BackOffice", "Clearing", "Environment", "Primitives"]),
         room("Chaos", ["Primitives", "Settings"]),
         room("FraudLab", ["Payments", "Primitives", "Risk"]),
-        room("CoreSimulator", ["Primitives", "Raft", "Liveness", "Linearizability"]),
+        room("CoreSimulator", ["Linearizability", "Liveness", "Primitives", "Raft"]),
         .systemLibrary(
             name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
-        room(
-            "SQLiteDisk", ["CSQLite", "Primitives", "Environment"], settings: strictMemory),
+        room("SQLiteDisk", ["CSQLite", "Environment", "Primitives"], settings: strictMemory),
         .target(name: "CSwiftHooks"),
         .target(name: "CFaults", exclude: ["library.txt"]),
         room(
             "Simulator",
             [
-                "CSwiftHooks", "Primitives", "Environment", "Payments", "Linearizability",
-                "ISO8583", "Topology", "Journal", "StateStore", "SQLiteDisk", "Vault", "Cluster",
-                "Gateway", "MerchantAPI", "Acquirer", "Node", "Chaos", "Resilience", "Keyring",
-                "Clearing", "BackOffice", "Bank", "Archive", "Telemetry", "Routing", "Risk",
-                "Rules",
-            ] + collections),
+                "Acquirer", "Archive", "BackOffice", "Bank", "CSwiftHooks", "Chaos", "Clearing",
+                "Cluster", "Environment", "Gateway", "ISO8583", "Keyring", "Linearizability",
+                "MerchantAPI", "Node", "Payments", "Primitives", "Resilience", "SQLiteDisk",
+                "StateStore", "Telemetry", "Topology", "Vault", deque, heap,
+            ]),
     ])
 
 let commandLine = layer(
@@ -237,29 +246,19 @@ let commandLine = layer(
     [
         room(
             "Reconciliation",
-            ["ISO8583", "Payments", "Acquirer", "AdminPages", "Primitives", "Clearing", grdb]),
-        .executableTarget(
-            name: "sunny",
-            dependencies: [
-                "Primitives", "Environment", "Payments", "Raft", "Topology", "Transport",
-                "Journal", "StateStore", "Vault", "Telemetry", "Cluster", "Gateway",
-                "MerchantAPI", "Acquirer", "Node", "Simulator", "CoreSimulator",
-                "Linearizability", "Ingress", "Settings", "AdminPages", "Reconciliation",
-                "CProcess", "ISO8583", "PeerWire", "NodeTLS", "Renewal", "Signing",
-                "Resilience", "Webhooks", "Chaos", "CFaults", "Keyring", "HSM", "PostQuantum",
-                "Clearing", "BackOffice", "Bank", "Archive", "Remote", "WebAssets", "Routing",
-                "Risk", "Rules", "Boosting", "FraudLab",
-                logging, lifecycle, argumentParser, nio, nioPosix, nioSSL, nioTLS, histogram,
-            ] + collections,
-            swiftSettings: strict,
-            // The program runs where no Swift is installed. Tests share all objects with it, and
-            // have the runtime as a library.
-            linkerSettings: [
-                .unsafeFlags(["-static-stdlib"]),
-                // Before the C library, whose `malloc` it replaces for the whole process.
-                .linkedLibrary("mimalloc"),
-                .linkedLibrary("CoreFoundation"), .linkedLibrary("_FoundationICU"),
-                .linkedLibrary("_FoundationCShims"), .linkedLibrary("_FoundationCollections"),
+            ["Acquirer", "AdminPages", "Clearing", "ISO8583", "Payments", "Primitives", grdb]),
+        program(
+            "sunny",
+            [
+                "Acquirer", "AdminPages", "Archive", "BackOffice", "Bank", "Boosting", "CFaults",
+                "CProcess", "Chaos", "Clearing", "Cluster", "CoreSimulator", "Environment",
+                "FraudLab", "Gateway", "HSM", "ISO8583", "Ingress", "Journal", "Keyring",
+                "Linearizability", "MerchantAPI", "Node", "NodeTLS", "Payments", "PeerWire",
+                "PostQuantum", "Primitives", "Raft", "Reconciliation", "Remote", "Renewal",
+                "Resilience", "Risk", "Routing", "Rules", "Settings", "Signing", "Simulator",
+                "StateStore", "Telemetry", "Topology", "Transport", "Vault", "WebAssets",
+                "Webhooks", argumentParser, deque, heap, histogram, logging, nio, nioPosix, nioSSL,
+                nioTLS, lifecycle,
             ]),
     ])
 
@@ -303,74 +302,67 @@ let package = Package(
     ],
     targets: core + system + server + simulation + commandLine + [
         tests(of: "Primitives"),
-        tests(of: "Payments", ["Primitives", "Clearing", "CAllocations"]),
+        tests(of: "Payments", ["CAllocations", "Clearing", "Primitives"]),
         tests(of: "Liveness", ["Primitives", "ScriptKit"]),
         tests(of: "Gossip", ["Primitives", "ScriptKit"]),
         tests(of: "Linearizability", ["Primitives"]),
         tests(of: "Topology", ["Primitives"]),
         tests(of: "Renewal", ["Primitives", "ScriptKit"]),
         .target(name: "CAllocations", path: "Tests/CAllocations"),
-        tests(
-            of: "CoreSimulator",
-            ["Primitives", "Raft", "Liveness", "Linearizability", "CAllocations"]),
+        tests(of: "CoreSimulator", ["CAllocations", "Linearizability", "Primitives", "Raft"]),
         .target(name: "ScriptKit", path: "Tests/ScriptKit", swiftSettings: strict),
         tests(of: "Raft", ["Primitives", "ScriptKit"]),
         tests(of: "Resilience", ["Primitives"]),
-        tests(of: "Routing", ["Primitives", "Payments"]),
-        tests(of: "Risk", ["Primitives", "Boosting", "FraudLab", "CAllocations"]),
+        tests(of: "Routing", ["Payments", "Primitives"]),
+        tests(of: "Risk", ["Boosting", "CAllocations", "FraudLab", "Primitives"]),
         tests(of: "Rules", ["Primitives"]),
         tests(of: "ISO8583", ["Primitives", "ScriptKit"]),
         .executableTarget(
             name: "CodecPipe", dependencies: ["ISO8583"], path: "Tests/CodecPipe",
             swiftSettings: strict),
         tests(of: "PeerWire", ["Primitives", "ScriptKit"]),
-        tests(of: "Transport", ["Primitives", "Environment"]),
+        tests(of: "Transport", ["Environment", "Primitives"]),
         tests(
-            of: "NodeTLS",
-            ["Primitives", "Environment", "Transport", "PeerWire", "Renewal", "CAllocations"]),
-        tests(
-            of: "Signing",
-            ["Primitives", "Environment", "Transport", "PeerWire", "Renewal", "NodeTLS"]),
-        tests(of: "Journal", ["Primitives", "Environment"]),
-        tests(of: "StateStore", ["Primitives", "Environment", grdb]),
-        tests(
-            of: "SQLiteDisk", ["Primitives", "Environment", "StateStore", "Simulator", grdb]),
-        tests(of: "Cluster", ["Primitives", "Environment", "StateStore"]),
+            of: "NodeTLS", ["CAllocations", "Environment", "Primitives", "Renewal", "Transport"]),
+        tests(of: "Signing", ["Environment", "NodeTLS", "Primitives", "Renewal", "Transport"]),
+        tests(of: "Journal", ["Environment", "Primitives"]),
+        tests(of: "StateStore", ["Primitives", grdb]),
+        tests(of: "SQLiteDisk", ["Environment", "Primitives", "Simulator", "StateStore", grdb]),
+        tests(of: "Cluster", ["Environment", "Primitives", "StateStore"]),
         tests(of: "Keyring", ["Primitives"]),
-        tests(of: "Vault", ["Primitives", "Environment", "Keyring", "PostQuantum", crypto]),
-        tests(of: "PostQuantum", ["Primitives", "Environment", "NodeTLS"]),
+        tests(of: "Vault", ["Environment", "Keyring", "PostQuantum", "Primitives", crypto]),
+        tests(of: "PostQuantum", ["Environment", "NodeTLS", "Primitives"]),
         tests(of: "Telemetry", ["Primitives"]),
         tests(
             of: "Gateway",
             [
-                "Primitives", "Environment", "Payments", "Cluster", "StateStore", "Vault", "Node",
-                "Simulator", "Resilience", "ISO8583", "Routing", "Risk", "Rules", "CAllocations",
+                "CAllocations", "Cluster", "Environment", "ISO8583", "Node", "Payments",
+                "Primitives", "Resilience", "Risk", "Rules", "Simulator", "StateStore", "Vault",
             ]),
-        tests(of: "MerchantAPI", ["Primitives", "Environment", "Payments", "Gateway"]),
+        tests(of: "MerchantAPI", ["Environment", "Gateway", "Payments", "Primitives"]),
         tests(
             of: "Ingress",
             [
-                "Primitives", "Environment", "Telemetry", "NodeTLS", "MerchantAPI", nio, nioPosix,
-                nioTLS, nioHTTP1, nioSSL, nioEmbedded, logging,
+                "Environment", "MerchantAPI", "NodeTLS", "Primitives", "Telemetry", logging, nio,
+                nioEmbedded, nioHTTP1, nioPosix, nioSSL, nioTLS,
             ]),
-        tests(of: "Webhooks", ["Primitives", "Environment", nio, nioPosix, nioHTTP1]),
-        tests(of: "Acquirer", ["Primitives", "Environment", "ISO8583", "Transport"]),
+        tests(of: "Webhooks", ["Environment", "Primitives", nio, nioHTTP1, nioPosix]),
+        tests(of: "Acquirer", ["Environment", "ISO8583", "Primitives", "Transport"]),
         tests(
             of: "Simulator",
             [
-                "Primitives", "Environment", "Linearizability", "Raft", "Cluster", "PeerWire",
-                "Journal", "StateStore",
+                "Cluster", "Environment", "Journal", "Linearizability", "PeerWire", "Primitives",
+                "Raft", "StateStore",
             ]),
         tests(
             of: "Settings",
             [
-                "Primitives", "Environment", "Payments", "Gateway", "MerchantAPI", "Node",
-                "Cluster", "NodeTLS", "Topology",
+                "Cluster", "Environment", "Gateway", "MerchantAPI", "Node", "NodeTLS", "Payments",
+                "Primitives", "Topology",
             ]),
         tests(of: "Chaos", ["Primitives", "Settings"]),
         tests(
-            of: "Reconciliation",
-            ["Primitives", "Payments", "ISO8583", "Acquirer", "AdminPages"]),
+            of: "Reconciliation", ["Acquirer", "AdminPages", "ISO8583", "Payments", "Primitives"]),
         .testTarget(name: "TidyTests", swiftSettings: strict),
     ]
 )
