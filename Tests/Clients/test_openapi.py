@@ -20,7 +20,7 @@ from support.demo import Demo, run
 from support.hooks import HookServer, hook_server
 from support.waiting import eventually
 
-ENDPOINTS = Path(__file__).parents[2] / "Sources/Server/MerchantAPI/Endpoints.swift"
+ENDPOINTS = Path(__file__).parents[2] / "Sources/Server/MerchantAPI/HTTP/Endpoints.swift"
 
 # Generated requests in all: about 28 a second on two busy cores.
 CASE_COUNT = int(os.environ.get("SUNNY_OPENAPI_CASES", "3000"))

@@ -17,7 +17,7 @@ from support.demo import Demo, address, run
 from support.money import Merchant, operate
 from support.waiting import eventually
 
-TEST_CARDS = Path(__file__).parents[2] / "Sources/Core/Payments/TestCards.swift"
+TEST_CARDS = Path(__file__).parents[2] / "Sources/Core/Payments/Instruments/TestCards.swift"
 # 24 different cards: the ends of their tokens, and their numbers.
 COUNTRIES, NUMBERS = zip(
     *re.findall(r'\("([a-z]{2})", "(\d{16})"\)', TEST_CARDS.read_text())[1:25], strict=True
