@@ -1,4 +1,5 @@
 import Environment
+import Glibc
 import NIOCore
 import NIOHTTP1
 import NIOPosix
@@ -33,6 +34,29 @@ private final class HookServer: Sendable {
         received.fail(ChannelError.eof)
         try await channel.close()
     }
+}
+
+/// A port that is bound and never listens. That of a stopped server may still take connections:
+/// another test gets it, or a child process holds its socket.
+private struct RefusingPort {
+    private let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+    let number: UInt16
+
+    init() throws {
+        var name = sockaddr_in()
+        name.sin_family = sa_family_t(AF_INET)
+        name.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
+        var length = socklen_t(MemoryLayout<sockaddr_in>.size)
+        let isBound = withUnsafeMutableBytes(of: &name) { [descriptor] bytes in
+            let address = bytes.assumingMemoryBound(to: sockaddr.self).baseAddress!
+            return bind(descriptor, address, length) == 0
+                && getsockname(descriptor, address, &length) == 0
+        }
+        try #require(isBound)
+        number = UInt16(bigEndian: name.sin_port)
+    }
+
+    func close() { Glibc.close(descriptor) }
 }
 
 private final class Answerer: ChannelInboundHandler {
@@ -114,7 +138,12 @@ struct SenderTests {
         let url = "http://127.0.0.1:\(server.port)/"
         #expect(try await sender().post(post(url)) == .failed("no answer in time"))
         try await server.stop()
-        #expect(try await sender().post(post(url)) == .failed("no connection"))
+
+        let port = try RefusingPort()
+        defer { port.close() }
+        #expect(
+            try await sender().post(post("http://127.0.0.1:\(port.number)/"))
+                == .failed("no connection"))
     }
 
     @Test("go to public addresses only, unless the operator allows others")
