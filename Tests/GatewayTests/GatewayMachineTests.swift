@@ -90,7 +90,7 @@ import Testing
             let id = Samples.payment(number)
             let (after, events) = try paid(id)
             let facts: [ShardEvent] = [
-                .eventsKept, .testClock(lead: 0), .totalsKept,
+                .eventsKept, .testClock(lead: 0), .countsInTotals,
                 .payment(
                     PaymentScope(after), base: 0,
                     events: [.created(Samples.creation(id))] + events),
@@ -224,7 +224,7 @@ import Testing
         let rows = table.takeDirty().map(\.row).filter { $0.key.kind == kind }
         try #require(rows.count == 1)
         #expect(rows[0].key.id == "\(after.attempts[0].trace.reference):acquirer")
-        let place = AttemptPlace(
+        let place = PaymentIndexEntry(
             payment: id, number: 0, created: after.attempts[0].trace.transmittedAt)
         #expect(try GatewayAggregate(row: rows[0]) == .attempt(place))
         // The log alone makes the same row again.
@@ -290,7 +290,8 @@ import Testing
     mutating func setupDue() throws {
         let kind = AggregateKind(rawValue: 20)
         let challenge = Challenge(
-            number: 2, method: Samples.method.snapshot, presence: Presence(), attempt: nil,
+            number: 2, method: Samples.method.snapshot, presence: ConfirmationContext(),
+            attempt: nil,
             created: Samples.now)
         let asked = WireSamples.setup.beginning(with: [.actionRequired(challenge)])
         _ = try apply([.recordChanged(.setupIntent(asked), told: .setupCreated)])

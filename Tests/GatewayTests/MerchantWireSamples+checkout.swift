@@ -33,7 +33,9 @@ extension WireSamples {
                 .updateLink(linkID, update),
             ]
             + sources.map {
-                .pay(CheckoutForm($0, name: "form", presence: Presence()), newMethod(code: "987"))
+                .pay(
+                    CheckoutForm($0, name: "form", presence: ConfirmationContext()),
+                    newMethod(code: "987"))
             }
         return commands.map { ("checkout", .object(.checkout($0))) }
     }()

@@ -157,7 +157,7 @@ extension WireSamples {
     private static let proof = CardholderAuthentication(
         indicator: 5, verificationValue: "AAABBBCCCDDDEEEFFFGGGHHHIII=",
         transactionID: "f25084f0-5b16-4c0a-ae5d-b24808a95e4b")
-    private static let presence = Presence(
+    private static let presence = ConfirmationContext(
         isOffSession: true, authentication: proof,
         credential: StoredCredential(initiator: .merchant, networkTransactionID: "1234"),
         redirect: Redirect(origin: "https://pay.example", returnURL: "https://shop.example/"))

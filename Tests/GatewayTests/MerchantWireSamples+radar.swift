@@ -15,7 +15,7 @@ extension WireSamples {
         (decision.action, decision.level, decision.score) = (.block, .highest, 99)
         (decision.findings, decision.rule, decision.evidence) = (.cardTesting, rule, [1, 2])
         let payer = Payer(address: "192.0.2.1", device: "browser", robotScore: 0)
-        let presence = Presence(screening: Screening(payer, decision: decision))
+        let presence = ConfirmationContext(screening: Screening(payer, decision: decision))
         return changes.map { ("rules", .object(.rules($0))) } + [
             ("judgement", .updatePayment(Samples.payment(1), update, method: nil)),
             ("payer", .confirmPayment(Samples.payment(1), method: nil, presence)),

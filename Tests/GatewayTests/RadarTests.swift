@@ -32,7 +32,8 @@ import Testing
         let payment = Payment(Samples.creation(Samples.payment(1), amount: amount))
         let payer = Payer(address: address)
         let decision = radar.decide(
-            payment, card(number), Presence(screening: Screening(payer)), authenticates: false,
+            payment, card(number), ConfirmationContext(screening: Screening(payer)),
+            authenticates: false,
             rules, at: Samples.now)
         radar.count(
             payment, card(number).card, Screening(payer, decision: decision), at: Samples.now)
@@ -118,7 +119,7 @@ import Testing
             id: Samples.payment(1), merchant: Samples.merchant, isLive: true, at: Samples.now,
             terms: terms, clientSecret: "secret", method: method)
         return radar.decide(
-            Payment(created), method, Presence(), authenticates: false, rules,
+            Payment(created), method, ConfirmationContext(), authenticates: false, rules,
             customerEmail: emails[2], at: Samples.now)
     }
 
@@ -191,7 +192,7 @@ import Testing
                 try payment.evolve(try PaymentEvent(encoded: event.encoded))
             }
         }
-        let presence = Presence(screening: Screening(Payer(), decision: decision))
+        let presence = ConfirmationContext(screening: Screening(Payer(), decision: decision))
         try run(.confirm(method: nil, presence, authenticates: false))
         // The answer comes twice.
         for _ in 0..<2 {

@@ -269,7 +269,7 @@ struct ValidationTests {
             "POST", "/v1/payment_methods", body: "type=card", query: "card[number]=4242424242424242"
         )
         #expect(
-            cardInURL.errorLine.hasPrefix("400 - card[number] Card data belongs into the body"))
+            cardInURL.errorLine.hasPrefix("400 - card[number] Card data belongs in the body"))
         let twice = await world.send(
             "POST", "/v1/payment_intents", body: "amount=1", query: "amount=1")
         #expect(twice.errorLine == "400 - amount The parameter amount is given more than once.")

@@ -102,7 +102,7 @@ struct Explorer {
             inputs += [.confirm(method: nil), .confirm(method: Fixture.visa)]
             if payment.version <= bounds.challengeCountMax {
                 inputs.append(
-                    .confirm(method: Fixture.visa, Presence(), authenticates: true))
+                    .confirm(method: Fixture.visa, ConfirmationContext(), authenticates: true))
             }
         }
         if case .requiresAction(let challenge) = payment.status {

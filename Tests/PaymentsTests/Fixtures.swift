@@ -69,7 +69,6 @@ struct Walk {
     var refundMaximum: Int64?
     /// How the link's acquirer counts.
     var currencies = AcquirerCurrencies.standard
-    var allowsSecondForms = true
     var clusterVersion = SupportedVersions.current.newest
     /// The acquirer's host, as the messages leave it.
     var host = HostModel()
@@ -88,7 +87,7 @@ struct Walk {
     var context: DecisionContext {
         DecisionContext(
             now: now, link: link, fees: fees, offer: offer, refundMaximum: refundMaximum,
-            currencies: currencies, allowsSecondForms: allowsSecondForms,
+            currencies: currencies,
             clusterVersion: clusterVersion)
     }
 
@@ -130,7 +129,7 @@ extension Walk {
         case .requiresPaymentMethod: Walk(method: nil)
         case .requiresConfirmation: Walk()
         case .requiresAction:
-            Walk().after(.confirm(method: nil, Presence(), authenticates: true))
+            Walk().after(.confirm(method: nil, ConfirmationContext(), authenticates: true))
         case .processing: Walk().after(.confirm(method: nil))
         case .requiresCapture: authorized
         case .succeeded: authorized.after(.capture(amount: nil))

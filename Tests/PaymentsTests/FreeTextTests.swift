@@ -68,7 +68,7 @@ struct FreeTextTests {
         decision.afterCheck = [
             RiskDecision.CheckVerdict(check: .fail, action: .block, rule: decision.rule)
         ]
-        let presence = Presence(
+        let presence = ConfirmationContext(
             redirect: Redirect(origin: "https://a", returnURL: "https://b/ada"),
             screening: Screening(Payer(address: "192.0.2.1", device: "d"), decision: decision))
         let route = Route(

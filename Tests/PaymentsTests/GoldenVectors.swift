@@ -199,15 +199,17 @@ extension GoldenVectors {
                 "a wrong challenge": .authenticated(challenge: 3, nil),
                 "failed": .authenticated(challenge: 4, nil),
                 "confirm, and ask first": .confirm(
-                    method: Fixture.visa, Presence(), authenticates: true),
+                    method: Fixture.visa, ConfirmationContext(), authenticates: true),
                 "authenticated": .authenticated(challenge: 6, Fixture.authentication),
                 "the issuer asks again": .answered(.authorization(attempt: 1), .declined(soft)),
                 "off session": .confirm(
-                    method: Fixture.visa, Presence(isOffSession: true), authenticates: true),
+                    method: Fixture.visa, ConfirmationContext(isOffSession: true),
+                    authenticates: true),
                 "the issuer asks once more": .answered(
                     .authorization(attempt: 2), .declined(soft)),
                 "confirm with a proof": .confirm(
-                    method: Fixture.visa, Presence(authentication: Fixture.authentication),
+                    method: Fixture.visa,
+                    ConfirmationContext(authentication: Fixture.authentication),
                     authenticates: false),
                 "approved": .answered(.authorization(attempt: 3), Fixture.approval),
             ]),

@@ -209,7 +209,9 @@ struct ChallengeTests {
 
     @Test("is not for those who cannot answer it")
     func absent() {
-        for presence in [Presence(isOffSession: true), Presence(declinesOnAction: true)] {
+        for presence in [
+            ConfirmationContext(isOffSession: true), ConfirmationContext(declinesOnAction: true),
+        ] {
             let walk = Walk(.automatic).after(
                 .confirm(method: nil, presence, authenticates: true),
                 .answered(.authorization(attempt: 0), Self.soft))
@@ -220,7 +222,7 @@ struct ChallengeTests {
 
     @Test("that failed or ran out asks for another card, and counts no attempt")
     func failed() {
-        var walk = Walk().after(.confirm(method: nil, Presence(), authenticates: true))
+        var walk = Walk().after(.confirm(method: nil, ConfirmationContext(), authenticates: true))
         guard case .requiresAction(let challenge) = walk.payment.status else { return }
         for number in [0, challenge.number + 1] {
             #expect(

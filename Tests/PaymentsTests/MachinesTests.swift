@@ -24,7 +24,7 @@ struct SetupIntentTests {
     }
 
     private static let confirm = SetupCommand.confirm(
-        method: nil, Presence(), authenticates: false)
+        method: nil, ConfirmationContext(), authenticates: false)
 
     @Test("is ready once the issuer says that the card is good")
     func verified() throws {
@@ -49,14 +49,14 @@ struct SetupIntentTests {
                 == .requiresPaymentMethod(
                     lastFailure: .declined(Decline(reason: .processingError))))
         #expect(throws: Refusal.methodMissing) { try run(Self.confirm) }
-        try run(.confirm(method: Fixture.visa, Presence(), authenticates: false))
+        try run(.confirm(method: Fixture.visa, ConfirmationContext(), authenticates: false))
         #expect(run.intent.verificationCount == 2)
     }
 
     @Test("whose challenge has expired is read as failed, before that is committed")
     func settled() throws {
         var run = Run()
-        try run(.confirm(method: nil, Presence(), authenticates: true))
+        try run(.confirm(method: nil, ConfirmationContext(), authenticates: true))
         let expires = try #require(run.intent.expires)
         #expect(run.intent.settled(at: expires.advanced(byMilliseconds: -1)) == run.intent)
         let settled = run.intent.settled(at: expires)
@@ -86,7 +86,7 @@ struct SetupIntentTests {
         for byCaller in [true, false] {
             var run = Run()
             if byCaller {
-                try run(.confirm(method: nil, Presence(), authenticates: true))
+                try run(.confirm(method: nil, ConfirmationContext(), authenticates: true))
             } else {
                 try run(Self.confirm)
                 try run(.declined(number: 0, Decline(responseCode: "1A")))

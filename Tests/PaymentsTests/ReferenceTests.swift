@@ -65,7 +65,7 @@ struct ReferenceTests {
         case 0...2:
             return .confirm(
                 method: Bool.random(using: &random) ? Fixture.visa : nil,
-                Presence(isOffSession: part == 0), authenticates: part == 1)
+                ConfirmationContext(isOffSession: part == 0), authenticates: part == 1)
         case 3:
             let number = challengeNumber(payment) + (part == 2 ? 1 : 0)
             return .authenticated(

@@ -138,7 +138,7 @@ extension Samples {
             AccountRefusal.exists, .missing, .noSuchKey, .keyHasEnded, .tooManyKeys, .keyIsTaken,
         ].map { .account($0) } + [
             .noSuchCustomer(customer.id), .noSuchEndpoint(endpoint.id),
-            .methodHasCustomer(Fixture.visa.id), .methodIsLoose(Fixture.visa.id),
+            .methodHasCustomer(Fixture.visa.id), .methodNotAttached(Fixture.visa.id),
             .methodWasDetached(Fixture.visa.id), .otherCustomer(Fixture.visa.id, customer.id),
             .endpointsExhausted,
         ]

@@ -78,13 +78,14 @@ enum Samples {
     static let emptyHold = Hold(
         approval: approval, authorized: 1, options: .none, expires: at)
 
-    static let presences: [Presence] = [
-        Presence(), Presence(isOffSession: true), Presence(declinesOnAction: true),
-        Presence(
+    static let presences: [ConfirmationContext] = [
+        ConfirmationContext(), ConfirmationContext(isOffSession: true),
+        ConfirmationContext(declinesOnAction: true),
+        ConfirmationContext(
             authentication: Fixture.authentication,
             credential: StoredCredential(
                 initiator: .merchant, networkTransactionID: "016150703802094")),
-        Presence(
+        ConfirmationContext(
             credential: StoredCredential(initiator: .cardholder, networkTransactionID: nil)),
     ]
 
@@ -144,7 +145,7 @@ enum Samples {
         reason: .fraudulent, isInquiry: false, evidenceDue: at)
 
     static let challenge = Challenge(
-        number: 7, method: method, presence: Presence(), attempt: nil, created: at)
+        number: 7, method: method, presence: ConfirmationContext(), attempt: nil, created: at)
 
     static let statuses: [PaymentStatus] = [
         .requiresPaymentMethod(lastFailure: nil), .requiresPaymentMethod(lastFailure: .attempt(4)),

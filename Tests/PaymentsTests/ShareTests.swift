@@ -11,7 +11,7 @@ extension Samples {
         .challengePassed(
             Challenge(
                 number: 2, method: Fixture.visa,
-                presence: Presence(authentication: Fixture.authentication), attempt: nil,
+                presence: ConfirmationContext(authentication: Fixture.authentication), attempt: nil,
                 created: Fixture.start)),
     ]
 }
@@ -176,7 +176,7 @@ struct RefusedCaptureTests {
 @Suite("The proof of a passed challenge")
 struct ManualConfirmationTests {
     private static let passed = Walk(confirmsManually: true).after(
-        .confirm(method: nil, Presence(), authenticates: true),
+        .confirm(method: nil, ConfirmationContext(), authenticates: true),
         .authenticated(challenge: 2, Fixture.authentication))
 
     private func proof(after commands: PaymentCommand...) -> CardholderAuthentication? {
@@ -199,7 +199,8 @@ struct ManualConfirmationTests {
         var walk = Self.passed
         walk.now = try #require(walk.payment.expires)
         #expect(walk.after(.expire).payment.status.name == .requiresPaymentMethod)
-        #expect(walk.after(.confirm(method: nil)).payment.attempts[0].presence == Presence())
+        #expect(
+            walk.after(.confirm(method: nil)).payment.attempts[0].presence == ConfirmationContext())
     }
 
     @Test("and the other events of version 8 keep their bytes", arguments: Samples.eighthEvents)

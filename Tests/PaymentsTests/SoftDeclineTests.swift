@@ -4,15 +4,19 @@ import Testing
 struct SoftDeclineTests {
     @Test("65 asks for authentication where it is Mastercard's, and there was none")
     func softDecline() {
-        func reason(_ method: PaymentMethodSnapshot, _ presence: Presence) -> Decline.Reason {
+        func reason(_ method: PaymentMethodSnapshot, _ presence: ConfirmationContext)
+            -> Decline.Reason
+        {
             Decline(responseCode: "65", card: method.card, presence: presence).reason
         }
-        let authenticated = Presence(authentication: Fixture.authentication)
-        #expect(reason(Fixture.mastercard, Presence()) == .authenticationRequired)
-        #expect(reason(Fixture.mastercard, Presence(isOffSession: true)) == .authenticationRequired)
+        let authenticated = ConfirmationContext(authentication: Fixture.authentication)
+        #expect(reason(Fixture.mastercard, ConfirmationContext()) == .authenticationRequired)
+        #expect(
+            reason(Fixture.mastercard, ConfirmationContext(isOffSession: true))
+                == .authenticationRequired)
         let maestro = Fixture.snapshot(lastFour: "0005", brand: .maestro)
-        #expect(reason(maestro, Presence()) == .authenticationRequired)
+        #expect(reason(maestro, ConfirmationContext()) == .authenticationRequired)
         #expect(reason(Fixture.mastercard, authenticated) == .velocityExceeded)
-        #expect(reason(Fixture.visa, Presence()) == .velocityExceeded)
+        #expect(reason(Fixture.visa, ConfirmationContext()) == .velocityExceeded)
     }
 }

@@ -113,7 +113,7 @@ struct UnitsTests {
     @Test("that no replica of an older node could read are not used")
     func olderCluster() {
         var walk = walk(100_000, "isk")
-        walk.allowsSecondForms = false
+        walk.clusterVersion = .first
         #expect(walk.run(.confirm(method: nil)) == .failure(.noLinkAvailable))
     }
 }

@@ -1,7 +1,7 @@
 // The version of a cluster limits what its nodes may write: a node would stop at an entry, row or
 // message that it cannot read. Each node reports the versions that it supports, and the cluster's
 // version rises once all nodes support the next one. It never falls.
-// `docs/decisions/0027-versions.md` lists the versions.
+// Code asks for a `ClusterFeature`, never for a number.
 
 /// The version that a cluster works in.
 public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
@@ -20,6 +20,7 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let sixth = ClusterVersion(rawValue: 6)
     public static let seventh = ClusterVersion(rawValue: 7)
     public static let eighth = ClusterVersion(rawValue: 8)
+    public static let newest = eighth
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }
@@ -46,7 +47,7 @@ public struct SupportedVersions: Hashable, Sendable {
     }
 
     /// Those of this program.
-    public static let current = SupportedVersions(oldest: .first, newest: .eighth)
+    public static let current = SupportedVersions(oldest: .first, newest: .newest)
     /// Those of release 65bbff1.
     public static let ofFirstRelease = SupportedVersions(oldest: .first, newest: .first)
 

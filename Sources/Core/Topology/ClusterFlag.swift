@@ -42,7 +42,9 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
     public var defaultValue: Bool { self != .chaos }
 
     /// The first version whose nodes can read it.
-    public var firstVersion: ClusterVersion { self == .chaos ? .third : .first }
+    public var firstVersion: ClusterVersion {
+        self == .chaos ? ClusterFeature.chaosFlag.version : .first
+    }
 
     public init?(name: String) {
         guard let flag = Self.allCases.first(where: { $0.name == name }) else { return nil }

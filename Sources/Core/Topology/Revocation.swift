@@ -37,7 +37,9 @@ extension Topology {
     }
 
     func decideRevocation(of name: String) -> Result<TopologyDecision, TopologyRefusal> {
-        guard version >= .eighth else { return .failure(.versionIsUnsupported(version)) }
+        guard version.supports(.revocations) else {
+            return .failure(.versionIsUnsupported(version))
+        }
         guard Revocations.isName(name) else { return .failure(.unsoundProfile) }
         guard !revoked.operators.contains(name) else { return .success(.done) }
         guard revoked.operators.count < Revocations.countMax else {

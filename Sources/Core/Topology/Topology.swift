@@ -142,7 +142,7 @@ extension Topology {
         case .departed(let id):
             guard let node = self[id] else { return false }
             depart(node, successor: nil)
-            if version >= .eighth { revoked.add(node: node.name) }
+            if version.supports(.revocations) { revoked.add(node: node.name) }
             return !holdsReplicas(id)
         case .flagged(let flag, let value):
             set(flag, value)
@@ -158,13 +158,15 @@ extension Topology {
             return true
         case .raised(let version):
             guard isFounded, version > self.version else { return false }
-            if self.version < .eighth, version >= .eighth {
+            if !self.version.supports(.revocations), version.supports(.revocations) {
                 for node in departed where node.successor == nil { revoked.add(node: node.name) }
             }
             self.version = version
             return true
         case .revoked(let name):
-            guard version >= .eighth, !revoked.operators.contains(name) else { return false }
+            guard version.supports(.revocations), !revoked.operators.contains(name) else {
+                return false
+            }
             revoked.operators.append(name)
             return true
         }

@@ -60,8 +60,7 @@ package struct OperatorDesk: Sendable {
     }
 
     /// - Parameter perform: the change; returns an HTTP status, a text, and what the log says of it
-    /// in
-    ///   place of the text.
+    ///   in place of the text.
     package func change(
         _ change: AdminChange, _ rule: Rule,
         _ perform: () async -> (status: Int, text: String, logged: String?)

@@ -20,7 +20,7 @@ package enum OperatorRevocation {
             return (400, "an operator's name has 1 to 63 letters, digits, dots, dashes or _\n")
         }
         let status = await node.clusterStatus()
-        guard status.topology.version >= .eighth else {
+        guard status.topology.version.supports(.revocations) else {
             return (409, OperatorDesk.tooOld(status.heldBackBy))
         }
         let command = TopologyCommand.revoke(operator: name)

@@ -152,7 +152,7 @@ extension PaymentEvent {
 
     /// The decision about a confirmation, at the first event that has it.
     fileprivate var riskLines: [String] {
-        let presence: Presence? =
+        let presence: ConfirmationContext? =
             switch self {
             case .attemptStarted(let start) where start.presence.authentication == nil:
                 start.presence

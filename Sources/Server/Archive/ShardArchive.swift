@@ -23,7 +23,9 @@ package struct ShardArchive: Sendable {
     /// The payload of an object: its sync or upload holds up other work for some ten milliseconds.
     package static let partByteCount = 2 << 20
 
-    package init(group: GroupID, store: SealedStore, version: ClusterVersion = .sixth) {
+    package init(
+        group: GroupID, store: SealedStore, version: ClusterVersion = ClusterFeature.backups.version
+    ) {
         self.group = group
         self.store = store
         self.version = version

@@ -37,7 +37,7 @@ extension ClusterNode {
         onLoop { $0.keyState.completeAt.map { $0 <= time } ?? false }
     }
 
-    package nonisolated var refusesClassical: Bool { version >= .fourth }
+    package nonisolated var refusesClassical: Bool { version.supports(.postQuantumPeers) }
 
     /// The nodes of the newest topology, or before there is one of the seat.
     package nonisolated var knownNodes: [NodeRecord] {

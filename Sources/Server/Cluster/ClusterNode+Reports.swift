@@ -157,6 +157,11 @@ extension ClusterNode {
         obstacle(to: version, in: topology)
     }
 
+    /// The first node that keeps the cluster from a feature. Loop only.
+    public nonisolated func obstacle(to feature: ClusterFeature) -> String? {
+        obstacle(to: feature.version, in: topology)
+    }
+
     /// The first node that prevents a version: it does not support it, or has not reported
     /// recently. Loop only.
     nonisolated func obstacle(to version: ClusterVersion, in topology: Topology) -> String? {

@@ -258,8 +258,10 @@ public actor ClusterNode: LoopActor {
         handlers[group] = handler
     }
 
-    /// Notes that committed data is of this version.
-    func prove(_ version: ClusterVersion) { provenVersion = max(provenVersion, version) }
+    /// Notes that committed data uses a feature, so the cluster has at least its version.
+    func noteInUse(_ feature: ClusterFeature) {
+        provenVersion = max(provenVersion, feature.version)
+    }
 
     /// Whether the cluster is a restored one that must not speak to others yet.
     package var isClosed = false

@@ -18,8 +18,10 @@ public actor ShardHost: LoopActor {
     public nonisolated let group: GroupID
     /// The version that entries must be readable in. Loop only.
     public nonisolated var clusterVersion: ClusterVersion { node.version }
-    /// Notes that committed data of the shard is of this version. Loop only.
-    public nonisolated func prove(_ version: ClusterVersion) { node.onLoop { $0.prove(version) } }
+    /// Notes that committed data of the shard uses a feature. Loop only.
+    public nonisolated func noteInUse(_ feature: ClusterFeature) {
+        node.onLoop { $0.noteInUse(feature) }
+    }
     /// The merchants' shards of the cluster.
     package nonisolated var shardCount: Int { node.seat.founding.shards.count }
 

@@ -34,8 +34,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     /// The gateway over `replicas`, the shards sorted by number.
     ///
     /// - Parameter links: the links to acquirers in order of preference, as this node reaches them
-    ///   while
-    ///   it owns those of a region.
+    ///   while it owns those of a region.
     package init(
         replicas: [Replica<GatewayMachine>], node: ClusterNode, region: String,
         links: [LinkOptions], options: GatewayOptions, cards: any CardOpener,
@@ -70,7 +69,9 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
         sources = options.sources
         self.exchange = exchange
         let served: @Sendable () -> [Int] = {
-            guard node.version >= .fifth, !node.onLoop({ $0.isClosed }) else { return [] }
+            guard node.version.supports(.settlement), !node.onLoop({ $0.isClosed }) else {
+                return []
+            }
             return replicas.indices.filter { place in
                 let leader = replicas[place].host.leaderToTell.flatMap { node.members[$0] }
                 return directory.ownsLinks(of: replicas[place].group, leaderRegion: leader?.region)

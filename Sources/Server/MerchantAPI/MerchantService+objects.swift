@@ -21,11 +21,12 @@ extension MerchantService {
 
     func shownAccount(_ asker: Asker) async throws(APIError) -> ShownAccount {
         var plan: PayoutPlan?
-        if gateway.clusterVersion >= .fifth, case .plan(let found)? = try await record(.plan, asker)
+        if gateway.clusterVersion.supports(.settlement),
+            case .plan(let found)? = try await record(.plan, asker)
         {
             plan = found
         }
-        if gateway.clusterVersion >= .third,
+        if gateway.clusterVersion.supports(.accounts),
             case .object(.account(let account)?) = try await ask(.account, asker)
         {
             return ShownAccount(account, plan: plan)
@@ -63,7 +64,7 @@ extension MerchantService {
     ) async throws(APIError) -> Answer {
         try parameters.finish()
         let id = try CustomerID.named(text)
-        guard case .object(let found?) = try await service.askNew(.customer(id), asker) else {
+        guard case .object(let found?) = try await service.query(.customer(id), asker) else {
             throw .noSuch("customer", text, param: "id", status: 404)
         }
         return try await service.answer(showing: found, expansion, asker)
@@ -124,7 +125,7 @@ extension MerchantService {
         let type = try parameters.text("type")
         let page = try parameters.objectPage(.methods(of: customer), "PaymentMethod", "pm_")
         try parameters.finish(unsupported: ["allow_redisplay", "customer_account"])
-        guard case .object(.customer(let found)?) = try await askNew(.customer(customer), asker),
+        guard case .object(.customer(let found)?) = try await query(.customer(customer), asker),
             found.details != nil
         else {
             throw .noSuch(
@@ -146,7 +147,7 @@ extension MerchantService {
         try parameters.finish()
         let id = try SetupIntentID.named(text)
         guard
-            case .object(.setupIntent(let intent)?) = try await service.askNew(
+            case .object(.setupIntent(let intent)?) = try await service.query(
                 .setupIntent(id), asker)
         else { throw .noSuch("setupintent", text, param: "intent", status: 404) }
         guard clientSecret == nil || clientSecret == intent.clientSecretText else {
@@ -176,7 +177,7 @@ extension MerchantService {
     ) async throws(APIError) -> Answer {
         try parameters.finish()
         let id = try EndpointID.named(text)
-        guard case .object(let found?) = try await service.askNew(.endpoint(id), asker),
+        guard case .object(let found?) = try await service.query(.endpoint(id), asker),
             !found.isDeleted
         else { throw .noSuch("webhook endpoint", text, param: "id", status: 404) }
         return Answer { $0.record(found) }
@@ -205,7 +206,7 @@ extension MerchantService {
         guard let id = EventID(text), id.merchant == asker.caller.merchant,
             id.isLive == asker.caller.isLive
         else { throw missing }
-        guard case .events(let events, _) = try await askNew(.event(id.number), asker),
+        guard case .events(let events, _) = try await query(.event(id.number), asker),
             events.first?.id == id,
             let event = events.first
         else { throw missing }
@@ -233,7 +234,7 @@ extension MerchantService {
         let isBackwards = if case .before = page.cursor { true } else { false }
         var (told, next) = ([MerchantEvent](), page)
         while true {
-            guard case .events(let found, let hasMore) = try await askNew(.events(next), asker)
+            guard case .events(let found, let hasMore) = try await query(.events(next), asker)
             else { throw .unavailable }
             let kept = found.filter { $0.isTold(in: version) }
             told = isBackwards ? kept + told : told + kept
@@ -388,7 +389,7 @@ extension MerchantService {
         let search = SearchPage(
             kind: .customers, query: SearchQuery([condition], needsAll: true), limit: page.limit,
             cursor: cursor)
-        guard case .objects(let records, let hasMore) = try await askNew(.search(search), asker)
+        guard case .objects(let records, let hasMore) = try await query(.search(search), asker)
         else { throw .noSuchCursor("customer", isBefore: false) }
         return try await answer(
             listing: records, url: "/v1/customers", hasMore: hasMore, expansion, asker)
@@ -415,7 +416,7 @@ extension MerchantService {
     func parts(
         _ page: PartPage, _ kind: String, _ asker: Asker
     ) async throws(APIError) -> ([PaymentPart], hasMore: Bool) {
-        switch try await askNew(.parts(page), asker) {
+        switch try await query(.parts(page), asker) {
         case .parts(let parts, let hasMore): return (parts, hasMore)
         case .noSuchObject: throw .noSuchCursor(kind, isBefore: page.isBefore)
         default: throw .unavailable
@@ -425,8 +426,10 @@ extension MerchantService {
     // MARK: Asking
 
     /// Asks for what older nodes do not have.
-    func askNew(_ query: MerchantQuery, _ asker: Asker) async throws(APIError) -> QueryReply {
-        guard gateway.clusterVersion >= .third else { throw .beingUpdated }
+    func query(_ query: MerchantQuery, _ asker: Asker, requiring feature: ClusterFeature = .records)
+        async throws(APIError) -> QueryReply
+    {
+        guard gateway.clusterVersion.supports(feature) else { throw .beingUpdated }
         return try await ask(query, asker)
     }
 
@@ -449,7 +452,7 @@ extension MerchantService {
         _ page: ObjectPage, url: String, _ kind: String, _ asker: Asker,
         _ expansion: Expansion = .none
     ) async throws(APIError) -> Answer {
-        switch try await askNew(.objects(page), asker) {
+        switch try await query(.objects(page), asker) {
         case .objects(let records, let hasMore):
             return try await answer(listing: records, url: url, hasMore: hasMore, expansion, asker)
         case .noSuchObject:

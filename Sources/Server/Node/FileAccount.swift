@@ -69,7 +69,7 @@ extension Node {
     func adoptFileAccounts() async {
         var terms: [MerchantID: Term] = [:]
         while !isStopping {
-            if cluster.version >= .third, cluster.settingsAgree {
+            if cluster.version.supports(.accounts), cluster.settingsAgree {
                 for account in fileAccounts {
                     // Each leader looks once: the one before may have had another file.
                     guard let term = host(of: account.merchant).servingTerm,

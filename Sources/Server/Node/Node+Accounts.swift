@@ -31,8 +31,8 @@ extension Node {
 
     /// Who keeps the cluster below the version that has accounts; nil when it has them.
     public func accountObstacle() -> AccountReply? {
-        guard cluster.version < .third else { return nil }
-        return .tooOld(heldBackBy: cluster.obstacle(to: .third))
+        guard !cluster.version.supports(.accounts) else { return nil }
+        return .tooOld(heldBackBy: cluster.obstacle(to: .accounts))
     }
 
     /// A new merchant's id, whose cards stay in a jurisdiction; nil when no shard is there.
@@ -114,7 +114,7 @@ extension Node {
     ///
     /// - Parameter mayWait: whether there is time for an election.
     public func log(_ entry: AuditLine.Entry, mayWait: Bool) async -> AuditLine? {
-        guard cluster.version >= .third,
+        guard cluster.version.supports(.accounts),
             case .outcome(.record(.auditLine(let line)), _) = await perform(
                 .log(entry), of: .operators,
                 within: mayWait ? Self.accountDeadline : Self.logDeadline)
@@ -124,7 +124,7 @@ extension Node {
 
     /// The end of the log, the oldest line first; nil when its shard does not answer.
     public func auditLines(last count: Int = .max) async -> [AuditLine]? {
-        guard cluster.version >= .third else { return [] }
+        guard cluster.version.supports(.accounts) else { return [] }
         return await records(.auditLines, of: .operators, count: count)?.reversed().auditLines
     }
 

@@ -7,9 +7,9 @@ extension Node {
     /// The models of each shard after a change, or nil for a shard that does not answer. Nil while
     /// the cluster's version has no models, or cannot store this one.
     package func models(after change: ModelChange? = nil) async -> [ShardModels?]? {
-        var needed = ClusterVersion.seventh
-        if case .install(let model, _)? = change, model.unit != .cents { needed = .eighth }
-        return cluster.version >= needed ? await router.askAll(change) : nil
+        var needed = ClusterFeature.riskModels
+        if case .install(let model, _)? = change, model.unit != .cents { needed = .modelUnits }
+        return cluster.version.supports(needed) ? await router.askAll(change) : nil
     }
 
     /// Like `paymentLines`, for the decisions that models learn from.
@@ -18,7 +18,7 @@ extension Node {
     ) async -> PaymentLines? {
         guard await catchUp() else { return nil }
         // A learner would make a model that an older version cannot store.
-        let hasUnits = cluster.version >= .eighth
+        let hasUnits = cluster.version.supports(.modelUnits)
         return PaymentLines(
             router.decisionPortions { decision in
                 var shown = decision

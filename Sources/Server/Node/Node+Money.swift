@@ -17,15 +17,15 @@ package enum MoneyObstacle: Error, Sendable {
 extension Node {
     package nonisolated var sources: [ClearingSource] { router.sources }
 
-    private func checkVersion(_ needed: ClusterVersion = .fifth) throws(MoneyObstacle) {
-        guard cluster.version >= needed else {
+    private func checkVersion(_ needed: ClusterFeature = .settlement) throws(MoneyObstacle) {
+        guard cluster.version.supports(needed) else {
             throw .tooOld(heldBackBy: cluster.obstacle(to: needed))
         }
     }
 
     /// Corrects a payment that is stored wrongly: false if it is right, nil if there is none.
     package func correct(_ id: PaymentID, note: String) async throws(MoneyObstacle) -> Bool? {
-        try checkVersion(.eighth)
+        try checkVersion(.risingShares)
         for case .corrected(let count?) in try await ask(.correct(id, note: note)) {
             return count > 0
         }

@@ -40,7 +40,9 @@ extension Node {
     }
 
     private func requireTeams() throws(TeamFailure) {
-        if cluster.version < .seventh { throw .tooOld(heldBackBy: cluster.obstacle(to: .seventh)) }
+        if !cluster.version.supports(.teams) {
+            throw .tooOld(heldBackBy: cluster.obstacle(to: .teams))
+        }
     }
 }
 

@@ -10,8 +10,8 @@ public enum APIResource: UInt8, CaseIterable, Sendable {
 
     /// The version of the cluster from which it is served, and can be granted.
     public var version: ClusterVersion {
-        if rawValue >= Self.checkoutSessions.rawValue { return .seventh }
-        return rawValue < Self.balance.rawValue ? .first : .fifth
+        if rawValue >= Self.checkoutSessions.rawValue { return ClusterFeature.checkout.version }
+        return rawValue < Self.balance.rawValue ? .first : ClusterFeature.settlement.version
     }
 
     public var name: String {

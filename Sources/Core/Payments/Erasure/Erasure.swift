@@ -16,10 +16,10 @@ extension PaymentMethodSnapshot {
     }
 }
 
-extension Presence {
+extension ConfirmationContext {
     /// A return URL may name the customer.
-    fileprivate var erased: Presence {
-        Presence(
+    fileprivate var erased: ConfirmationContext {
+        ConfirmationContext(
             isOffSession: isOffSession, declinesOnAction: declinesOnAction,
             authentication: authentication, credential: credential,
             redirect: redirect.map { Redirect(origin: $0.origin, returnURL: nil) },

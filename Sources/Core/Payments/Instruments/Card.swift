@@ -46,11 +46,11 @@ public enum CardBrand: UInt8, Sendable, CaseIterable {
 
     /// The brand of a number by its issuer range (ISO/IEC 7812 prefixes as the schemes publish
     /// them), among the brands that a cluster of this version can store.
-    public init(numberDigits digits: some Collection<UInt8>, in version: ClusterVersion = .eighth) {
+    public init(numberDigits digits: some Collection<UInt8>, in version: ClusterVersion = .newest) {
         func prefix(_ count: Int) -> Int {
             digits.prefix(count).reduce(0) { $0 * 10 + Int($1) }
         }
-        let hasNewBrands = version >= .eighth
+        let hasNewBrands = version.supports(.furtherBrands)
         if hasNewBrands, Self.isElo(prefix(6)) {
             self = .elo
             return
@@ -105,7 +105,7 @@ public struct CardNumber: Sendable, CustomStringConvertible {
     @_specialize(where Text == String.UTF8View)
     @_specialize(where Text == UnsafeBufferPointer<UInt8>)
     public init<Text: Sequence<UInt8>>(
-        _ text: Text, in version: ClusterVersion = .eighth
+        _ text: Text, in version: ClusterVersion = .newest
     ) throws(Fault) {
         let digits = SensitiveBytes(capacity: 20)
         for byte in text {

@@ -89,7 +89,7 @@ extension Redirect: BinaryCodable {
     }
 }
 
-extension Presence: BinaryCodable {
+extension ConfirmationContext: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         // Bit 1 says that the redirect follows at the end: the first form has none. Bit 2 says so
         // of the screening.
@@ -325,7 +325,7 @@ extension Attempt: BinaryCodable {
         if flags & Self.scaleFlag != 0 { scale = try reader.readOtherScale() }
         var route: Route?
         if flags & Self.routeFlag != 0 { route = try reader.read(Route.self) }
-        let presence = try reader.read(Presence.self)
+        let presence = try reader.read(ConfirmationContext.self)
         let start = AttemptStarted(
             number: number, trace: trace, method: method, presence: presence,
             at: try reader.read(), scale: scale, route: route)

@@ -111,7 +111,7 @@ public struct Redirect: Hashable, Sendable {
 }
 
 /// The circumstances of a payment's confirmation.
-public struct Presence: Hashable, Sendable {
+public struct ConfirmationContext: Hashable, Sendable {
     /// The cardholder is absent, and cannot authenticate.
     public let isOffSession: Bool
     /// The caller cannot handle a required action, and wants a decline instead.
@@ -141,15 +141,15 @@ public struct Presence: Hashable, Sendable {
         !isOffSession && !declinesOnAction && authentication == nil
     }
 
-    func with(_ authentication: CardholderAuthentication) -> Presence {
-        Presence(
+    func with(_ authentication: CardholderAuthentication) -> ConfirmationContext {
+        ConfirmationContext(
             isOffSession: isOffSession, declinesOnAction: declinesOnAction,
             authentication: authentication, credential: credential, redirect: redirect,
             screening: screening)
     }
 
-    public func with(_ credential: StoredCredential?) -> Presence {
-        Presence(
+    public func with(_ credential: StoredCredential?) -> ConfirmationContext {
+        ConfirmationContext(
             isOffSession: isOffSession, declinesOnAction: declinesOnAction,
             authentication: authentication, credential: credential, redirect: redirect,
             screening: screening)
@@ -333,7 +333,7 @@ public struct Attempt: Hashable, Sendable {
     /// The link of the acquirer that was asked.
     var link: String { start.trace.link }
     public var method: PaymentMethodSnapshot { start.method }
-    public var presence: Presence { start.presence }
+    public var presence: ConfirmationContext { start.presence }
     public var created: Timestamp { start.at }
     /// The units in which its acquirer counts.
     public var scale: AcquirerScale { start.scale }

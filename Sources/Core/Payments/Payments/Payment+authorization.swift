@@ -7,7 +7,7 @@ import Primitives
 
 extension Payment {
     func decideConfirm(
-        _ given: PaymentMethodSnapshot?, _ presence: Presence, _ authenticates: Bool,
+        _ given: PaymentMethodSnapshot?, _ presence: ConfirmationContext, _ authenticates: Bool,
         _ context: DecisionContext, _ traces: inout TraceAllocator
     ) -> Result<[PaymentEvent], Refusal> {
         switch status {
@@ -149,12 +149,12 @@ extension Payment {
     }
 
     func start(
-        _ method: PaymentMethodSnapshot, _ presence: Presence, _ link: String,
+        _ method: PaymentMethodSnapshot, _ presence: ConfirmationContext, _ link: String,
         _ context: DecisionContext, _ traces: inout TraceAllocator
     ) -> Result<PaymentEvent, Refusal> {
         let scale = context.currencies.scale(of: terms.amount.currency)
         // Without a record of the units, later messages would name another amount.
-        guard scale == .same || context.allowsSecondForms else {
+        guard scale == .same || context.clusterVersion.supports(.acquirerUnits) else {
             return .failure(.noLinkAvailable)
         }
         if let refusal = refusal(ofAmount: terms.amount.minorUnits, in: scale) {
@@ -169,7 +169,7 @@ extension Payment {
     }
 
     private func challenge(
-        _ method: PaymentMethodSnapshot, _ presence: Presence, _ attempt: Int?,
+        _ method: PaymentMethodSnapshot, _ presence: ConfirmationContext, _ attempt: Int?,
         _ context: DecisionContext, after eventCount: UInt64
     ) -> Challenge {
         Challenge(

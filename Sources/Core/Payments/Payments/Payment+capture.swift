@@ -27,7 +27,7 @@ extension Payment {
             return .failure(.incrementTooSmall(requested: total, authorized: hold.authorized))
         }
         let maximum =
-            context.allowsSecondForms
+            context.clusterVersion.supports(.largerAmounts)
             ? terms.amount.currency.chargeMaximum : Money.firstChargeMaximum
         guard total <= maximum else {
             return .failure(.amountTooLarge(requested: total, maximum: maximum))

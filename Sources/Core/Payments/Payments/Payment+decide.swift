@@ -7,7 +7,7 @@ extension Payment {
         _ command: PaymentCommand, in context: DecisionContext, traces: inout TraceAllocator
     ) -> Result<[PaymentEvent], Refusal> {
         let decision = decideAlone(command, context, &traces)
-        guard context.clusterVersion >= .eighth, case .success(let events) = decision,
+        guard context.clusterVersion.supports(.risingShares), case .success(let events) = decision,
             mayHaveConsequences(events)
         else { return decision }
         return .success(events + consequences(of: events, at: context.now))

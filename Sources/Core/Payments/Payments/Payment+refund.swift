@@ -10,7 +10,9 @@ extension Payment {
         _ context: DecisionContext, _ traces: inout TraceAllocator
     ) -> Result<[PaymentEvent], Refusal> {
         guard let number = attemptWithMoney else { return unexpectedStatus(.refund) }
-        if case .requiresCapture = status, amountCaptured == 0 || context.clusterVersion < .eighth {
+        if case .requiresCapture = status,
+            amountCaptured == 0 || !context.clusterVersion.supports(.refundsOfOpenHolds)
+        {
             return unexpectedStatus(.refund)
         }
         guard !hasOpenDispute else { return .failure(.chargeDisputed) }

@@ -104,13 +104,13 @@ public final class Challenge: Hashable, Sendable {
     /// The payment's version at the start of the challenge: unique within the payment.
     public let number: UInt64
     public let method: PaymentMethodSnapshot
-    public let presence: Presence
+    public let presence: ConfirmationContext
     /// The attempt at which the issuer required it, unless the caller did.
     public let attempt: Int?
     public let created: Timestamp
 
     public init(
-        number: UInt64, method: PaymentMethodSnapshot, presence: Presence, attempt: Int?,
+        number: UInt64, method: PaymentMethodSnapshot, presence: ConfirmationContext, attempt: Int?,
         created: Timestamp
     ) {
         self.number = number

@@ -4,7 +4,7 @@ public import Primitives
 public enum PaymentCommand: Hashable, Sendable {
     /// Charge this card, or the one that the payment has. `authenticates` has the cardholder
     /// authenticate first, whatever the issuer requires.
-    case confirm(method: PaymentMethodSnapshot?, Presence, authenticates: Bool)
+    case confirm(method: PaymentMethodSnapshot?, ConfirmationContext, authenticates: Bool)
     /// The result of a challenge; nil when the cardholder failed it.
     case authenticated(challenge: UInt64, CardholderAuthentication?)
     /// Increment the hold to `total`.
@@ -40,7 +40,7 @@ public enum PaymentCommand: Hashable, Sendable {
     case respondToDispute(number: Int, DisputeAnswer)
 
     public static func confirm(method: PaymentMethodSnapshot?) -> PaymentCommand {
-        .confirm(method: method, Presence(), authenticates: false)
+        .confirm(method: method, ConfirmationContext(), authenticates: false)
     }
 
     public static func capture(amount: Int64?) -> PaymentCommand {
@@ -174,21 +174,18 @@ public struct DecisionContext: Sendable {
     public let refundMaximum: Int64?
     /// The units in which that link's acquirer counts.
     public let currencies: AcquirerCurrencies
-    /// Whether every replica can read the forms that release 65bbff1 does not know.
-    public let allowsSecondForms: Bool
     /// Limits the events that a decision may have.
     public let clusterVersion: ClusterVersion
 
     public init(
         now: Timestamp, link: String?, fees: FeeSchedule, offer: HoldOptions = .none,
         refundMaximum: Int64? = nil, currencies: AcquirerCurrencies = .standard,
-        allowsSecondForms: Bool = true, route: Route? = nil,
+        route: Route? = nil,
         clusterVersion: ClusterVersion = SupportedVersions.current.newest
     ) {
         self.clusterVersion = clusterVersion
         self.route = route
         self.currencies = currencies
-        self.allowsSecondForms = allowsSecondForms
         self.now = now
         self.link = link
         self.fees = fees

@@ -40,7 +40,7 @@ public enum PaymentEvent: Hashable, Sendable {
     /// The merchant changed the terms, or the card to charge.
     indirect case updated(PaymentTerms, method: PaymentMethodSnapshot?)
     case refundUpdated(number: Int, Metadata)
-    /// From version 5 of the cluster on, as what follows.
+    /// This and later cases need version 5.
     case disputeUpdated(number: Int, Metadata)
     indirect case cleared(ClearingEvent)
     /// The merchant's share of a dispute rises to `total`, and the gateway's loss falls. This and
@@ -78,7 +78,7 @@ public final class AttemptStarted: Hashable, Sendable {
     public let number: Int
     public let trace: AcquirerTrace
     public let method: PaymentMethodSnapshot
-    public let presence: Presence
+    public let presence: ConfirmationContext
     public let at: Timestamp
     /// The units of the attempt's messages, and of all later ones.
     public let scale: AcquirerScale
@@ -87,7 +87,8 @@ public final class AttemptStarted: Hashable, Sendable {
 
     public init(
         number: Int, trace: AcquirerTrace, method: PaymentMethodSnapshot,
-        presence: Presence = Presence(), at: Timestamp, scale: AcquirerScale = .same,
+        presence: ConfirmationContext = ConfirmationContext(), at: Timestamp,
+        scale: AcquirerScale = .same,
         route: Route? = nil
     ) {
         self.number = number

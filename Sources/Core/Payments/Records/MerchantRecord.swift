@@ -109,7 +109,7 @@ public enum ObjectRefusal: Hashable, Sendable {
     /// The method belongs to another customer.
     case methodHasCustomer(PaymentMethodID)
     /// The method belongs to no customer.
-    case methodIsLoose(PaymentMethodID)
+    case methodNotAttached(PaymentMethodID)
     /// The method was detached, and is not charged again.
     case methodWasDetached(PaymentMethodID)
     /// The payment names another customer than its method has, or none.
@@ -183,7 +183,7 @@ extension ObjectRefusal: BinaryCodable {
         case .methodHasCustomer(let id):
             writer.write(UInt8(3))
             writer.write(id)
-        case .methodIsLoose(let id):
+        case .methodNotAttached(let id):
             writer.write(UInt8(4))
             writer.write(id)
         case .methodWasDetached(let id):
@@ -212,7 +212,7 @@ extension ObjectRefusal: BinaryCodable {
         case 1: self = .noSuchCustomer(try reader.read())
         case 2: self = .noSuchEndpoint(try reader.read())
         case 3: self = .methodHasCustomer(try reader.read())
-        case 4: self = .methodIsLoose(try reader.read())
+        case 4: self = .methodNotAttached(try reader.read())
         case 5: self = .methodWasDetached(try reader.read())
         case 6: self = .otherCustomer(try reader.read(), try reader.read())
         case 7: self = .endpointsExhausted

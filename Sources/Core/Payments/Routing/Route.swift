@@ -11,7 +11,7 @@ public enum PaymentKind: UInt8, Sendable, CaseIterable {
     /// Either message, begun by the merchant with a stored card.
     case recurring
 
-    public init(_ capture: CaptureMethod, _ presence: Presence) {
+    public init(_ capture: CaptureMethod, _ presence: ConfirmationContext) {
         if presence.authentication != nil {
             self = .authenticated
         } else if presence.credential?.initiator == .merchant {

@@ -115,7 +115,7 @@ public struct SearchQuery: Hashable, Sendable {
     }
 
     /// Whether nodes before version 7 cannot read it.
-    public var isOfSeventhVersion: Bool {
+    public var usesFurtherFields: Bool {
         conditions.contains { [.receiptEmail, .description, .billingEmail].contains($0.field) }
     }
 

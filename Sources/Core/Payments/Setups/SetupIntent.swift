@@ -79,11 +79,12 @@ public struct Verification: Hashable, Sendable {
     public let number: Int
     public let trace: AcquirerTrace
     public let method: PaymentMethodSnapshot
-    public let presence: Presence
+    public let presence: ConfirmationContext
     public let at: Timestamp
 
     public init(
-        number: Int, trace: AcquirerTrace, method: PaymentMethodSnapshot, presence: Presence,
+        number: Int, trace: AcquirerTrace, method: PaymentMethodSnapshot,
+        presence: ConfirmationContext,
         at: Timestamp
     ) {
         self.number = number
@@ -98,7 +99,7 @@ public struct Verification: Hashable, Sendable {
 }
 
 public enum SetupCommand: Hashable, Sendable {
-    case confirm(method: PaymentMethodSnapshot?, Presence, authenticates: Bool)
+    case confirm(method: PaymentMethodSnapshot?, ConfirmationContext, authenticates: Bool)
     case authenticated(challenge: UInt64, CardholderAuthentication?)
     /// The issuer verified the card; later payments refer to `networkTransactionID`.
     case verified(number: Int, networkTransactionID: String?)
@@ -256,7 +257,7 @@ public struct SetupIntent: Hashable, Sendable {
     }
 
     private func decideConfirm(
-        _ given: PaymentMethodSnapshot?, _ presence: Presence, _ authenticates: Bool,
+        _ given: PaymentMethodSnapshot?, _ presence: ConfirmationContext, _ authenticates: Bool,
         _ context: DecisionContext, _ traces: inout TraceAllocator
     ) -> Result<[SetupEvent], Refusal> {
         switch status {
@@ -291,7 +292,8 @@ public struct SetupIntent: Hashable, Sendable {
     }
 
     private func start(
-        _ method: PaymentMethodSnapshot, _ presence: Presence, _ context: DecisionContext,
+        _ method: PaymentMethodSnapshot, _ presence: ConfirmationContext,
+        _ context: DecisionContext,
         _ traces: inout TraceAllocator
     ) -> Result<[SetupEvent], Refusal> {
         guard verificationCount < Verification.countMax else {

@@ -1,6 +1,6 @@
 public import Primitives
 
-// How far an endpoint has its events.
+// An endpoint's delivery position.
 //
 //   feed ──▶ wanted by the endpoint ──▶ waiting ──▶ sent ─┬─ 2xx ─────────────────▶ done
 //                                          ▲              └─ anything else ─┐

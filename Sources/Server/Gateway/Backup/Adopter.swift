@@ -46,7 +46,8 @@ actor Adopter: LoopActor {
         case (.open, .adopting):
             restoration.phase = .open(since: await shard.nextStamp())
             try await shard.commit([
-                .jumped(eras: 0, traces: Self.traceJump), .backup(.restoration(restoration)),
+                .idRangesSkipped(eras: 0, traces: Self.traceJump),
+                .backup(.restoration(restoration)),
             ])
             await shard.begin()
         default: throw ArchiveError("the cluster is closed until sunny reconcile --adopt has run")
@@ -124,14 +125,15 @@ actor Adopter: LoopActor {
             var next = restoration
             next.phase = .adopting
             try await shard.commit([
-                .jumped(eras: max(1, histories.count), traces: 0), .backup(.restoration(next)),
+                .idRangesSkipped(eras: max(1, histories.count), traces: 0),
+                .backup(.restoration(next)),
             ])
         }
         merchants = []
         guard case .done(_, let more) = try await adopt([], try await readFolders()) else {
             throw ArchiveError.leaderChanged
         }
-        guard replica.host.clusterVersion >= .eighth else {
+        guard replica.host.clusterVersion.supports(.risingShares) else {
             return .done(count: UInt64(count), conflicts: conflicts + more)
         }
         var restored: [AggregateKey: GatewayAggregate] = [:]

@@ -81,7 +81,7 @@ actor Archiver: LoopActor {
                 await loop.sleep(for: Self.tick)
                 let gateway = await current(self)
                 guard await gateway?.takeUrgency() == true || loop.now >= due else { continue }
-                due = loop.now + (node.version < .sixth ? .zero : parts.interval)
+                due = loop.now + (!node.version.supports(.backups) ? .zero : parts.interval)
                 await runRound(gateway)
             }
         }
@@ -94,7 +94,7 @@ actor Archiver: LoopActor {
     }
 
     private func runRound(_ gateway: ShardGateway?) async {
-        guard let gateway, node.version >= .sixth, await !gateway.isClosed else {
+        guard let gateway, node.version.supports(.backups), await !gateway.isClosed else {
             behindSince = nil
             return await follow()
         }
@@ -228,7 +228,7 @@ extension ShardGateway {
 
     func beginHistory() async throws {
         var catalog = await replica.catalog()
-        (catalog.history, catalog.base) = (String(chance(), radix: 36), nil)
+        (catalog.history, catalog.base) = (String(randomBits(), radix: 36), nil)
         try await commit([.backup(.catalog(catalog))])
     }
 }

@@ -24,9 +24,9 @@ public struct CheckoutForm: Hashable, Sendable {
     public let source: Source
     /// Random, and new each time that the page shows a form.
     public let name: String
-    public let presence: Presence
+    public let presence: ConfirmationContext
 
-    public init(_ source: Source, name: String, presence: Presence) {
+    public init(_ source: Source, name: String, presence: ConfirmationContext) {
         self.source = source
         self.name = name
         self.presence = presence

@@ -13,7 +13,7 @@ extension MerchantActor {
     func checkOut(
         _ command: CheckoutCommand, _ request: MerchantRequest, _ key: KeyFacts
     ) async -> CommandReply {
-        shard.host.prove(.seventh)
+        shard.host.noteInUse(.checkout)
         let owner = MerchantMode(merchant: id, isLive: request.isLive)
         switch command {
         case .createSession(let terms, let expires):

@@ -41,8 +41,8 @@ extension ShardGateway {
     /// The place of a new line in its merchant's list; nil for a line about no merchant.
     func place(of line: AuditLine) async -> AuditPlace? {
         // Its sender has seen the version.
-        if case .acted = line.entry { host.prove(.seventh) }
-        guard host.clusterVersion >= .seventh else { return nil }
+        if case .acted = line.entry { host.noteInUse(.teams) }
+        guard host.clusterVersion.supports(.teams) else { return nil }
         switch line.entry {
         case .requested(let request):
             return request.merchant.map { AuditPlace(merchant: $0, request: line.number) }

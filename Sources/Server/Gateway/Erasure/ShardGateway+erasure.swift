@@ -74,7 +74,7 @@ extension ShardGateway {
                 return .waiting(Array(findings.open.prefix(Self.shownCountMax)))
             }
             let files = findings.files.subtracting(scope.files).subtracting(shared)
-            if !files.isEmpty, host.clusterVersion >= .eighth {
+            if !files.isEmpty, host.clusterVersion.supports(.evidenceErasure) {
                 for id in files.sorted() {
                     guard let isRemoved = await treasury?.erase(id) else { return nil }
                     if isRemoved { scope.files.insert(id) } else { shared.insert(id) }

@@ -9,7 +9,7 @@ extension Replica where Machine == GatewayMachine {
     /// Whether the shard has something that only clusters of the third version write: events, an
     /// account, or an endpoint. A node may lead the shard before it has heard of the version, which
     /// is decided elsewhere.
-    var isOfThirdVersion: Bool {
+    var usesRecords: Bool {
         get async {
             let feeds = AggregateQuery(group: group, kind: .feed, owner: "", limit: 1)
             if !(await list(feeds).isEmpty) { return true }

@@ -51,7 +51,7 @@ extension ShardEntry {
     }
 
     var keepsTotals: Bool {
-        if case .totalsKept? = events.dropFirst(2).first { true } else { false }
+        if case .countsInTotals? = events.dropFirst(2).first { true } else { false }
     }
 }
 
@@ -89,7 +89,7 @@ extension GatewayMachine {
     ) {
         func enter(_ kind: AggregateKind, _ number: Int, at created: Timestamp) {
             let owner = objectOwner(payment.merchant, isLive: payment.isLive)
-            let place = AttemptPlace(
+            let place = PaymentIndexEntry(
                 payment: payment.id, number: number, created: created, owner: owner)
             table.set(
                 .place(kind, PartID(payment: payment.id, number: number), in: group), .place(place))
@@ -111,7 +111,7 @@ extension GatewayMachine {
                 let customer = payment.terms.details.customer
                 // A payment that never had one has no line.
                 if case .created = event, customer == nil { continue }
-                let place = AttemptPlace(
+                let place = PaymentIndexEntry(
                     payment: payment.id, number: 0, created: payment.created,
                     owner: customer.map {
                         objectOwner(payment.merchant, isLive: payment.isLive, of: $0)

@@ -20,13 +20,13 @@ enum LateApproval: Hashable, Sendable {
     private enum Tag {
         static let remembered: UInt8 = 5
         static let unmatched: UInt8 = 6
-        static let seenTo: UInt8 = 7
+        static let acknowledged: UInt8 = 7
     }
 
     private static let formatVersion: UInt8 = 1
 
     /// The answer of the shard's leader.
-    static let seenTo: [UInt8] = [formatVersion, Tag.seenTo]
+    static let acknowledged: [UInt8] = [formatVersion, Tag.acknowledged]
 
     func encoded() -> [UInt8] {
         var writer = ByteWriter()

@@ -321,7 +321,7 @@ enum VerificationCodeElement {
 ///     47  the initiator of a payment with a stored card: C for the cardholder, M for the merchant
 ///     63  the network's id of the transaction with which the card was stored
 public enum PresenceElement {
-    static func text(of presence: Presence) -> String? {
+    static func text(of presence: ConfirmationContext) -> String? {
         var text = ""
         func append(_ number: String, _ value: String) {
             let count = value.utf8.count

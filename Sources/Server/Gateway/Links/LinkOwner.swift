@@ -67,7 +67,7 @@ actor LinkOwner: LoopActor {
         let lease = LinkLease(host: host, term: term)
         self.lease = lease
         watchesKinds = { [hasPolicy = parts.routing != nil] in
-            hasPolicy && host.clusterVersion >= .seventh
+            hasPolicy && host.clusterVersion.supports(.routing)
         }
         let fence = LinkFence(group: host.group, term: term)
         links = parts.options.map { options in

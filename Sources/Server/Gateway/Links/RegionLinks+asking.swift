@@ -108,7 +108,7 @@ extension RegionLinks {
         switch order.kind {
         case .advice(let original, let card):
             // Until every node can read it, only an owner on this node gets the card.
-            guard card == nil || node.version >= .second else { return nil }
+            guard card == nil || node.version.supports(.cardsInAdvices) else { return nil }
             kind = .advice(undoes: original, card: card)
         case .request(let request):
             var sealedCode: [UInt8]?
@@ -129,7 +129,7 @@ extension RegionLinks {
 
     private func seal(_ code: Secret<[UInt8]>, to owner: [UInt8], for message: [UInt8]) -> [UInt8]?
     {
-        guard node.version >= .seventh else {
+        guard node.version.supports(.codeSeries) else {
             return OwnerSealing.seal(code, to: owner, for: message, random: parts.random)
         }
         if codes?.receiver != owner {

@@ -60,7 +60,7 @@ extension Treasury {
     /// Corrects a payment, and resolves its break in the same entry. In the lane.
     func correct(_ id: PaymentID, note: String) async -> ClearingAnswer? {
         guard await replica.payment(id) != nil else { return .corrected(eventCount: nil) }
-        shard.host.prove(.eighth)
+        shard.host.noteInUse(.risingShares)
         var (actor, clearing) = await hold(id)
         clearing.correct()
         var isCommitted = true

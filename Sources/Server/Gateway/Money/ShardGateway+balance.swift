@@ -53,10 +53,12 @@ extension ShardGateway {
             guard case .payment(let current)? = replica.aggregate(key) else { return nil }
             return current.payment.version
         }
-        guard let leaving, books == .books(leaving.owner, leaving.amount.currency, in: group) else {
+        guard let pendingPayout,
+            books == .books(pendingPayout.owner, pendingPayout.amount.currency, in: group)
+        else {
             return refunds
         }
-        return refunds + leaving.amount.minorUnits
+        return refunds + pendingPayout.amount.minorUnits
     }
 
     /// Decides a new payout, and reserves its amount. In the treasury's lane.
@@ -67,13 +69,13 @@ extension ShardGateway {
         let id = PayoutID(stem: newStem(in: terms.owner.merchant.stem.slot))
         let decision = Payout.create(
             id, terms, metadata: metadata, payable: books.payable(reserved: reserved(in: key)))
-        if case .success = decision { leaving = terms }
+        if case .success = decision { pendingPayout = terms }
         return decision
     }
 
     /// Releases the reservation: the proposal is in the books now, or was rejected.
     func release(_ facts: [ShardEvent]) {
-        if case .recordChanged(.money(.payout), _)? = facts.first { leaving = nil }
+        if case .recordChanged(.money(.payout), _)? = facts.first { pendingPayout = nil }
         guard !tentative.isEmpty else { return }
         for case .payment(let scope, _, _) in facts {
             tentative.release(scope.payment, from: .merchantBooks(scope, in: group))

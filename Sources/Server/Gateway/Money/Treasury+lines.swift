@@ -141,7 +141,7 @@ extension Treasury {
         intake.facts.append(next.fact(after: payout))
     }
 
-    private func attempt(_ reference: String, at link: String) async -> AttemptPlace? {
+    private func attempt(_ reference: String, at link: String) async -> PaymentIndexEntry? {
         let key = AggregateKey.attempt(link: link, reference: reference, in: group)
         return if case .attempt(let place)? = await replica.fetch(key) { place } else { nil }
     }

@@ -147,7 +147,7 @@ extension Treasury {
                 amount.roundedDown, of: purse.owner, period: purse.period, nil, [])
         else { return }
         let type: EventType =
-            shard.host.clusterVersion >= .eighth ? .payoutReconciled : .payoutCreated
+            shard.host.clusterVersion.supports(.furtherEvents) ? .payoutReconciled : .payoutCreated
         _ = await shard.proposeCertainly([.recordChanged(.money(.payout(payout)), told: type)])
     }
 

@@ -154,7 +154,7 @@ actor Treasury: LoopActor {
             hasClockMoved = false
             await shard.expireDue()
         }
-        guard !sources.isEmpty, shard.host.clusterVersion >= .fifth else { return }
+        guard !sources.isEmpty, shard.host.clusterVersion.supports(.settlement) else { return }
         await sendEvidence()
         await auditDisputes()
         for source in sources where !source.isBank { await sweep(source) }
@@ -186,7 +186,9 @@ actor Treasury: LoopActor {
         let query = AggregateQuery(group: group, kind: .purse, owner: Purse.untoldList, limit: 1)
         while case .money(.purse(let purse))? = await replica.list(query).first {
             let isTold = await inLane {
-                await $0.shard.proposeCertainly([.balanceTold($0.replica.balance(of: purse.owner))])
+                await $0.shard.proposeCertainly([
+                    .balanceAvailable($0.replica.balance(of: purse.owner))
+                ])
             }
             guard isTold else { return }
         }

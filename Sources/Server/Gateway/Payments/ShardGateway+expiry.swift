@@ -52,11 +52,11 @@ extension ShardGateway {
         defer { isExpiring = false }
         await expireDue(.due)
         await expireDue(.setupDue)
-        guard host.clusterVersion >= .fifth else { return }
+        guard host.clusterVersion.supports(.settlement) else { return }
         await expireDue(.due, byTestClock: true)
         await expireDue(.fileDue)
         await expireDue(.fileDue, byTestClock: true)
-        guard host.clusterVersion >= .seventh else { return }
+        guard host.clusterVersion.supports(.checkout) else { return }
         await expireDue(.sessionDue)
         await expireDue(.sessionDue, byTestClock: true)
     }

@@ -17,7 +17,7 @@ extension OrderedFault {
 
 extension TransactionActor {
     /// The acquirer's answer, as the merchant is to see it.
-    func spoiled(_ result: PaymentCommand, by fault: OrderedFault?) async -> PaymentCommand {
+    func applyingFault(_ fault: OrderedFault?, to result: PaymentCommand) async -> PaymentCommand {
         guard case .answered(let request, _) = result else { return result }
         switch fault {
         case .bankSlow?:

@@ -77,7 +77,7 @@ extension TransactionActor {
         var command = fault?.answer(to: request)
         if command == nil {
             let result = await result(of: request, of: payment, sendBy: await sendBy(window))
-            command = await spoiled(result, by: fault)
+            command = await applyingFault(fault, to: result)
         }
         guard let command else { return }
         isRequestRunning = false
@@ -166,7 +166,7 @@ extension TransactionActor {
     }
 
     private func runOutbox() async {
-        // Rule P3 promises a minute: the pauses stay far below it.
+        // Unknown outcomes must resolve within a minute: the pauses stay far below it.
         var backoff = Backoff(base: .milliseconds(200), cap: shard.options.retryMax)!
         while !shard.hasEnded, let payment = await shard.payment(id),
             let effect = payment.nextEffect
@@ -176,7 +176,7 @@ extension TransactionActor {
                 backoff.reset()
                 await advance(command)
             } else {
-                await loop.sleep(for: backoff.next(chance: await shard.chance()))
+                await loop.sleep(for: backoff.next(chance: await shard.randomBits()))
             }
         }
         (isOutboxRunning, isReversing) = (false, false)

@@ -332,7 +332,9 @@ actor TransactionActor: LoopActor {
         var facts: [ShardEvent] = []
         if !events.isEmpty {
             facts.append(.payment(PaymentScope(after), base: payment.version, events: events))
-            if shard.host.clusterVersion >= .fifth, let found = after.refusedCapture(in: events) {
+            if shard.host.clusterVersion.supports(.settlement),
+                let found = after.refusedCapture(in: events)
+            {
                 facts.append(.stored([.break(found)]))
             }
         }

@@ -55,7 +55,7 @@ package struct Radar: Sendable {
     package init() {}
 
     package mutating func decide(
-        _ payment: Payment, _ method: PaymentMethodSnapshot, _ presence: Presence,
+        _ payment: Payment, _ method: PaymentMethodSnapshot, _ presence: ConfirmationContext,
         authenticates: Bool, _ rules: RuleSet, customerEmail: String? = nil, at now: Timestamp
     ) -> RiskDecision {
         let amount = payment.terms.amount

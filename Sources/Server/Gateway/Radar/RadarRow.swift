@@ -75,7 +75,7 @@ extension GatewayMachine {
             return nil
         }
         let isOpen = review.closing == nil
-        let place = AttemptPlace(
+        let place = PaymentIndexEntry(
             payment: payment.id, number: review.attempt, created: review.opened,
             owner: isOpen ? objectOwner(payment.merchant, isLive: payment.isLive) : "")
         let id = PartID(payment: payment.id, number: review.attempt)

@@ -26,7 +26,7 @@ public struct RuleAttributes: Vocabulary, Sendable {
 
     public func attribute(named name: String) -> Attribute? {
         guard let id = Self.places[name] else { return nil }
-        if version < .eighth {
+        if !version.supports(.issuerCheckRules) {
             if name == "cvc_check" { return nil }
             if name == "card_brand" { return Attribute(id: id, kind: .word(Self.firstBrands)) }
         }
@@ -148,7 +148,7 @@ public struct ScreenedPayment: RuleFacts {
     let terms: PaymentTerms
     let amount: Money
     let method: PaymentMethodSnapshot
-    let presence: Presence
+    let presence: ConfirmationContext
     let features: FeatureVector
     var decision: RiskDecision
     let customerEmail: String?

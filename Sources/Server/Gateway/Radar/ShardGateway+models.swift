@@ -61,7 +61,7 @@ extension GatewayRouter {
     }
 
     public func hasModel(for merchant: MerchantID, deadline: MonotonicInstant) async -> Bool? {
-        guard clusterVersion >= .seventh else { return false }
+        guard clusterVersion.supports(.riskModels) else { return false }
         let shard = shards[merchant.stem.slot.shard(of: shards.count)]
         let models = await within(deadline, else: nil) {
             await shard.ask(ModelAsk(nil), deadline: deadline)

@@ -24,8 +24,8 @@ extension ShardGateway {
         if case .confirm(let given, let presence, let authenticates) = command,
             let method = given ?? payment.method, !continues(payment, with: method)
         {
-            if presence.screening != nil { host.prove(.seventh) }
-            if host.clusterVersion >= .seventh {
+            if presence.screening != nil { host.noteInUse(.radar) }
+            if host.clusterVersion.supports(.radar) {
                 return await confirm(payment, method, presence, authenticates)
             }
         }
@@ -46,14 +46,14 @@ extension ShardGateway {
     }
 
     private func confirm(
-        _ payment: Payment, _ method: PaymentMethodSnapshot, _ given: Presence,
+        _ payment: Payment, _ method: PaymentMethodSnapshot, _ given: ConfirmationContext,
         _ authenticates: Bool
     ) async -> Result<[PaymentEvent], Refusal> {
         let owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
         if radar.profiles == nil { await loadProfiles(within: Self.profilePatience) }
         let rules = if let known = radar.ruleSets[owner] { known } else { await loadRules(owner) }
         // Such a rule is accepted only in that version.
-        if rules.readsCheck { host.prove(.eighth) }
+        if rules.readsCheck { host.noteInUse(.issuerCheckRules) }
         var email: String?
         if rules.readsEmail, let id = payment.terms.details.customer {
             email = await customer(id)?.details?.contact.email
@@ -62,7 +62,7 @@ extension ShardGateway {
         var risk = radar.decide(
             payment, method, given, authenticates: authenticates, rules, customerEmail: email,
             at: now)
-        if host.clusterVersion < .eighth { risk.findings.remove(.amountLeftOut) }
+        if !host.clusterVersion.supports(.modelUnits) { risk.findings.remove(.amountLeftOut) }
         let screening = Screening(given.screening?.payer ?? Payer(), decision: risk)
         var presence = given
         presence.screening = screening
@@ -117,7 +117,8 @@ extension ShardGateway {
             case .recordChanged(.rules(let book), _), .recordCarried(.rules(let book)):
                 radar.ruleSets[book.owner] = nil
             case .payment(let scope, let base, let events)
-            where events.contains(where: { $0.mayReportFraud }) && host.clusterVersion >= .seventh:
+            where events.contains(where: { $0.mayReportFraud })
+                && host.clusterVersion.supports(.radar):
                 let key = AggregateKey.payment(scope.payment, in: group)
                 guard case .payment(let recorded)? = replica.aggregate(key),
                     recorded.payment.isReportedAsFraud,
@@ -135,7 +136,7 @@ extension ShardGateway {
 
     /// The facts that remove the profiles of the people in rows that are about to be erased.
     func forgetting(_ rows: [RowName]) async -> [ShardEvent] {
-        guard host.clusterVersion >= .seventh else { return [] }
+        guard host.clusterVersion.supports(.radar) else { return [] }
         await loadProfiles(within: nil)
         var people: [Observation] = []
         for row in rows {
@@ -166,7 +167,7 @@ extension MerchantActor {
     func decide(
         _ change: RuleChange, isLive: Bool, _ facts: inout [ShardEvent]
     ) async -> Result<MerchantRecord, Refusal> {
-        shard.host.prove(.seventh)
+        shard.host.noteInUse(.radar)
         let (owner, now) = (MerchantMode(merchant: id, isLive: isLive), await shard.nextStamp())
         let book = await shard.replica.ruleBook(of: owner) ?? RuleBook(owner: owner, created: now)
         switch book.applying(change) {

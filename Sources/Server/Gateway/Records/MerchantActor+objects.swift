@@ -80,7 +80,7 @@ extension MerchantActor {
             guard let method = await ownMethod(id, request) else {
                 return .failure(.noSuchPaymentMethod(id))
             }
-            guard method.customer != nil else { return .failure(.object(.methodIsLoose(id))) }
+            guard method.customer != nil else { return .failure(.object(.methodNotAttached(id))) }
             let detached = put(.method(method.owned(by: .detached)), .methodDetached, &facts)
             await clearDefault(method, request, &facts)
             return detached
@@ -88,7 +88,7 @@ extension MerchantActor {
             guard let method = await ownMethod(id, request) else {
                 return .failure(.noSuchPaymentMethod(id))
             }
-            guard method.customer != nil else { return .failure(.object(.methodIsLoose(id))) }
+            guard method.customer != nil else { return .failure(.object(.methodNotAttached(id))) }
             let next = method.applying(update)
             guard next.snapshot != method.snapshot || next.metadata != method.metadata else {
                 return .success(.method(method))

@@ -139,7 +139,7 @@ extension Replica where Machine == GatewayMachine {
 
     /// The places of a page's parts, with one more than its limit if there are more; nil when the
     /// cursor is no such part.
-    func list(_ page: PartPage, by asker: MerchantAsker) async -> [AttemptPlace]? {
+    func list(_ page: PartPage, by asker: MerchantAsker) async -> [PaymentIndexEntry]? {
         let (kind, customer): (AggregateKind, CustomerID?) =
             switch page.kind {
             case .charges: (.attempt, nil)

@@ -24,8 +24,8 @@ public struct MerchantRequest: Sendable {
     /// Nil while traces are off.
     public var timeline: Timeline?
 
-    /// Whether the node that sends it has seen the third version in use.
-    var isOfThirdVersion: Bool {
+    /// Whether the node that sends it has seen records in use.
+    var usesRecords: Bool {
         if case .object = command { return true }
         return keyDigest != nil
     }
@@ -80,7 +80,7 @@ public indirect enum MerchantCommand: Sendable {
     case createPayment(NewPayment)
     /// The presence is from version 3 of the cluster on: without one, an issuer that requires the
     /// cardholder to authenticate declines.
-    case confirmPayment(PaymentID, method: MethodSource?, Presence?)
+    case confirmPayment(PaymentID, method: MethodSource?, ConfirmationContext?)
     /// Raises the hold to `total` minor units.
     case incrementPayment(PaymentID, total: Int64)
     /// `amount` in minor units; nil captures the whole hold. Unless final, more captures may
@@ -92,7 +92,7 @@ public indirect enum MerchantCommand: Sendable {
     case createRefund(
         PaymentID, charge: Int?, amount: Int64?, reason: RefundReason?, metadata: Metadata)
     case cancelRefund(PaymentID, number: Int)
-    /// From version 3 of the cluster on, as what follows.
+    /// This and later cases need version 3.
     case updatePayment(PaymentID, PaymentUpdate, method: MethodSource?)
     case updateRefund(PaymentID, number: Int, MetadataUpdate)
     case object(ObjectCommand)
@@ -109,10 +109,11 @@ public struct NewPayment: Sendable {
     /// Whether to confirm it at once.
     public let confirm: Bool
     /// As that of a confirmation.
-    public let presence: Presence?
+    public let presence: ConfirmationContext?
 
     public init(
-        terms: PaymentTerms, method: MethodSource?, confirm: Bool, presence: Presence? = nil
+        terms: PaymentTerms, method: MethodSource?, confirm: Bool,
+        presence: ConfirmationContext? = nil
     ) {
         self.presence = presence
         self.terms = terms
@@ -160,7 +161,8 @@ public enum MerchantQuery: Sendable {
     case payment(PaymentID)
     case paymentMethod(PaymentMethodID)
     case payments(PaymentPage)
-    /// From version 3 of the cluster on, as what follows: whose a key is, by its SHA-256.
+    /// This and later cases need version 3.
+    /// The owner of a key, by its SHA-256.
     case key([UInt8])
     case account
     case customer(CustomerID)
@@ -217,7 +219,7 @@ public enum QueryReply: Sendable {
     case noSuchCursor(PaymentID)
     /// Nil for a key that is unknown, or has ended.
     case key(AuthenticatedKey?)
-    /// An account, a customer or an endpoint.
+    /// Any merchant record.
     case object(MerchantRecord?)
     case objects([MerchantRecord], hasMore: Bool)
     case parts([PaymentPart], hasMore: Bool)

@@ -215,7 +215,7 @@ extension MerchantCommand {
         case 11:
             self = .confirmPayment(
                 try reader.read(), method: try reader.readOptionalSource(code),
-                try reader.read(Presence.self))
+                try reader.read(ConfirmationContext.self))
         case 12:
             self = .authenticatePayment(
                 try reader.read(), challenge: try reader.readVarint(), try reader.readOptional())

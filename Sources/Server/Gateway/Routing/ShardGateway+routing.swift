@@ -25,7 +25,9 @@ extension ShardGateway {
             return (nil, nil)
         }
         let isDecision = found.route.candidates.count > 1 || found.route.rule != nil
-        return (found.link, isDecision && host.clusterVersion >= .seventh ? found.route : nil)
+        return (
+            found.link, isDecision && host.clusterVersion.supports(.routing) ? found.route : nil
+        )
     }
 
     /// The same for a setup intent.
@@ -49,7 +51,7 @@ extension ShardGateway {
 
     /// The start of a fallback from the payment's last attempt; nil when there is to be none.
     func decideFallback(of payment: Payment) -> PaymentEvent? {
-        guard host.clusterVersion >= .seventh, canOpenCards, let links else { return nil }
+        guard host.clusterVersion.supports(.routing), canOpenCards, let links else { return nil }
         let now = now(isLive: payment.isLive)
         guard let found = links.onLoop({ $0.fallback(of: payment, at: now) }) else { return nil }
         let context = DecisionContext(

@@ -85,8 +85,9 @@ actor SearchKeeper: LoopActor {
                     noteChange(of: key)
                 }
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
-                .delivered, .cardsResealed, .testClock, .stored, .balanceTold, .backup, .jumped,
-                .totalsKept, .auditPlaced, .radar, .allChangesTold:
+                .delivered, .cardsResealed, .testClock, .stored, .balanceAvailable, .backup,
+                .idRangesSkipped,
+                .countsInTotals, .auditPlaced, .radar, .allChangesTold:
                 continue
             }
         }

@@ -190,7 +190,7 @@ extension MerchantActor {
     }
 
     private func create(
-        _ update: SetupUpdate, _ isForOffSession: Bool, _ presence: Presence?,
+        _ update: SetupUpdate, _ isForOffSession: Bool, _ presence: ConfirmationContext?,
         _ source: MethodSource?, _ request: MerchantRequest, _ key: KeyFacts,
         _ facts: inout [ShardEvent]
     ) async -> Result<(SetupIntent, EventType?), Refusal> {

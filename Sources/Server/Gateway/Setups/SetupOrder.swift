@@ -5,9 +5,9 @@ import Primitives
 public struct SetupOrder: Sendable {
     public enum Action: Hashable, Sendable {
         /// With a presence if it is confirmed at once.
-        case create(SetupUpdate, isForOffSession: Bool, Presence?)
+        case create(SetupUpdate, isForOffSession: Bool, ConfirmationContext?)
         case update(SetupIntentID, SetupUpdate)
-        case confirm(SetupIntentID, Presence)
+        case confirm(SetupIntentID, ConfirmationContext)
         case authenticate(SetupIntentID, challenge: UInt64, CardholderAuthentication?)
         case cancel(SetupIntentID, CancellationReason?)
 

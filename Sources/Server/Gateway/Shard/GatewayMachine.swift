@@ -62,12 +62,13 @@ public enum GatewayMachine: ShardMachine {
                 keys.known += cards.map { .method($0.method, in: group) }
             case .erased(let rows):
                 keys.known += rows.map { $0.key(in: group) }
-            case .balanceTold(let balance):
+            case .balanceAvailable(let balance):
                 keys.known.append(.feed(balance.owner, in: group))
                 keys.known += balance.funds.map { .purse(balance.owner, $0.currency, in: group) }
             case .recordCarried(let record):
                 keys.known.append(.record(record, in: group))
-            case .clockCorrected, .eventsKept, .testClock, .stored, .backup, .jumped, .totalsKept,
+            case .clockCorrected, .eventsKept, .testClock, .stored, .backup, .idRangesSkipped,
+                .countsInTotals,
                 .auditPlaced, .radar, .allChangesTold:
                 break
             }
@@ -155,7 +156,8 @@ public enum GatewayMachine: ShardMachine {
             case .completed: return key
             }
         case .clockCorrected, .eventsKept, .delivered, .cardsResealed, .erased, .testClock, .stored,
-            .balanceTold, .backup, .recordCarried, .jumped, .totalsKept, .auditPlaced, .radar,
+            .balanceAvailable, .backup, .recordCarried, .idRangesSkipped, .countsInTotals,
+            .auditPlaced, .radar,
             .allChangesTold:
             return nil
         }
@@ -213,21 +215,21 @@ public enum GatewayMachine: ShardMachine {
             facts.testLead = lead
         case .stored(let rows):
             for row in rows { store(row, group, &table) }
-        case .balanceTold(let balance):
+        case .balanceAvailable(let balance):
             tell(balance, context, &table)
         case .backup(let row):
             table.set(row.key(in: group), .backup(row))
         case .recordCarried(let record):
             guard record.version >= version(of: table[.record(record, in: group)]) else { break }
             change(record, nil, context, &table)
-        case .jumped(let eras, let traces):
+        case .idRangesSkipped(let eras, let traces):
             facts.era = (facts.era + UInt8(eras % Int(EventID.eraCount))) % EventID.eraCount
             facts.nextTraceSequence &+= traces
         case .auditPlaced(let place):
             table.set(place.key(in: group), .auditPlace(place))
         case .radar(let rows):
             for row in rows { table.set(row.key(in: group), .radar(row)) }
-        case .clockCorrected, .eventsKept, .totalsKept, .allChangesTold:
+        case .clockCorrected, .eventsKept, .countsInTotals, .allChangesTold:
             break
         }
     }
@@ -247,7 +249,7 @@ public enum GatewayMachine: ShardMachine {
         for (place, event) in events.enumerated() {
             facts.note(tracesOf: event)
             if case .attemptStarted(let start) = event {
-                let place = AttemptPlace(
+                let place = PaymentIndexEntry(
                     payment: scope.payment, number: start.number,
                     created: start.trace.transmittedAt,
                     owner: context.keepsEvents ? MerchantMode(scope).listText : "")

@@ -183,7 +183,7 @@ actor MerchantActor: LoopActor {
     }
 
     private func confirm(
-        _ payment: PaymentID, _ source: MethodSource?, _ presence: Presence?,
+        _ payment: PaymentID, _ source: MethodSource?, _ presence: ConfirmationContext?,
         _ request: MerchantRequest, _ key: KeyFacts
     ) async -> CommandReply {
         var facts: [ShardEvent] = []
@@ -242,10 +242,11 @@ actor MerchantActor: LoopActor {
     /// The issuer is told who initiates a payment with a customer's stored card, and how it was
     /// stored.
     private func confirmation(
-        _ method: PaymentMethodSnapshot?, _ presence: Presence?, charges stored: PaymentMethodID?,
+        _ method: PaymentMethodSnapshot?, _ presence: ConfirmationContext?,
+        charges stored: PaymentMethodID?,
         _ details: TermsDetails, _ request: MerchantRequest
     ) async -> PaymentCommand {
-        var presence = presence ?? Presence(declinesOnAction: true)
+        var presence = presence ?? ConfirmationContext(declinesOnAction: true)
         if details.customer != nil, stored != nil || details.futureUsage != nil,
             presence.credential == nil
         {

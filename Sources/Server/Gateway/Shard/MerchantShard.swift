@@ -194,7 +194,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
             return await serveAsLeader(request, by: gateway)
         }
         var sent = request
-        if node.version < .sixth { sent.timeline = nil }
+        if !node.version.supports(.traces) { sent.timeline = nil }
         switch await ask(.command(sent), deadline: request.deadline, timeline: sent.timeline) {
         case .reply(.command(let reply)): return .reply(reply)
         case .reply(.query): return .again(mayBeDone: true)
@@ -292,20 +292,20 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     private func answerHere(_ ask: ClearingAsk) async -> ClearingAnswer? {
         guard let gateway = await current(), await host.readBarrier(), !isMoving else { return nil }
         // The asker has seen the version.
-        host.prove(.fifth)
+        host.noteInUse(.settlement)
         return await gateway.treasury?.answer(ask)
     }
 
     private func answerHere(_ ask: ModelAsk) async -> ShardModels? {
         guard let gateway = await current(), await host.readBarrier() else { return nil }
-        host.prove(.seventh)
+        host.noteInUse(.riskModels)
         return await gateway.answer(ask)
     }
 
     private func answerHere(_ ask: BackupAsk) async -> BackupAnswer? {
         guard let gateway = await current(), await host.readBarrier() else { return nil }
         if ask == .restoration { return .restoration(await replica.restoration()) }
-        host.prove(.sixth)
+        host.noteInUse(.backups)
         do {
             if await gateway.isClosed {
                 let present = adopter ?? Adopter(gateway, archiver: archiver)
@@ -397,7 +397,8 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         }
         if let approval = LateApproval(encoded: payload) {
             guard let gateway = await current() else { return .moved(to: host.leaderToTell) }
-            return await gateway.take(approval) ? .answer(LateApproval.seenTo) : .moved(to: nil)
+            return await gateway.take(approval)
+                ? .answer(LateApproval.acknowledged) : .moved(to: nil)
         }
         guard let question = try? MerchantAsk(encoded: payload, deadline: deadline) else {
             // The asker rejects this as an answer, and retries until its deadline.
@@ -466,7 +467,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
                 let outcome = await node.ask(
                     leader, of: group, approval.encoded(), deadline: loop.now + .seconds(5))
                 learn(from: outcome, of: leader)
-                if case .answer(LateApproval.seenTo) = outcome { return }
+                if case .answer(LateApproval.acknowledged) = outcome { return }
             }
             await loop.sleep(for: .milliseconds(200))
         }

@@ -13,20 +13,20 @@ public enum GatewayAggregate: Hashable, Sendable {
     case books(LedgerBalances, owner: String)
     case shard(ShardFacts)
     /// The attempt of a reference: a line of the index by link and reference.
-    case attempt(AttemptPlace)
+    case attempt(PaymentIndexEntry)
     /// The next time at which something of an object expires: a line of the index by that time. Nil
     /// once nothing does, which means the same as no line.
     case due(ExpiringObject, at: Timestamp?)
-    /// An account, a customer or a webhook endpoint.
+    /// Any merchant record.
     case record(MerchantRecord)
     /// A part of the events of a merchant in one mode.
     indirect case feed(FeedPage)
     /// The object of an event, where that is no payment, and what it was before.
     indirect case eventCopy(EventCopy)
-    /// How far an endpoint has its events.
+    /// An endpoint's delivery position.
     indirect case delivery(DeliveryProgress)
     /// A line of the lists of refunds, and of customers' payments.
-    case place(AttemptPlace)
+    case place(PaymentIndexEntry)
     indirect case money(MoneyRow)
     indirect case backup(BackupRow)
     indirect case totals(HourTotals)
@@ -73,7 +73,7 @@ public struct EventCopy: Hashable, Sendable {
 }
 
 /// The place of an attempt, a refund, or a payment of a customer.
-public struct AttemptPlace: Hashable, Sendable {
+public struct PaymentIndexEntry: Hashable, Sendable {
     public let payment: PaymentID
     public let number: Int
     /// The start of the attempt.
@@ -364,9 +364,9 @@ extension GatewayAggregate: ShardAggregate {
             if reader.remainingCount > 0 { facts.era = try reader.readByte() % EventID.eraCount }
             self = .shard(facts)
         case .attempt:
-            self = .attempt(try AttemptPlace(from: &reader))
+            self = .attempt(try PaymentIndexEntry(from: &reader))
         case .refundPlace, .customerPayment, .disputePlace, .warningPlace, .reviewPlace:
-            self = .place(try AttemptPlace(from: &reader))
+            self = .place(try PaymentIndexEntry(from: &reader))
         case .fileDue:
             self = .due(
                 .file(try reader.read(), isLive: row.owner.isEmpty), at: try reader.readOptional())
@@ -406,7 +406,7 @@ extension GatewayAggregate: ShardAggregate {
     }
 }
 
-extension AttemptPlace {
+extension PaymentIndexEntry {
     fileprivate init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
         self.init(
             payment: try reader.read(), number: try reader.readInteger(Int.self),

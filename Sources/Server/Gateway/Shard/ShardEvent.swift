@@ -45,13 +45,13 @@ public enum ShardEvent: Hashable, Sendable {
     /// The entry's stamp is correct, even if earlier ones are later. From version 2 on.
     case clockCorrected
     /// The entry's payments keep their earlier states, and merchants are told of its events: first
-    /// in an entry. From version 3 on, as what follows.
+    /// in an entry. This and later cases need version 3.
     case eventsKept
     /// The next version of a merchant's object, and how merchants are told of it.
     case recordChanged(MerchantRecord, told: EventType?)
     /// How far webhook endpoints have their events.
     case delivered([DeliveryProgress])
-    /// Cards under a newer key. From version 4 on, as what follows; neither changes a version.
+    /// Cards under a newer key. This and later cases need version 4; neither changes a version.
     case cardsResealed([SealedCard])
     /// These rows lose their personal data.
     case erased([RowName])
@@ -60,16 +60,16 @@ public enum ShardEvent: Hashable, Sendable {
     case testClock(lead: Int64)
     case stored([MoneyRow])
     /// `balance.available`.
-    indirect case balanceTold(Balance)
-    /// From version 6 on, as what follows.
+    indirect case balanceAvailable(Balance)
+    /// This and later cases need version 6.
     indirect case backup(BackupRow)
     /// An object as the original had it after the restored moment, unless it is newer here.
     case recordCarried(MerchantRecord)
     /// Ids of events and traces leave out those that the original may have used.
-    case jumped(eras: Int, traces: UInt64)
-    /// The entry's payments count in their merchants' totals: third in an entry. From version 7 on,
-    /// as what follows.
-    case totalsKept
+    case idRangesSkipped(eras: Int, traces: UInt64)
+    /// The entry's payments count in their merchants' totals: third in an entry.
+    /// This and later cases need version 7.
+    case countsInTotals
     indirect case auditPlaced(AuditPlace)
     case radar([RadarRow])
     /// Merchants get the announcements that version 8 of the cluster has added.
@@ -142,8 +142,10 @@ public struct ShardEntry: Hashable, Sendable {
             switch event {
             case .keyClaimed(let facts, _), .keyCompleted(let facts, _, _): return facts.requestID
             case .payment, .methodCreated, .clockCorrected, .eventsKept, .recordChanged,
-                .delivered, .cardsResealed, .erased, .testClock, .stored, .balanceTold, .backup,
-                .recordCarried, .jumped, .totalsKept, .auditPlaced, .radar, .allChangesTold:
+                .delivered, .cardsResealed, .erased, .testClock, .stored, .balanceAvailable,
+                .backup,
+                .recordCarried, .idRangesSkipped, .countsInTotals, .auditPlaced, .radar,
+                .allChangesTold:
                 continue
             }
         }
@@ -291,11 +293,11 @@ extension ShardEvent: BinaryCodable {
             writer.writeArray(rows)
         case .testClock(let lead): writer.fields(10, lead)
         case .stored(let rows): writer.fields(11, rows)
-        case .balanceTold(let balance): writer.fields(12, balance)
+        case .balanceAvailable(let balance): writer.fields(12, balance)
         case .backup(let row): writer.fields(13, row)
         case .recordCarried(let record): writer.fields(14, record)
-        case .jumped(let eras, let traces): writer.fields(15, eras, traces)
-        case .totalsKept: writer.fields(40)
+        case .idRangesSkipped(let eras, let traces): writer.fields(15, eras, traces)
+        case .countsInTotals: writer.fields(40)
         case .allChangesTold: writer.fields(56)
         case .auditPlaced(let place): writer.fields(41, place)
         case .radar(let rows): writer.fields(50, rows)
@@ -321,11 +323,11 @@ extension ShardEvent: BinaryCodable {
         case 9: self = .erased(try reader.readArray())
         case 10: self = .testClock(lead: try reader.field())
         case 11: self = .stored(try reader.field())
-        case 12: self = .balanceTold(try reader.field())
+        case 12: self = .balanceAvailable(try reader.field())
         case 13: self = .backup(try reader.field())
         case 14: self = .recordCarried(try reader.field())
-        case 15: self = .jumped(eras: try reader.field(), traces: try reader.field())
-        case 40: self = .totalsKept
+        case 15: self = .idRangesSkipped(eras: try reader.field(), traces: try reader.field())
+        case 40: self = .countsInTotals
         case 56: self = .allChangesTold
         case 41: self = .auditPlaced(try reader.field())
         case 50: self = .radar(try reader.field())

@@ -21,7 +21,8 @@ extension ShardGateway {
     /// The stamp of the next entry, and the time of present decisions.
     func nextStamp() -> Timestamp {
         stamps.next(
-            host.clusterTime, now: loop.now, mayCorrect: host.clusterVersion >= .second)
+            host.clusterTime, now: loop.now,
+            mayCorrect: host.clusterVersion.supports(.correctedStamps))
     }
 
     /// The time of payments, payouts and events in a mode. Keys never go by the test clock.
@@ -34,13 +35,15 @@ extension ShardGateway {
         let stamp = nextStamp()
         var kept: [ShardEvent] = []
         kept.reserveCapacity(events.count + 4)
-        if host.clusterVersion >= .third { kept.append(.eventsKept) }
-        if host.clusterVersion >= .fifth { kept.append(.testClock(lead: testLead)) }
-        if host.clusterVersion >= .seventh, events.contains(where: { $0.isCounted }) {
-            kept.append(.totalsKept)
+        if host.clusterVersion.supports(.events) { kept.append(.eventsKept) }
+        if host.clusterVersion.supports(.testClock) { kept.append(.testClock(lead: testLead)) }
+        if host.clusterVersion.supports(.hourlyTotals), events.contains(where: { $0.isCounted }) {
+            kept.append(.countsInTotals)
         }
         kept += events
-        if host.clusterVersion >= .eighth, events.contains(where: { $0.isToldInTwoWays }) {
+        if host.clusterVersion.supports(.furtherEvents),
+            events.contains(where: { $0.isToldInTwoWays })
+        {
             kept.append(.allChangesTold)
         }
         if let rows = radar.profiles?.takeRows(), !rows.isEmpty { kept.append(.radar(rows)) }

@@ -15,7 +15,8 @@ public struct GatewayOptions: Sendable {
     public var adoptedPatience: Duration = .seconds(30)
     /// The largest age of a decision when its message is written.
     public var sendWithin: Duration = .seconds(5)
-    /// The longest pause between two attempts to deliver an effect: rule P3 promises a minute.
+    /// The longest pause between two attempts to deliver an effect: unknown outcomes must resolve
+    /// within a minute.
     public var retryMax: Duration = .seconds(5)
     public var fees = FeeSchedule(basisPoints: 290, fixedMinorUnits: 30)
     /// The options that links grant to holds. Partial approvals are not among them: they are
@@ -61,7 +62,7 @@ actor ShardGateway: LoopActor {
     private var isOver = false
     /// The last proposal was rejected, as the leadership is being transferred or was lost: the next
     /// leader may accept it.
-    private var isGivenAway = false
+    private var isLosingLeadership = false
     /// The start of the term on this node.
     private nonisolated let begunAt: MonotonicInstant
     /// Whether another node may have led the shard before.
@@ -83,7 +84,7 @@ actor ShardGateway: LoopActor {
     /// Reserved refunds of merchants with a limit.
     var tentative = TentativeDebits()
     /// The payout that is being proposed.
-    var leaving: PayoutTerms?
+    var pendingPayout: PayoutTerms?
     /// The test clock's lead, in milliseconds.
     private(set) var testLead: Int64 = 0
     /// Nil outside the term.
@@ -140,13 +141,13 @@ actor ShardGateway: LoopActor {
             traces = TraceAllocator(shard: group.rawValue, next: facts.nextTraceSequence)
             stored = facts.stamp
             testLead = facts.testLead ?? 0
-            if facts.testLead != nil { host.prove(.fifth) }
+            if facts.testLead != nil { host.noteInUse(.testClock) }
         }
-        if await replica.isOfThirdVersion { host.prove(.third) }
+        if await replica.usesRecords { host.noteInUse(.records) }
         await beginStamps(after: stored)
         await loadModels()
         if let restoration = await replica.restoration() {
-            host.prove(.sixth)
+            host.noteInUse(.backups)
             (isClosed, openedAt) = (true, restoration.openedAt)
             guard openedAt != nil else {
                 if !isOver { treasury = Treasury(self, exchange: nil) }
@@ -205,7 +206,7 @@ actor ShardGateway: LoopActor {
     nonisolated var hasEnded: Bool { onLoop { $0.isOver } }
 
     /// Whether another node may serve requests that failed here.
-    nonisolated var isElsewhere: Bool { onLoop { $0.isOver || $0.isGivenAway } }
+    nonisolated var isElsewhere: Bool { onLoop { $0.isOver || $0.isLosingLeadership } }
 
     /// Whether this node still acts for the shard: checked right before a message that cannot be
     /// taken back.
@@ -243,7 +244,7 @@ actor ShardGateway: LoopActor {
         let context = DecisionContext(
             now: now(isLive: payment.isLive), link: link, fees: fees,
             offer: options.offer(isLive: payment.isLive), refundMaximum: refundMaximum,
-            currencies: currencies ?? .standard, allowsSecondForms: host.clusterVersion >= .second,
+            currencies: currencies ?? .standard,
             route: route, clusterVersion: host.clusterVersion)
         return payment.decide(command, in: context, traces: &traces)
     }
@@ -264,7 +265,7 @@ actor ShardGateway: LoopActor {
         let entry = entry(events)
         switch await host.propose(entry.encoded, expectedTerm: term) {
         case .applied:
-            isGivenAway = false
+            isLosingLeadership = false
             committed(entry, events)
             return true
         case .stale(let key):
@@ -273,7 +274,7 @@ actor ShardGateway: LoopActor {
         case .refused(.overloaded):
             return false
         case .refused(.notServing), .refused(.staleTerm), .refused(.noRoom), .lost:
-            isGivenAway = true
+            isLosingLeadership = true
             return false
         }
     }
@@ -313,11 +314,12 @@ actor ShardGateway: LoopActor {
                 deliveries.onLoop { $0.eventsCommitted(of: MerchantMode(scope)) }
             case .recordChanged(let record, _?):
                 deliveries.onLoop { $0.eventsCommitted(of: MerchantMode(record)) }
-            case .balanceTold(let balance):
+            case .balanceAvailable(let balance):
                 deliveries.onLoop { $0.eventsCommitted(of: balance.owner) }
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
                 .recordChanged, .delivered, .cardsResealed, .erased, .testClock, .stored, .backup,
-                .recordCarried, .jumped, .totalsKept, .auditPlaced, .radar, .allChangesTold:
+                .recordCarried, .idRangesSkipped, .countsInTotals, .auditPlaced, .radar,
+                .allChangesTold:
                 continue
             }
         }
@@ -391,8 +393,7 @@ actor ShardGateway: LoopActor {
         return false
     }
 
-    /// A random word.
-    func chance() -> UInt64 { random.next() }
+    func randomBits() -> UInt64 { random.next() }
 
     // MARK: Reading
 
@@ -406,7 +407,7 @@ actor ShardGateway: LoopActor {
 
     // MARK: Entities
 
-    /// Commands wait while the store lacks so many rows, about 100 MiB: its thread yields to the
+    /// Commands wait while this many rows are unwritten, about 100 MiB: its thread yields to the
     /// loop's, and on a busy machine would fall behind without bound.
     private static let unwrittenCountMax = 24_576
 
@@ -419,8 +420,8 @@ actor ShardGateway: LoopActor {
         if isClosed {
             guard case .object(.log) = request.command else { return .failure(.closed) }
         }
-        if request.isOfThirdVersion { host.prove(.third) }
-        if case .object(.money) = request.command { host.prove(.fifth) }
+        if request.usesRecords { host.noteInUse(.records) }
+        if case .object(.money) = request.command { host.noteInUse(.settlement) }
         let merchant = merchant(request.merchant)
         let reply = await merchant.reserveKey(for: request)
         passivate(merchant)

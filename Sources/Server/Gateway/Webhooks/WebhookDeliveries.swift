@@ -227,7 +227,7 @@ actor WebhookDeliveries: LoopActor {
             await shard.webhookAnswered(answer)
         }
         let now = await now(of: id)
-        let chance = await shard.chance()
+        let chance = await shard.randomBits()
         guard lanes[id] != nil else { return }
         lanes[id]!.inFlight.remove(one.number)
         if answer.isSuccess {

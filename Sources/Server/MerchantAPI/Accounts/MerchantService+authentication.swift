@@ -31,7 +31,7 @@ extension MerchantService {
         if let known = knownKeys.caller(key.digest, at: loop.now) { return known }
         guard let merchant = key.merchant else { throw reject(.unknownKey(key.shown), request) }
         // This node may be the last to hear that there are accounts.
-        guard gateway.clusterVersion >= .third else { throw .beingUpdated }
+        guard gateway.clusterVersion.supports(.accounts) else { throw .beingUpdated }
         let reply = await gateway.answer(
             .key(key.digest), by: MerchantAsker(merchant: merchant, isLive: false),
             deadline: deadline)
@@ -82,6 +82,7 @@ extension Caller {
     /// The digest of the key for the account's shard, which older clusters do not ask for.
     func asker(in version: ClusterVersion) -> MerchantAsker {
         MerchantAsker(
-            merchant: merchant, isLive: isLive, keyDigest: version >= .third ? keyDigest : nil)
+            merchant: merchant, isLive: isLive,
+            keyDigest: version.supports(.accounts) ? keyDigest : nil)
     }
 }

@@ -90,7 +90,7 @@ extension MerchantService {
 
     private func view(of address: PaymentPageAddress, _ deadline: MonotonicInstant) async -> Lookup
     {
-        guard gateway.clusterVersion >= .seventh else { return .busy }
+        guard gateway.clusterVersion.supports(.checkout) else { return .busy }
         let asker = MerchantAsker(merchant: address.owner.merchant, isLive: address.owner.isLive)
         switch await gateway.answer(
             .checkout(.view(address.subject)), by: asker, deadline: deadline)
@@ -185,7 +185,7 @@ extension MerchantService {
         }
         let form = CheckoutForm(
             source, name: entry.name,
-            presence: Presence(
+            presence: ConfirmationContext(
                 declinesOnAction: redirect == nil, redirect: redirect,
                 screening: Screening(Payer(address: address, robotScore: robotScore))))
         switch await perform(.object(.checkout(.pay(form, sealed))), visit) {

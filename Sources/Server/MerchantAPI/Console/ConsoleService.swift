@@ -104,7 +104,7 @@ package actor ConsoleService {
         guard let mode = request.header("sunny-console"), mode == "test" || mode == "live" else {
             throw .forbidden("Send the header Sunny-Console, with test or live.")
         }
-        guard gateway.clusterVersion >= .seventh else { throw .beingUpdated }
+        guard gateway.clusterVersion.supports(.teams) else { throw .beingUpdated }
         return ConsoleCall(
             request: request, segments: Array(try RequestPath.segments(request.path).dropFirst(2)),
             isLive: mode == "live", deadline: request.receivedAt + api.limits.deadline)

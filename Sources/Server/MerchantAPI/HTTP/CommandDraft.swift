@@ -6,8 +6,8 @@ import Primitives
 indirect enum CommandDraft: Sendable {
     case createPaymentMethod(CardDraft)
     /// With a presence if it is confirmed at once, as a confirmation has it.
-    case createPayment(PaymentTerms, MethodDraft?, confirm: Bool, Presence?)
-    case confirmPayment(PaymentID, MethodDraft?, Presence?)
+    case createPayment(PaymentTerms, MethodDraft?, confirm: Bool, ConfirmationContext?)
+    case confirmPayment(PaymentID, MethodDraft?, ConfirmationContext?)
     case incrementPayment(PaymentID, total: Int64)
     case capturePayment(PaymentID, amount: Int64?, isFinal: Bool)
     case cancelPayment(PaymentID, reason: CancellationReason?)
@@ -41,7 +41,7 @@ indirect enum CommandDraft: Sendable {
     }
 
     /// Whether a card is tried.
-    var tries: Bool {
+    var attemptsCharge: Bool {
         switch self {
         case .createPayment(_, _, let confirm, _): confirm
         case .confirmPayment, .createCharge: true
@@ -209,7 +209,7 @@ extension CommandDraft {
     /// that of the test issuers: in live mode an issuer that requires it declines.
     static func readPresence(
         _ parameters: inout Parameters, in context: ReadingContext
-    ) throws(APIError) -> Presence? {
+    ) throws(APIError) -> ConfirmationContext? {
         let returnURL = try parameters.returnAddress()
         let isOffSession = try parameters.choice(
             "off_session",
@@ -219,11 +219,11 @@ extension CommandDraft {
             ])
         let declinesOnAction = try parameters.boolean("error_on_requires_action") ?? false
         _ = try parameters.boolean("use_stripe_sdk")
-        guard context.clusterVersion >= .third else { return nil }
+        guard context.clusterVersion.supports(.confirmationContext) else { return nil }
         let redirect =
             context.isLive
             ? nil : context.origin.map { Redirect(origin: $0, returnURL: returnURL) }
-        return Presence(
+        return ConfirmationContext(
             isOffSession: isOffSession ?? false,
             declinesOnAction: declinesOnAction || redirect == nil, redirect: redirect)
     }

@@ -23,15 +23,17 @@ extension MerchantService {
         var draft = given
         // A request that waited too long is not begun: its caller may have gone.
         guard loop.now < exchange.deadline else { throw .unavailable }
-        guard draft.isOfFirstVersions || gateway.clusterVersion >= .third else {
+        guard draft.isOfFirstVersions || gateway.clusterVersion.supports(.records) else {
             throw .beingUpdated
         }
         let limit =
-            draft.tries
+            draft.attemptsCharge
             ? callerLimits.exceededDeclines(
                 of: subject.caller, from: exchange.request.remoteAddress, at: loop.now) : nil
         // A retry still gets the answer that its key has.
-        if let limit, exchange.headers.idempotencyKey == nil || gateway.clusterVersion < .third {
+        if let limit,
+            exchange.headers.idempotencyKey == nil || !gateway.clusterVersion.supports(.accounts)
+        {
             throw .tooManyDeclines(limit)
         }
         try await checkAddress(in: draft)
@@ -81,7 +83,7 @@ extension MerchantService {
             var answer = draft.answer(outcome, expansion)
             answer.replayOf = replayOf
             answer.outcome = outcome
-            if draft.tries, answer.status == 402, replayOf == nil {
+            if draft.attemptsCharge, answer.status == 402, replayOf == nil {
                 callerLimits.addDecline(
                     of: subject.caller, from: exchange.request.remoteAddress, at: loop.now)
             }
@@ -226,7 +228,9 @@ extension CommandDraft {
             return .createPayment(
                 NewPayment(
                     terms: terms, method: method?.source(sealed), confirm: true,
-                    presence: screening.map { Presence(declinesOnAction: true, screening: $0) }))
+                    presence: screening.map {
+                        ConfirmationContext(declinesOnAction: true, screening: $0)
+                    }))
         case .updateCharge(let charge, let update):
             return .updatePayment(charge.payment, update, method: nil)
         case .captureCharge(let charge, let amount):

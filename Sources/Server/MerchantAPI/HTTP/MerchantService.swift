@@ -100,7 +100,7 @@ public actor MerchantService {
         record(&exchange, status: answer.status)
         log(exchange, answer)
         if let fault = exchange.fault, answer.replayOf == nil {
-            return (await spoiled(exchange.response(answer), by: fault), answer)
+            return (await applyingFault(fault, to: exchange.response(answer)), answer)
         }
         return (exchange.response(answer), answer)
     }
@@ -249,14 +249,14 @@ struct Exchange: Sendable {
             addressed.wipeSecrets()
             sent.wipeSecrets()
             throw .invalid(
-                "Card data belongs into the body of a request, and never into its URL, which "
+                "Card data belongs in the body of a request, and never into its URL, which "
                     + "proxies and servers write into their logs.",
                 param: APIError.shown(entry.name))
         }
         return try Parameters(addressed.entries + sent.entries)
     }
 
-    /// Puts the headers around an answer that every answer has.
+    /// Adds the common headers.
     func response(_ answer: Answer) -> APIResponse {
         var list: [(name: String, value: String)] = [
             ("Content-Type", answer.contentType),

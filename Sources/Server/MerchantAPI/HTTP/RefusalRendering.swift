@@ -171,7 +171,7 @@ extension CommandDraft {
             return .invalid(
                 "The payment method you provided has already been attached to a customer.",
                 param: "payment_method")
-        case .methodIsLoose:
+        case .methodNotAttached:
             return .invalid(
                 "The payment method you provided is not attached to a customer: attach it first.",
                 param: "payment_method")

@@ -69,7 +69,7 @@ extension MerchantService {
         var payout: Payout?
         if let payoutText { payout = try await self.payout(payoutText, asker) }
         guard let few = try await transactions(of: source, payout, asker) else {
-            let leaderFilters = gateway.clusterVersion >= .eighth && source == nil
+            let leaderFilters = gateway.clusterVersion.supports(.balanceFilters) && source == nil
             func next(_ last: BalanceTransaction?, _ count: Int) async throws(APIError)
                 -> ([BalanceTransaction], Bool)
             {

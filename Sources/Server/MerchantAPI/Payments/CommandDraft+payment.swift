@@ -32,7 +32,7 @@ extension CommandDraft {
         let shipping = try parameters.shippingUpdate().applied(to: nil)
         let futureUsage = try parameters.futureUsageUpdate().applied(to: nil)
         guard
-            context.clusterVersion >= .third
+            context.clusterVersion.supports(.confirmationContext)
                 || (customer == nil && shipping == nil && futureUsage == nil)
         else { throw .beingUpdated }
         var details = TermsDetails(
@@ -43,14 +43,15 @@ extension CommandDraft {
         details.confirmsManually =
             try parameters.choice(
                 "confirmation_method", of: [("automatic", false), ("manual", true)]) ?? false
-        guard context.clusterVersion >= .eighth || !details.confirmsManually else {
+        guard context.clusterVersion.supports(.manualConfirmation) || !details.confirmsManually
+        else {
             throw .beingUpdated
         }
         let terms = PaymentTerms(
             amount: amount, capture: capture?.0 ?? .automatic, description: description,
             receiptEmail: receiptEmail, statementDescriptor: nil,
             statementDescriptorSuffix: suffix, metadata: metadata, holdOptions: holdOptions,
-            details: context.clusterVersion >= .second ? details : .none)
+            details: context.clusterVersion.supports(.termsDetails) ? details : .none)
         let method = try MethodDraft.read(&parameters, in: context)
         try parameters.finish(unsupported: unsupported)
         guard method != nil || !confirm else { throw .methodMissing(nil) }
@@ -79,7 +80,7 @@ extension CommandDraft {
                     + "Payments from before can still be captured and refunded.", param: "currency")
         }
         var maximum = currency.chargeMaximum
-        if version < .second {
+        if !version.supports(.termsDetails) {
             guard currency.apiExponent == currency.exponent else { throw .notYet(currency) }
             maximum = min(maximum, Money.firstChargeMaximum)
         }
@@ -115,7 +116,7 @@ extension CommandDraft {
     /// values are either the default or rejected.
     private static func readMethodRules(
         _ parameters: inout Parameters, confirm: Bool, in context: ReadingContext
-    ) throws(APIError) -> (TermsDetails.AutomaticMethods?, Presence?) {
+    ) throws(APIError) -> (TermsDetails.AutomaticMethods?, ConfirmationContext?) {
         let types = try parameters.takeArray("payment_method_types")
         if let place = types.firstIndex(where: { $0 != "card" }) {
             throw .invalid(

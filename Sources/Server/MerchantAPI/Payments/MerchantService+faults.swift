@@ -29,7 +29,7 @@ extension MerchantService {
             )
         }
         guard ofRequest != nil || request.method == "POST" else { return }
-        guard gateway.clusterVersion >= .third else { throw .beingUpdated }
+        guard gateway.clusterVersion.supports(.chaosFlag) else { throw .beingUpdated }
         if let key = exchange.headers.idempotencyKey {
             if faultedKeys.count >= Self.faultedKeyCountMax { faultedKeys = [] }
             guard faultedKeys.insert("\(caller.merchant) \(key)").inserted else { return }
@@ -39,7 +39,7 @@ extension MerchantService {
     }
 
     /// The answer as the merchant's program gets it.
-    func spoiled(_ response: APIResponse, by fault: OrderedFault) async -> APIResponse {
+    func applyingFault(_ fault: OrderedFault, to response: APIResponse) async -> APIResponse {
         switch fault {
         // The SDKs give up after 80 s.
         case .answerNever:

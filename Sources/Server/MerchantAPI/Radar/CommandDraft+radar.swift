@@ -80,7 +80,7 @@ extension Rule {
 
 extension ReadingContext {
     fileprivate func requireRadar() throws(APIError) {
-        guard clusterVersion >= .seventh else { throw .beingUpdated }
+        guard clusterVersion.supports(.radar) else { throw .beingUpdated }
     }
 }
 

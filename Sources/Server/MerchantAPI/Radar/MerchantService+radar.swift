@@ -36,7 +36,7 @@ extension MerchantService {
     ) async throws(APIError) -> Answer {
         let page = try parameters.partPage(.reviews, "review", PartID.reviewPrefix)
         try parameters.finish()
-        guard service.gateway.clusterVersion >= .seventh else { throw .beingUpdated }
+        guard service.gateway.clusterVersion.supports(.radar) else { throw .beingUpdated }
         let (parts, hasMore) = try await service.parts(page, "review", asker)
         let whole = try await service.bringMethods(of: parts.map(\.payment), to: expansion, asker)
         return Answer(list: parts, url: "/v1/reviews", hasMore: hasMore) { writer, part in
@@ -50,7 +50,7 @@ extension MerchantService {
         _: Expansion, _ asker: Asker
     ) async throws(APIError) -> Answer {
         try parameters.finish()
-        guard service.gateway.clusterVersion >= .seventh else { throw .beingUpdated }
+        guard service.gateway.clusterVersion.supports(.radar) else { throw .beingUpdated }
         let page = ObjectPage(
             kind: .ruleBooks, limit: 1, cursor: nil, createdFrom: nil, createdThrough: nil)
         guard case .objects(let records, _) = try await service.ask(.objects(page), asker) else {

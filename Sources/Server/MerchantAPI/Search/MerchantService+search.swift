@@ -102,10 +102,11 @@ extension MerchantService {
     private func search(
         _ page: SearchPage, _ asker: Asker
     ) async throws(APIError) -> QueryReply {
-        guard gateway.clusterVersion >= .seventh || !page.query.isOfSeventhVersion else {
+        guard gateway.clusterVersion.supports(.furtherSearchFields) || !page.query.usesFurtherFields
+        else {
             throw .beingUpdated
         }
-        let reply = try await askNew(.search(page), asker)
+        let reply = try await query(.search(page), asker)
         if case .noSuchObject = reply {
             throw .invalid("Invalid page: it is no longer there.", param: "page")
         }

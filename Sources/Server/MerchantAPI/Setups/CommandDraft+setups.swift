@@ -78,7 +78,7 @@ extension CommandDraft {
     ) throws(APIError) -> CommandDraft {
         let id = try SetupIntentID.named(text)
         let method = try MethodDraft.read(&parameters, in: context)
-        let presence = try readPresence(&parameters, in: context) ?? Presence()
+        let presence = try readPresence(&parameters, in: context) ?? ConfirmationContext()
         try parameters.finish(unsupported: unsupportedOfSetups + ["client_secret"])
         return .object(.setUp(.confirm(id, presence), method))
     }

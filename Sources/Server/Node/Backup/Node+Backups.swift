@@ -38,7 +38,7 @@ extension Node {
 
     /// The answer of a shard's leader.
     package func ask(_ ask: BackupAsk, of shard: Int) async -> BackupAnswer {
-        guard cluster.version >= .sixth else {
+        guard cluster.version.supports(.backups) else {
             return .failed("backups need version 6 of the cluster: sunny cluster version")
         }
         let answer = await router.ask(ask, of: shard)
@@ -112,7 +112,7 @@ extension Node {
         var due = loop.now
         while !isStopping {
             await loop.sleep(for: .seconds(1))
-            guard loop.now >= due, hosts[0].servingTerm != nil, cluster.version >= .sixth,
+            guard loop.now >= due, hosts[0].servingTerm != nil, cluster.version.supports(.backups),
                 await !cluster.isClosed
             else { continue }
             due = loop.now + Self.scheduleInterval

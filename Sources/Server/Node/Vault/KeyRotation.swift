@@ -111,7 +111,9 @@ actor KeyRotation: LoopActor, AskHandler {
             }
         }
         guard cluster.maySeal, await vault.noteVersion() else { return false }
-        guard cluster.version >= .fourth, cluster.time.isKnown else { return !keyring.isRotating }
+        guard cluster.version.supports(.keyRotation), cluster.time.isKnown else {
+            return !keyring.isRotating
+        }
         let now = cluster.time.timestamp
         let needed = keyring.versions.count > 1 ? await resealer.oldestKeyOfBackups(at: now) : .max
         let goal = policy.goal(of: keyring, at: now, needed: needed)

@@ -84,8 +84,8 @@ extension Node {
     }
 
     private func requireFourthVersion() throws(VaultRefusal) {
-        guard cluster.version >= .fourth else {
-            throw .tooOld(heldBackBy: cluster.obstacle(to: .fourth))
+        guard cluster.version.supports(.keyRotation) else {
+            throw .tooOld(heldBackBy: cluster.obstacle(to: .keyRotation))
         }
     }
 }

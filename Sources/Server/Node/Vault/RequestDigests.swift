@@ -59,7 +59,9 @@ actor RequestDigests: LoopActor, AskHandler {
                 nodes[turn % nodes.count].id, of: ClusterNode.digestGroup, Self.encode(messages),
                 deadline: min(deadline, loop.now + Self.timeout))
             // An older release makes none.
-            if case .moved = outcome, cluster.version < .fourth { return own(messages) }
+            if case .moved = outcome, !cluster.version.supports(.keyRotation) {
+                return own(messages)
+            }
             if case .answer(let bytes) = outcome, let parts = Self.decode(bytes),
                 parts.dropFirst().map(\.count) == messages.map({ _ in KeyedDigest.byteCount })
             {

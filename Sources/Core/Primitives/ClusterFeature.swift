@@ -1,0 +1,100 @@
+/// Something that a node may write or send only once every node can read it.
+public enum ClusterFeature: Hashable, Sendable {
+    /// The units that an attempt was sent in.
+    case acquirerUnits
+    /// Each currency's own maximum of a payment.
+    case largerAmounts
+    /// The terms of a payment as they were sent.
+    case termsDetails
+    /// Advices that carry the card.
+    case cardsInAdvices
+    /// Stamps that correct a clock.
+    case correctedStamps
+
+    /// Accounts, their keys and the audit log.
+    case accounts
+    /// Customers, setup intents, webhook endpoints, and changes of payments.
+    case records
+    /// Events, and the feed that keeps them.
+    case events
+    /// The circumstances of a confirmation.
+    case confirmationContext
+    /// The flag `chaos`, and faults on request.
+    case chaosFlag
+
+    /// Rotated keys, resealed cards and erasure.
+    case keyRotation
+    /// Peers without the post-quantum layer are refused.
+    case postQuantumPeers
+
+    /// Settlement, balance transactions, payouts, evidence, and holds that expire.
+    case settlement
+    /// The clock of test mode.
+    case testClock
+
+    /// The archive, restores and adoption.
+    case backups
+    /// Spans in the answers of peers.
+    case traces
+
+    /// Checkout sessions and payment links.
+    case checkout
+    /// Team members, and their lines in the audit log.
+    case teams
+    /// The totals of the console.
+    case hourlyTotals
+    /// Searches by description and email addresses.
+    case furtherSearchFields
+    /// Routes and fallbacks.
+    case routing
+    /// Risk decisions, profiles, rules and reviews.
+    case radar
+    /// Installed models.
+    case riskModels
+    /// Verification codes that are sealed in a series.
+    case codeSeries
+
+    /// Rising shares, their corrections, and failed captures.
+    case risingShares
+    /// Refunds of a hold that can still be captured.
+    case refundsOfOpenHolds
+    /// `confirmation_method=manual`.
+    case manualConfirmation
+    /// An event for every change that Stripe has one for.
+    case furtherEvents
+    /// Maestro, Elo, Mir and Troy.
+    case furtherBrands
+    /// Rules over the issuer's check, and the approvals that they block.
+    case issuerCheckRules
+    /// Models of one currency.
+    case modelUnits
+    /// Revoked operators and removed nodes.
+    case revocations
+    /// Erased evidence.
+    case evidenceErasure
+    /// Filters of balance transactions that a shard's leader applies.
+    case balanceFilters
+
+    /// The first version that has it.
+    public var version: ClusterVersion {
+        switch self {
+        case .acquirerUnits, .largerAmounts, .termsDetails, .cardsInAdvices, .correctedStamps:
+            .second
+        case .accounts, .records, .events, .confirmationContext, .chaosFlag: .third
+        case .keyRotation, .postQuantumPeers: .fourth
+        case .settlement, .testClock: .fifth
+        case .backups, .traces: .sixth
+        case .checkout, .teams, .hourlyTotals, .furtherSearchFields, .routing, .radar, .riskModels,
+            .codeSeries:
+            .seventh
+        case .risingShares, .refundsOfOpenHolds, .manualConfirmation, .furtherEvents,
+            .furtherBrands, .issuerCheckRules, .modelUnits, .revocations, .evidenceErasure,
+            .balanceFilters:
+            .eighth
+        }
+    }
+}
+
+extension ClusterVersion {
+    public func supports(_ feature: ClusterFeature) -> Bool { self >= feature.version }
+}
