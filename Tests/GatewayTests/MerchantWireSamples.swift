@@ -35,7 +35,7 @@ enum WireSamples {
         code: String?, sealedCard: [UInt8] = [0, 1, 2, 255]
     ) -> NewPaymentMethod {
         NewPaymentMethod(
-            id: Samples.method.id, card: Samples.method.card, sealedCard: sealedCard,
+            id: Samples.method.id, instrument: Samples.method.instrument, sealedCard: sealedCard,
             verificationCode: code.map { SensitiveBytes(copying: $0.utf8) }, billing: billing,
             metadata: metadata)
     }
@@ -173,7 +173,7 @@ extension WireSamples {
 
     static let method = PaymentMethod(
         id: Samples.method.id, merchant: Samples.merchant, isLive: true, created: Samples.now,
-        card: Samples.method.card, sealedCard: [0, 1, 2, 255], billing: billing,
+        instrument: Samples.method.instrument, sealedCard: [0, 1, 2, 255], billing: billing,
         metadata: metadata)
 }
 

@@ -15,7 +15,8 @@ import Testing
         let facts = CardFacts(
             brand: .visa, lastFour: "4242", expiry: CardExpiry(month: 12, year: 2034)!,
             funding: .credit, fingerprint: "card \(number)", hasVerificationCode: true)
-        return PaymentMethodSnapshot(id: Samples.method.id, card: facts, billing: BillingDetails())
+        return PaymentMethodSnapshot(
+            id: Samples.method.id, instrument: .card(facts), billing: BillingDetails())
     }
 
     private func rules(_ rules: (StoredRule.Action, String)...) -> RuleSet {
@@ -36,7 +37,7 @@ import Testing
             authenticates: false,
             rules, at: Samples.now)
         radar.count(
-            payment, card(number).card, Screening(payer, decision: decision), at: Samples.now)
+            payment, card(number).instrument, Screening(payer, decision: decision), at: Samples.now)
         let rows = radar.profiles?.takeRows() ?? []
         for row in rows { stored[row.id] = row }
         return (decision, rows)
@@ -114,7 +115,8 @@ import Testing
         let facts = CardFacts(
             brand: .visa, lastFour: "1111", expiry: CardExpiry(month: 12, year: 2034)!,
             funding: funding, fingerprint: "live", hasVerificationCode: hasCode)
-        let method = PaymentMethodSnapshot(id: Samples.method.id, card: facts, billing: billing)
+        let method = PaymentMethodSnapshot(
+            id: Samples.method.id, instrument: .card(facts), billing: billing)
         let created = PaymentCreated(
             id: Samples.payment(1), merchant: Samples.merchant, isLive: true, at: Samples.now,
             terms: terms, clientSecret: "secret", method: method)

@@ -25,9 +25,10 @@ enum Samples {
     static let method = PaymentMethod(
         id: PaymentMethodID(stem: IdentifierStem(slot: Slot(5)!, random: Chance(seed: 2))),
         merchant: merchant, isLive: false, created: now,
-        card: CardFacts(
-            brand: .visa, lastFour: "4242", expiry: CardExpiry(month: 12, year: 2034)!,
-            funding: .credit, fingerprint: "abcdefghijklmnop", hasVerificationCode: false),
+        instrument: .card(
+            CardFacts(
+                brand: .visa, lastFour: "4242", expiry: CardExpiry(month: 12, year: 2034)!,
+                funding: .credit, fingerprint: "abcdefghijklmnop", hasVerificationCode: false)),
         sealedCard: [1, 2, 3], billing: BillingDetails(), metadata: [])
 
     static func creation(

@@ -68,7 +68,7 @@ struct CardTests {
             Issue.record("not a payment method")
             return
         }
-        #expect(method.card.funding == .unknown)
+        #expect(method.instrument.card?.funding == .unknown)
     }
 
     @Test("a token of test mode becomes a new card, and stands for nothing in live mode")
@@ -86,8 +86,12 @@ struct CardTests {
             return
         }
         #expect(id == Samples.paymentID)
-        #expect(method.card.brand == .mastercard && method.card.funding == .prepaid)
-        #expect(method.card.lastFour == "5100" && method.card.hasVerificationCode)
+        #expect(
+            method.instrument.card?.brand == .mastercard
+                && method.instrument.card?.funding == .prepaid)
+        #expect(
+            method.instrument.card?.lastFour == "5100"
+                && method.instrument.card?.hasVerificationCode == true)
         #expect(method.verificationCode?.count == 3)
         let live = await world.post(path, body, key: TestWorld.liveKey)
         #expect(

@@ -24,7 +24,7 @@ enum Samples {
     }
 
     static let method = PaymentMethod(
-        id: methodID, merchant: merchant, isLive: false, created: created, card: card,
+        id: methodID, merchant: merchant, isLive: false, created: created, instrument: .card(card),
         sealedCard: [9, 9, 9], billing: billing,
         metadata: [MetadataEntry(key: "source", value: "web")])
 

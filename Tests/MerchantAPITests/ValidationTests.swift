@@ -185,9 +185,12 @@ struct ValidationTests {
             Issue.record("not a new card")
             return
         }
-        #expect(method.card.brand == .visa && method.card.lastFour == "4242")
-        #expect(method.card.expiry == CardExpiry(month: 8, year: 2030))
-        #expect(method.card.funding == .credit && method.card.hasVerificationCode)
+        #expect(
+            method.instrument.card?.brand == .visa && method.instrument.card?.lastFour == "4242")
+        #expect(method.instrument.card?.expiry == CardExpiry(month: 8, year: 2030))
+        #expect(
+            method.instrument.card?.funding == .credit
+                && method.instrument.card?.hasVerificationCode == true)
         #expect(method.verificationCode?.read { Array($0) } == Array("123".utf8))
         #expect(method.billing.name == "Ada" && method.billing.country == "GB")
         #expect(method.sealedCard == [1, 1, 2, 3])

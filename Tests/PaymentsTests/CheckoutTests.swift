@@ -30,7 +30,7 @@ struct CheckoutTests {
         var billing = BillingDetails()
         billing.name = "Erika"
         let card = PaymentMethodSnapshot(
-            id: Fixture.visa.id, card: Fixture.visa.card, billing: billing)
+            id: Fixture.visa.id, instrument: Fixture.visa.instrument, billing: billing)
         return session.admitting(card, form: form, customer: nil, isNew: false, at: now)
     }
 

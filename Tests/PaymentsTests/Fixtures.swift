@@ -29,9 +29,10 @@ enum Fixture {
     static func snapshot(lastFour: String, brand: CardBrand) -> PaymentMethodSnapshot {
         PaymentMethodSnapshot(
             id: PaymentMethodID(stem: IdentifierStem("0a1pppppppppp\(lastFour)")!),
-            card: CardFacts(
-                brand: brand, lastFour: lastFour, expiry: CardExpiry(month: 12, year: 2030)!,
-                funding: .credit, fingerprint: "abcdefghijklmnop", hasVerificationCode: true),
+            instrument: .card(
+                CardFacts(
+                    brand: brand, lastFour: lastFour, expiry: CardExpiry(month: 12, year: 2030)!,
+                    funding: .credit, fingerprint: "abcdefghijklmnop", hasVerificationCode: true)),
             billing: BillingDetails())
     }
 

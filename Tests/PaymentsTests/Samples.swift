@@ -26,11 +26,11 @@ enum Samples {
     }()
 
     static let method = PaymentMethodSnapshot(
-        id: Fixture.visa.id, card: Fixture.visa.card, billing: billing)
+        id: Fixture.visa.id, instrument: Fixture.visa.instrument, billing: billing)
 
     static let storedMethod = PaymentMethod(
         id: Fixture.visa.id, merchant: Fixture.merchant, isLive: true, created: at,
-        card: Fixture.visa.card, sealedCard: [0, 1, 2, 255], billing: billing,
+        instrument: Fixture.visa.instrument, sealedCard: [0, 1, 2, 255], billing: billing,
         metadata: metadata)
 
     static let fullTerms = PaymentTerms(

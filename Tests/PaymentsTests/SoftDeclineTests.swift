@@ -7,7 +7,7 @@ struct SoftDeclineTests {
         func reason(_ method: PaymentMethodSnapshot, _ presence: ConfirmationContext)
             -> Decline.Reason
         {
-            Decline(responseCode: "65", card: method.card, presence: presence).reason
+            Decline(responseCode: "65", instrument: method.instrument, presence: presence).reason
         }
         let authenticated = ConfirmationContext(authentication: Fixture.authentication)
         #expect(reason(Fixture.mastercard, ConfirmationContext()) == .authenticationRequired)

@@ -79,7 +79,8 @@ func refunded() throws -> Payment {
             id: PaymentID(stem: stem), merchant: MerchantID(stem: stem), isLive: false,
             at: Timestamp(milliseconds: 0), terms: terms, clientSecret: "secret",
             method: PaymentMethodSnapshot(
-                id: PaymentMethodID(stem: stem), card: card, billing: BillingDetails())))
+                id: PaymentMethodID(stem: stem), instrument: .card(card), billing: BillingDetails())
+        ))
     return try payment.after(
         .confirm(method: nil),
         .answered(.authorization(attempt: 0), .approved(code: "A1", .absent)),

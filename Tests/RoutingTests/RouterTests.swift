@@ -159,13 +159,13 @@ struct LearningTests {
     @Test("the schemes' limits count a card's declines since its last approval")
     func declines() {
         var history = DeclineHistory()
-        let (facts, now) = (card().card, Timestamp(milliseconds: 1))
+        let (facts, now) = (card().instrument, Timestamp(milliseconds: 1))
         for _ in 0..<20 {
             #expect(history.allowsAttempt(facts, amount: 1, at: now))
             history.declined(facts, PastDecline(at: now, amount: 1, responseCode: "91"))
         }
         #expect(!history.allowsAttempt(facts, amount: 1, at: now))
-        #expect(history.allowsAttempt(card(fingerprint: "b").card, amount: 1, at: now))
+        #expect(history.allowsAttempt(card(fingerprint: "b").instrument, amount: 1, at: now))
         history.approved(facts)
         #expect(history.allowsAttempt(facts, amount: 1, at: now))
     }

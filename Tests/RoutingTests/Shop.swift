@@ -18,9 +18,10 @@ func request(
 func card(_ brand: CardBrand = .visa, fingerprint: String = "a") -> PaymentMethodSnapshot {
     PaymentMethodSnapshot(
         id: PaymentMethodID("pm_0a1pppppppppp4242")!,
-        card: CardFacts(
-            brand: brand, lastFour: "4242", expiry: CardExpiry(month: 12, year: 2030)!,
-            funding: .credit, fingerprint: fingerprint, hasVerificationCode: false),
+        instrument: .card(
+            CardFacts(
+                brand: brand, lastFour: "4242", expiry: CardExpiry(month: 12, year: 2030)!,
+                funding: .credit, fingerprint: fingerprint, hasVerificationCode: false)),
         billing: BillingDetails())
 }
 

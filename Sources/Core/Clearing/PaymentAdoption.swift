@@ -176,7 +176,8 @@ extension AcquirerRecord {
             merchant: owner.merchant, isLive: owner.isLive, at: first.time(near: context.now),
             terms: terms, clientSecret: Base62.random(25, from: random),
             method: PaymentMethodSnapshot(
-                id: PaymentMethodID(stem: IdentifierStem(slot: slot, random: random)), card: card,
+                id: PaymentMethodID(stem: IdentifierStem(slot: slot, random: random)),
+                instrument: .card(card),
                 billing: BillingDetails()))
     }
 }

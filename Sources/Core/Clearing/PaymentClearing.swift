@@ -109,7 +109,7 @@ public struct PaymentClearing: Sendable {
         if let sale = payment.unknownSale {
             add(.cleared(.sold(attempt: sale.number, at: context.now)))
             let check: VerificationCodeCheck =
-                sale.method.card.hasVerificationCode ? .unavailable : .absent
+                sale.method.instrument.hasVerificationCode ? .unavailable : .absent
             let code = approvalCode.isToken ? String(approvalCode.prefix(6)) : ""
             try run(.answered(.authorization(attempt: sale.number), .approved(code: code, check)))
         } else if !hasPostedCharge, let effect = payment.nextEffect, case .capture = effect.kind {

@@ -13,13 +13,13 @@ public struct DeclineHistory: Sendable {
 
     public init() {}
 
-    public mutating func approved(_ card: CardFacts) {
-        if !young.isEmpty { young[card.fingerprint] = nil }
-        if !old.isEmpty { old[card.fingerprint] = nil }
+    public mutating func approved(_ instrument: Instrument) {
+        if !young.isEmpty { young[instrument.fingerprint] = nil }
+        if !old.isEmpty { old[instrument.fingerprint] = nil }
     }
 
-    public mutating func declined(_ card: CardFacts, _ decline: PastDecline) {
-        let key = card.fingerprint
+    public mutating func declined(_ instrument: Instrument, _ decline: PastDecline) {
+        let key = instrument.fingerprint
         var declines = young.removeValue(forKey: key) ?? old.removeValue(forKey: key) ?? []
         if declines.count > RetryPolicy.mastercardMonthCountMax {
             // The issuer's "never" outlasts other declines.
@@ -30,8 +30,8 @@ public struct DeclineHistory: Sendable {
         young[key] = declines
     }
 
-    public func allowsAttempt(_ card: CardFacts, amount: Int64, at now: Timestamp) -> Bool {
-        let declines = young[card.fingerprint] ?? old[card.fingerprint] ?? []
-        return RetryPolicy.allowsAttempt(card.brand, amount: amount, after: declines, at: now)
+    public func allowsAttempt(_ instrument: Instrument, amount: Int64, at now: Timestamp) -> Bool {
+        let declines = young[instrument.fingerprint] ?? old[instrument.fingerprint] ?? []
+        return RetryPolicy.allowsAttempt(instrument.brand, amount: amount, after: declines, at: now)
     }
 }

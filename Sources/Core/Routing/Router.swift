@@ -92,7 +92,8 @@ public struct Router: Sendable {
         let rule = settings.policy.rules.first { rule in
             !rule.isAboutPayments && applies(rule, standings)
                 && rule.matches(
-                    method.card.brand, method.billing.country, merchant, settings.jurisdiction)
+                    method.instrument.brand, method.billing.country, merchant, settings.jurisdiction
+                )
         }
         return (rule?.links ?? links).first { name in
             links.firstIndex(of: name).flatMap { standings[$0] }?.isUsable == true

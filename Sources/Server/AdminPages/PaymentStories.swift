@@ -174,7 +174,8 @@ extension PaymentEvent {
         switch self {
         case .created(let facts): return "created for \(money(facts.terms.amount.minorUnits))"
         case .attemptStarted(let start):
-            let card = "\(start.method.card.brand) …\(start.method.card.lastFour)"
+            let instrument = start.method.instrument
+            let card = "\(instrument.name) …\(instrument.lastFour)"
             if start.isBlocked { return "attempt \(start.number) with \(card)" }
             return "attempt \(start.number) with \(card), sent \(start.trace.words)"
         case .actionRequired: return "the cardholder has to authenticate"

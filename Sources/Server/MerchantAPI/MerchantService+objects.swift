@@ -131,8 +131,11 @@ extension MerchantService {
             throw .noSuch(
                 "customer", customer.description, param: param, status: param == "id" ? 404 : 400)
         }
-        guard type == nil || type == "card" else {
-            return Answer { $0.list(url: url, hasMore: false) { _ in } }
+        if let type {
+            switch Instrument.Kind(name: type) {
+            case .card?: break  // The only kind, so the list needs no filter.
+            case nil: return Answer { $0.list(url: url, hasMore: false) { _ in } }
+            }
         }
         return try await list(page, url: url, "PaymentMethod", asker, expansion)
     }

@@ -41,9 +41,10 @@ struct EngineBench {
         let now = Timestamp(milliseconds: 1_767_571_200_000)
         let method = PaymentMethodSnapshot(
             id: PaymentMethodID(stem: stem),
-            card: CardFacts(
-                brand: .visa, lastFour: "4242", expiry: CardExpiry(month: 12, year: 2034)!,
-                funding: .credit, fingerprint: "abcdefghijklmnop", hasVerificationCode: false),
+            instrument: .card(
+                CardFacts(
+                    brand: .visa, lastFour: "4242", expiry: CardExpiry(month: 12, year: 2034)!,
+                    funding: .credit, fingerprint: "abcdefghijklmnop", hasVerificationCode: false)),
             billing: BillingDetails())
         return PaymentCreated(
             id: PaymentID(stem: stem), merchant: MerchantID(stem: stem), isLive: false, at: now,

@@ -60,9 +60,8 @@ public enum CheckoutProgress: Hashable, Sendable {
             self = .challenged(challenge.number, clientSecret: payment.clientSecret)
         case .processing: self = .processing
         case .requiresCapture(let number), .succeeded(let number):
-            let card = payment.attempts[number].method.card
-            self = .succeeded(
-                card.brand, lastFour: card.lastFour, isCaptured: payment.amountReceived > 0)
+            self = Self.paid(
+                with: payment.attempts[number].method, isCaptured: payment.amountReceived > 0)
         case .canceled: self = .canceled
         }
     }
@@ -76,8 +75,15 @@ public enum CheckoutProgress: Hashable, Sendable {
             self = .challenged(challenge.number, clientSecret: intent.facts.clientSecret)
         case .processing: self = .processing
         case .succeeded(let method, _, _):
-            self = .succeeded(method.card.brand, lastFour: method.card.lastFour, isCaptured: false)
+            self = Self.paid(with: method, isCaptured: false)
         case .canceled: self = .canceled
+        }
+    }
+
+    private static func paid(with method: PaymentMethodSnapshot, isCaptured: Bool) -> Self {
+        switch method.instrument {
+        case .card(let card):
+            .succeeded(card.brand, lastFour: card.lastFour, isCaptured: isCaptured)
         }
     }
 }

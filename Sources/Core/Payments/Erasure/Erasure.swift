@@ -2,8 +2,16 @@
 // expiry and last four digits. Erasing commutes with `evolve`, so that a payment's events still
 // lead to its state.
 
+extension Instrument {
+    var erased: Instrument {
+        switch self {
+        case .card(let card): .card(card.erased)
+        }
+    }
+}
+
 extension CardFacts {
-    var erased: CardFacts {
+    fileprivate var erased: CardFacts {
         CardFacts(
             brand: brand, lastFour: lastFour, expiry: expiry, funding: funding, fingerprint: "",
             hasVerificationCode: hasVerificationCode)
@@ -12,7 +20,7 @@ extension CardFacts {
 
 extension PaymentMethodSnapshot {
     fileprivate var erased: PaymentMethodSnapshot {
-        PaymentMethodSnapshot(id: id, card: card.erased, billing: BillingDetails())
+        PaymentMethodSnapshot(id: id, instrument: instrument.erased, billing: BillingDetails())
     }
 }
 

@@ -91,9 +91,10 @@ extension Metadata {
     }
 }
 
-/// A card that a merchant may charge. Its number is sealed: only the link that sends it opens it.
+/// An instrument that a merchant may charge. Its number is sealed: only the link that sends it
+/// opens it.
 public struct PaymentMethod: Hashable, Sendable {
-    /// Whose the card is.
+    /// The customer that the method is attached to, if any.
     public enum Owner: Hashable, Sendable {
         /// It was made for a payment, or was never attached.
         case none
@@ -106,7 +107,7 @@ public struct PaymentMethod: Hashable, Sendable {
     public let merchant: MerchantID
     public let isLive: Bool
     public let created: Timestamp
-    public private(set) var card: CardFacts
+    public private(set) var instrument: Instrument
     /// The card's number and expiry, encrypted by the vault.
     public private(set) var sealedCard: [UInt8]
     public private(set) var billing: BillingDetails
@@ -119,7 +120,7 @@ public struct PaymentMethod: Hashable, Sendable {
 
     public init(
         id: PaymentMethodID, merchant: MerchantID, isLive: Bool, created: Timestamp,
-        card: CardFacts, sealedCard: [UInt8], billing: BillingDetails, metadata: Metadata,
+        instrument: Instrument, sealedCard: [UInt8], billing: BillingDetails, metadata: Metadata,
         owner: Owner = .none
     ) {
         self.owner = owner
@@ -127,7 +128,7 @@ public struct PaymentMethod: Hashable, Sendable {
         self.merchant = merchant
         self.isLive = isLive
         self.created = created
-        self.card = card
+        self.instrument = instrument
         self.sealedCard = sealedCard
         self.billing = billing
         self.metadata = metadata
@@ -135,7 +136,7 @@ public struct PaymentMethod: Hashable, Sendable {
 
     /// The part of the method that a payment stores.
     public var snapshot: PaymentMethodSnapshot {
-        PaymentMethodSnapshot(id: id, card: card, billing: billing)
+        PaymentMethodSnapshot(id: id, instrument: instrument, billing: billing)
     }
 
     public var customer: CustomerID? {
@@ -155,7 +156,7 @@ public struct PaymentMethod: Hashable, Sendable {
     /// The same version without the card, its data key, and personal data.
     public var erased: PaymentMethod {
         var copy = withoutSealedCard
-        copy.card = card.erased
+        copy.instrument = instrument.erased
         copy.billing = BillingDetails()
         copy.metadata = []
         if owner == .none { copy.owner = .detached }
@@ -187,7 +188,7 @@ public struct PaymentMethod: Hashable, Sendable {
         next.version += 1
         next.billing = billing.applying(update.billing)
         next.metadata = update.metadata.applied(to: metadata)
-        next.card = card.expiring(month: update.expiryMonth, year: update.expiryYear)
+        next.instrument = instrument.applying(update)
         return next
     }
 }
@@ -207,18 +208,19 @@ public struct PaymentMethodUpdate: Hashable, Sendable {
 /// and attempt share it.
 public final class PaymentMethodSnapshot: Hashable, Sendable {
     public let id: PaymentMethodID
-    public let card: CardFacts
+    public let instrument: Instrument
     public let billing: BillingDetails
 
-    public init(id: PaymentMethodID, card: CardFacts, billing: BillingDetails) {
+    public init(id: PaymentMethodID, instrument: Instrument, billing: BillingDetails) {
         self.id = id
-        self.card = card
+        self.instrument = instrument
         self.billing = billing
     }
 
     public static func == (left: PaymentMethodSnapshot, right: PaymentMethodSnapshot) -> Bool {
         left === right
-            || (left.id == right.id && left.card == right.card && left.billing == right.billing)
+            || (left.id == right.id && left.instrument == right.instrument
+                && left.billing == right.billing)
     }
 
     public func hash(into hasher: inout Hasher) {
@@ -251,12 +253,12 @@ extension MetadataEntry: BinaryCodable {
 extension PaymentMethodSnapshot: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.write(id)
-        writer.write(card)
+        writer.write(instrument)
         writer.write(billing)
     }
 
     public convenience init(from reader: inout ByteReader) throws(DecodingError) {
-        self.init(id: try reader.read(), card: try reader.read(), billing: try reader.read())
+        self.init(id: try reader.read(), instrument: try reader.read(), billing: try reader.read())
     }
 }
 
@@ -269,7 +271,7 @@ extension PaymentMethod: BinaryCodable {
             (isLive ? Self.liveFlag : 0) | (hasMore ? Self.moreFlag : 0)
                 | (networkTransactionID == nil ? 0 : Self.setUpFlag))
         writer.write(created)
-        writer.write(card)
+        writer.write(instrument)
         writer.write(sealedCard)
         writer.write(billing)
         writer.writeArray(metadata)
@@ -301,7 +303,7 @@ extension PaymentMethod: BinaryCodable {
         }
         isLive = flags & Self.liveFlag != 0
         created = try reader.read()
-        card = try reader.read()
+        instrument = try reader.read()
         sealedCard = try reader.readBytes()
         billing = try reader.read()
         metadata = try reader.readArray()

@@ -46,8 +46,8 @@ public struct Decline: Hashable, Sendable {
 
     /// The same for one request. Mastercard has no 1A, and asks for authentication with 65; once
     /// the cardholder is authenticated, 65 is the limit that it is for other schemes.
-    public init(responseCode: String, card: CardFacts, presence: ConfirmationContext) {
-        let isMastercards = card.brand == .mastercard || card.brand == .maestro
+    public init(responseCode: String, instrument: Instrument, presence: ConfirmationContext) {
+        let isMastercards = instrument.brand == .mastercard || instrument.brand == .maestro
         if responseCode == "65", isMastercards, presence.authentication == nil {
             self.init(reason: .authenticationRequired, responseCode: responseCode)
         } else {

@@ -155,11 +155,11 @@ extension Payment {
         case .refunded:
             charge.collectible > 0 && amountRefunded > 0
                 ? "\(amountRefunded >= charge.collectible)" : nil
-        case .cardBrand: charge.method.card.brand.name
-        case .lastFour: charge.method.card.lastFour
-        case .expiryMonth: "\(charge.method.card.expiry.month)"
-        case .expiryYear: "\(charge.method.card.expiry.year)"
-        case .fingerprint: charge.method.card.fingerprint
+        case .cardBrand: charge.method.instrument.card?.brand.name
+        case .lastFour: charge.method.instrument.card?.lastFour
+        case .expiryMonth: charge.method.instrument.card.map { "\($0.expiry.month)" }
+        case .expiryYear: charge.method.instrument.card.map { "\($0.expiry.year)" }
+        case .fingerprint: charge.method.instrument.card?.fingerprint
         case .postalCode: charge.method.billing.postalCode
         case .billingEmail: charge.method.billing.email
         default: terms.searchValue(field)

@@ -46,7 +46,7 @@ package struct RoutedAttempt: Codable, Sendable {
         jurisdiction = node.jurisdiction
         amount = attempt.amount
         currency = payment.terms.amount.currency.code
-        brand = attempt.method.card.brand.name
+        brand = attempt.method.instrument.brand.name
         country = attempt.method.billing.country
         kind = PaymentKind(attempt.capture, attempt.presence).name
         link = chosen

@@ -74,7 +74,8 @@ extension Adopter {
             random: shard.random, version: shard.host.clusterVersion)
         let method = PaymentMethod(
             id: creation.method!.id, merchant: merchant, isLive: link.isLive, created: creation.at,
-            card: creation.method!.card, sealedCard: [], billing: BillingDetails(), metadata: [],
+            instrument: creation.method!.instrument, sealedCard: [], billing: BillingDetails(),
+            metadata: [],
             owner: .detached)
         return [.methodCreated(method)]
             + facts(
@@ -161,7 +162,7 @@ extension PaymentCommand {
         let owner = objectOwner(payment.merchant, isLive: payment.isLive)
         func charge(_ method: PaymentMethodSnapshot?) -> String? {
             method.map {
-                "\(owner) \(amount.minorUnits) \(amount.currency.code) \($0.card.lastFour)"
+                "\(owner) \(amount.minorUnits) \(amount.currency.code) \($0.instrument.lastFour)"
             }
         }
         let text: String? =

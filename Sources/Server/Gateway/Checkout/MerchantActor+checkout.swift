@@ -92,7 +92,7 @@ extension MerchantActor {
             order.form = form
             return await setUp(order, request, key)
         }
-        if await shard.isBlocked(new.card, of: id, isLive: owner.isLive) {
+        if await shard.isBlocked(new.instrument, of: id, isLive: owner.isLive) {
             return .failure(.cardBlocked)
         }
         let method = await register(new, request)

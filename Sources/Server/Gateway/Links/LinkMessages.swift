@@ -41,7 +41,7 @@ enum LinkMessages {
         var message = Message(
             attempt.capture == .manual ? .authorizationRequest : .financialRequest)
         message.set(.processingCode, text: purchase)
-        message.set(.expiryDate, text: attempt.method.card.expiry.yearMonthDigits)
+        message.set(.expiryDate, text: attempt.method.instrument.expiryDate)
         try describe(&message, attempt.trace, attempt.amount, attempt, payment)
         message.set(.retrievalReferenceNumber, text: attempt.trace.reference)
         if let text = PresenceElement.text(of: attempt.presence) {
@@ -85,7 +85,7 @@ enum LinkMessages {
     ) throws(ISO8583.EncodingError) -> Message {
         var message = Message(.authorizationRequest)
         message.set(.processingCode, text: purchase)
-        message.set(.expiryDate, text: verification.method.card.expiry.yearMonthDigits)
+        message.set(.expiryDate, text: verification.method.instrument.expiryDate)
         try message.set(.amount, number: 0, width: 12)
         try place(&message, verification.trace, intent.facts.merchant)
         message.set(.conditionCode, text: verificationCode)
@@ -104,7 +104,7 @@ enum LinkMessages {
     ) throws(ISO8583.EncodingError) -> Message {
         var message = Message(.authorizationRequest)
         message.set(.processingCode, text: purchase)
-        message.set(.expiryDate, text: attempt.method.card.expiry.yearMonthDigits)
+        message.set(.expiryDate, text: attempt.method.instrument.expiryDate)
         try describe(&message, increment.trace, increment.amount, attempt, payment)
         message.set(.retrievalReferenceNumber, text: attempt.trace.reference)
         message.originalDataElements = original(attempt.trace, attempt.requestType)
@@ -246,7 +246,7 @@ enum LinkMessages {
     static func read(_ code: ResponseCode, to verification: Verification) -> SetupCommand {
         guard code.verifiesCard else {
             let decline = Decline(
-                responseCode: "\(code)", card: verification.method.card,
+                responseCode: "\(code)", instrument: verification.method.instrument,
                 presence: verification.presence)
             return .declined(number: verification.number, decline)
         }
@@ -280,7 +280,8 @@ enum LinkMessages {
             if mayHoldMoney.contains("\(code)") { return .mismatched }
             return .declined(
                 Decline(
-                    responseCode: "\(code)", card: attempt.method.card, presence: attempt.presence))
+                    responseCode: "\(code)", instrument: attempt.method.instrument,
+                    presence: attempt.presence))
         }
         guard answer.number(.amount) == (try? units(payment.amount(of: request), of: attempt)),
             answer.number(.currency) == UInt64(payment.terms.amount.currency.number),
@@ -296,7 +297,7 @@ enum LinkMessages {
             default: check = .unchecked
             }
         } else {
-            check = attempt.method.card.hasVerificationCode ? .unavailable : .absent
+            check = attempt.method.instrument.hasVerificationCode ? .unavailable : .absent
         }
         return .approved(code: answer.trimmedText(.approvalCode) ?? "", check)
     }
@@ -391,4 +392,13 @@ extension Attempt {
 
 extension Effect.Kind {
     fileprivate var isRefund: Bool { if case .refund = self { true } else { false } }
+}
+
+extension Instrument {
+    /// DE 14. ISO 8583 carries cards only.
+    fileprivate var expiryDate: String {
+        switch self {
+        case .card(let card): card.expiry.yearMonthDigits
+        }
+    }
 }

@@ -6,13 +6,14 @@ extension Observation {
     /// The subjects of an attempt; one that was erased has no card.
     init(_ attempt: Attempt, of payment: Payment) {
         self.init(
-            payment, amount: attempt.amount, card: attempt.method.card,
+            payment, amount: attempt.amount, instrument: attempt.method.instrument,
             attempt.presence.screening?.payer ?? Payer())
     }
 
-    init(_ payment: Payment, amount: Int64, card: CardFacts, _ payer: Payer) {
+    init(_ payment: Payment, amount: Int64, instrument: Instrument, _ payer: Payer) {
         self.init(
-            of: MerchantMode(merchant: payment.merchant, isLive: payment.isLive), card: card,
+            of: MerchantMode(merchant: payment.merchant, isLive: payment.isLive),
+            instrument: instrument,
             customer: payment.terms.details.customer)
         self.amount = amount
         currency = UInt32(payment.terms.amount.currency.number)
@@ -21,10 +22,11 @@ extension Observation {
         rhythm = payer.robotScore.map { Int($0) }
     }
 
-    init(of owner: MerchantMode, card: CardFacts, customer: CustomerID?) {
-        self.init(amount: 0, expiry: UInt64(card.expiry.year * 12 + card.expiry.month))
+    init(of owner: MerchantMode, instrument: Instrument, customer: CustomerID?) {
+        let expiry = instrument.card.map { UInt64($0.expiry.year * 12 + $0.expiry.month) }
+        self.init(amount: 0, expiry: expiry)
         merchant = digest(of: owner.merchant.stem.text.utf8) ^ (owner.isLive ? 1 : 0)
-        self.card = card.fingerprint.isEmpty ? nil : digest(of: card.fingerprint.utf8)
+        card = instrument.fingerprint.isEmpty ? nil : digest(of: instrument.fingerprint.utf8)
         self.customer = customer.map { digest(of: $0.stem.text.utf8) }
     }
 

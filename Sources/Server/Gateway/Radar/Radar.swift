@@ -60,15 +60,15 @@ package struct Radar: Sendable {
     ) -> RiskDecision {
         let amount = payment.terms.amount
         let seen = Observation(
-            payment, amount: amount.minorUnits, card: method.card,
+            payment, amount: amount.minorUnits, instrument: method.instrument,
             presence.screening?.payer ?? Payer())
         let (decision, features) = assess(seen, at: now)
         var facts = ScreenedPayment(
             terms: payment.terms, amount: amount, method: method, presence: presence,
             features: features, decision: decision, customerEmail: customerEmail,
-            check: method.card.certainCheck)
+            check: method.instrument.certainCheck)
         facts.decision.ringSize = link(seen, at: now)
-        if !payment.isLive, let risk = TestCards.risk(of: method.card) {
+        if !payment.isLive, let risk = method.instrument.card.flatMap(TestCards.risk) {
             facts.decision.findings.insert(.testCard)
             facts.decision.rate(risk.score)
             if risk.isAlwaysBlocked {
@@ -158,10 +158,11 @@ package struct Radar: Sendable {
 
     /// Counts a confirmation when it is decided, so that those that arrive together see each other.
     package mutating func count(
-        _ payment: Payment, _ card: CardFacts, _ screening: Screening, at now: Timestamp
+        _ payment: Payment, _ instrument: Instrument, _ screening: Screening, at now: Timestamp
     ) {
         let seen = Observation(
-            payment, amount: payment.terms.amount.minorUnits, card: card, screening.payer)
+            payment, amount: payment.terms.amount.minorUnits, instrument: instrument,
+            screening.payer)
         change(seen, at: now) {
             $0.observe(
                 isBlocked: screening.decision?.action == .block,

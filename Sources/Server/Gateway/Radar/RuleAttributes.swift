@@ -59,16 +59,16 @@ public struct RuleAttributes: Vocabulary, Sendable {
     private static let ofPayment: [Entry] = [
         text("currency", .word(Currency.all.map(\.code))) { $0.amount.currency.code },
         text("card_brand", .word(CardBrand.allCases.map(\.ruleWord))) {
-            $0.method.card.brand.ruleWord
+            $0.method.instrument.card?.brand.ruleWord
         },
         Entry(name: "card_funding", kind: .word(["credit", "debit", "prepaid", "unknown"])) {
-            let funding = $0.method.card.funding
+            let funding = $0.method.instrument.card?.funding ?? .unknown
             return funding == .unknown ? .placeholder(funding.name) : .text(funding.name)
         },
         text("cvc_check", .word(VerificationCodeCheck.allCases.map(\.ruleWord))) {
             $0.check?.ruleWord
         },
-        text("card_fingerprint", .identifier) { $0.method.card.fingerprint },
+        text("card_fingerprint", .identifier) { $0.method.instrument.card?.fingerprint },
         text("cardholder_name") { $0.method.billing.name },
         text("charge_description") { $0.terms.description },
         text("customer", .identifier) { $0.terms.details.customer?.description },
@@ -76,7 +76,7 @@ public struct RuleAttributes: Vocabulary, Sendable {
         text("email_domain") { $0.email?.split(separator: "@").last.map(String.init) },
         text("ip_address") { $0.presence.screening?.payer.address },
         text("radar_session", .identifier) { $0.presence.screening?.payer.device },
-        flag("has_cvc") { $0.method.card.hasVerificationCode },
+        flag("has_cvc") { $0.method.instrument.hasVerificationCode },
         flag("is_checkout") { $0.terms.details.session != nil },
         flag("is_off_session") { $0.presence.isOffSession },
     ]
@@ -179,7 +179,7 @@ extension ScreenedPayment {
             features: decision.assessment?.features ?? FeatureVector(), decision: decision,
             customerEmail: customerEmail,
             check: attempt.hold?.approval.verificationCodeCheck ?? attempt.blockedCheck
-                ?? attempt.method.card.certainCheck)
+                ?? attempt.method.instrument.certainCheck)
     }
 }
 
@@ -194,7 +194,7 @@ extension Condition {
     }
 }
 
-extension CardFacts {
+extension Instrument {
     /// The result of the check where it does not depend on the issuer.
     var certainCheck: VerificationCodeCheck? { hasVerificationCode ? nil : .absent }
 }

@@ -70,7 +70,7 @@ extension ShardGateway {
             payment,
             .confirm(method: method, presence, authenticates: risk.findings.contains(.challenged)))
         guard case .success(let events) = decision else { return decision }
-        radar.count(payment, method.card, screening, at: now)
+        radar.count(payment, method.instrument, screening, at: now)
         guard case .attemptStarted(let start)? = events.first, start.isBlocked else {
             return decision
         }
@@ -147,12 +147,12 @@ extension ShardGateway {
                 for case .actionRequired(let challenge) in recorded.events {
                     people.append(
                         Observation(
-                            recorded.payment, amount: 0, card: challenge.method.card,
+                            recorded.payment, amount: 0, instrument: challenge.method.instrument,
                             challenge.presence.screening?.payer ?? Payer()))
                 }
             case .method(let method)?:
                 let owner = MerchantMode(merchant: method.merchant, isLive: method.isLive)
-                people.append(Observation(of: owner, card: method.card, customer: nil))
+                people.append(Observation(of: owner, instrument: method.instrument, customer: nil))
             default: continue
             }
         }

@@ -130,11 +130,11 @@ public enum MethodSource: Sendable {
     var storedID: PaymentMethodID? { if case .stored(let id) = self { id } else { nil } }
 }
 
-/// A newly tokenized card.
+/// A newly tokenized instrument.
 public struct NewPaymentMethod: Sendable {
     /// Chosen before sealing, as the seal is bound to it.
     public let id: PaymentMethodID
-    public let card: CardFacts
+    public let instrument: Instrument
     /// The vault's seal of number and expiry.
     public let sealedCard: [UInt8]
     /// ASCII digits; in memory only, never in the log. The request's shard wipes them once it has
@@ -144,11 +144,11 @@ public struct NewPaymentMethod: Sendable {
     public let metadata: Metadata
 
     public init(
-        id: PaymentMethodID, card: CardFacts, sealedCard: [UInt8],
+        id: PaymentMethodID, instrument: Instrument, sealedCard: [UInt8],
         verificationCode: SensitiveBytes?, billing: BillingDetails, metadata: Metadata
     ) {
         self.id = id
-        self.card = card
+        self.instrument = instrument
         self.sealedCard = sealedCard
         self.verificationCode = verificationCode
         self.billing = billing

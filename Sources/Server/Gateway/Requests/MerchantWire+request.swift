@@ -250,7 +250,7 @@ extension NewPaymentMethod {
     /// Writes everything but the verification code.
     func encode(to writer: inout ByteWriter) {
         writer.write(id)
-        writer.write(card)
+        writer.write(instrument)
         writer.write(sealedCard)
         writer.write(billing)
         writer.writeArray(metadata)
@@ -260,7 +260,7 @@ extension NewPaymentMethod {
         from reader: inout ByteReader, _ code: SensitiveBytes?
     ) throws(DecodingError) {
         id = try reader.read()
-        card = try reader.read()
+        instrument = try reader.read()
         let start = reader.offset
         sealedCard = try reader.readBytes()
         guard sealedCard.count <= Limit.sealedCardByteCount else {

@@ -69,7 +69,8 @@ extension RegionLinks {
         // A message that was not sent counts neither for the schemes nor as load.
         guard
             cause == .notSent
-                || routing?.declines.allowsAttempt(last.method.card, amount: last.amount, at: now)
+                || routing?.declines.allowsAttempt(
+                    last.method.instrument, amount: last.amount, at: now)
                     == true && routing?.budget.take(at: loop.now) == true
         else {
             routing?.withheldCount += 1
@@ -99,11 +100,11 @@ extension RegionLinks {
         switch result {
         case .answered(_, .approved):
             outcome = .approved
-            routing?.declines.approved(attempt.method.card)
+            routing?.declines.approved(attempt.method.instrument)
         case .answered(_, .declined(let decline)):
             outcome = .declined(responseCode: decline.routingCode)
             routing?.declines.declined(
-                attempt.method.card,
+                attempt.method.instrument,
                 PastDecline(
                     at: attempt.created, amount: attempt.amount, responseCode: decline.responseCode)
             )

@@ -43,7 +43,8 @@ extension RoutingRequest {
         jurisdiction: String
     ) {
         self.init(
-            amount: payment.terms.amount, brand: method.card.brand, country: method.billing.country,
+            amount: payment.terms.amount, brand: method.instrument.brand,
+            country: method.billing.country,
             kind: kind, merchant: payment.merchant, jurisdiction: jurisdiction)
     }
 }

@@ -33,8 +33,8 @@ extension MerchantActor {
             }
             return await refuse(refusal, key)
         }
-        if order.action.confirms, let card = intent.method?.card,
-            await shard.isBlocked(card, of: id, isLive: request.isLive)
+        if order.action.confirms, let instrument = intent.method?.instrument,
+            await shard.isBlocked(instrument, of: id, isLive: request.isLive)
         {
             leaveObjects()
             return .failure(.cardBlocked)
@@ -53,12 +53,12 @@ extension MerchantActor {
         let isCommitted = await shard.propose(facts)
         leaveObjects()
         guard isCommitted else { return .failure(.unavailable) }
-        let card = verification.method.card
+        let instrument = verification.method.instrument
         let result = await verify(verification, of: intent)
         guard let concluded = await conclude(intent.facts.id, result, key) else {
             return .failure(.unavailable)
         }
-        if case .declined = result { await shard.noteDecline(card, of: id) }
+        if case .declined = result { await shard.noteDecline(instrument, of: id) }
         return .outcome(.record(.setupIntent(concluded)), replayOf: nil)
     }
 

@@ -168,7 +168,7 @@ actor MerchantActor: LoopActor {
             guard await shard.propose(facts) else { return .failure(.unavailable) }
             return .outcome(.payment(Payment(creation)), replayOf: nil)
         }
-        if let method, await shard.isBlocked(method.card, of: id, isLive: request.isLive) {
+        if let method, await shard.isBlocked(method.instrument, of: id, isLive: request.isLive) {
             return .failure(.cardBlocked)
         }
         var order = TransactionActor.Order(
@@ -193,8 +193,8 @@ actor MerchantActor: LoopActor {
         case .failure(let refusal): return await refuse(refusal, key)
         }
         let found = await shard.payment(payment)
-        if let card = (method ?? found?.method)?.card,
-            await shard.isBlocked(card, of: id, isLive: request.isLive)
+        if let instrument = (method ?? found?.method)?.instrument,
+            await shard.isBlocked(instrument, of: id, isLive: request.isLive)
         {
             return .failure(.cardBlocked)
         }
@@ -312,7 +312,7 @@ actor MerchantActor: LoopActor {
         let reply = await actor.decideAndCommit(order)
         await shard.passivate(actor)
         if case .outcome(.declined(let payment, let attempt), _) = reply {
-            await shard.noteDecline(payment.attempts[attempt].method.card, of: id)
+            await shard.noteDecline(payment.attempts[attempt].method.instrument, of: id)
         }
         return reply
     }
@@ -380,7 +380,7 @@ actor MerchantActor: LoopActor {
         if let code = new.verificationCode { await shard.keep(code, of: new.id) }
         return PaymentMethod(
             id: new.id, merchant: id, isLive: request.isLive, created: await shard.nextStamp(),
-            card: new.card, sealedCard: new.sealedCard, billing: new.billing,
+            instrument: new.instrument, sealedCard: new.sealedCard, billing: new.billing,
             metadata: new.metadata, owner: owner)
     }
 }

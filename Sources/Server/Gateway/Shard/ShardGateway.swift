@@ -456,16 +456,16 @@ actor ShardGateway: LoopActor {
     // MARK: Card testing
 
     /// Whether a card was declined so often that it is not tried any more.
-    func isBlocked(_ card: CardFacts, of merchant: MerchantID, isLive: Bool) async -> Bool {
+    func isBlocked(_ instrument: Instrument, of merchant: MerchantID, isLive: Bool) async -> Bool {
         let count = declines.count(
-            of: merchant.stem.text(prefix: "", suffix: card.fingerprint), at: loop.now)
+            of: merchant.stem.text(prefix: "", suffix: instrument.fingerprint), at: loop.now)
         guard count > 0 else { return false }
         let limits = await account(merchant)?.settings.limits ?? TrafficLimits()
         return limits.cardDeclineMax(isLive: isLive).map { count >= $0 } ?? false
     }
 
-    func noteDecline(_ card: CardFacts, of merchant: MerchantID) {
-        declines.add(merchant.stem.text(prefix: "", suffix: card.fingerprint), at: loop.now)
+    func noteDecline(_ instrument: Instrument, of merchant: MerchantID) {
+        declines.add(merchant.stem.text(prefix: "", suffix: instrument.fingerprint), at: loop.now)
     }
 
     // MARK: Ordered faults

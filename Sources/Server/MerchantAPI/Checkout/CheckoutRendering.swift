@@ -114,7 +114,7 @@ extension JSONWriter {
                 writer.null(name)
             }
         }
-        array("payment_method_types") { $0.element("card") }
+        paymentMethodTypes()
         for name in [
             "consent_collection", "invoice_creation", "payment_method_options",
             "shipping_address_collection",

@@ -142,7 +142,7 @@ extension CSVWriter {
                 terms.amount.currency)
             csv.texts(
                 payment.status.name.word,
-                method.map { "\($0.card.brand.name) \($0.card.lastFour)" },
+                method.map { "\($0.instrument.name) \($0.instrument.lastFour)" },
                 terms.details.customer?.description, terms.receiptEmail ?? method?.billing.email,
                 terms.description)
             csv.metadata(terms.metadata)

@@ -44,7 +44,7 @@ extension MerchantService {
         let claim: IdempotencyClaim
         if let key = exchange.headers.idempotencyKey {
             claim = try await RequestFingerprint.claim(
-                key: key, subject, parameters, cardFingerprint: sealed?.card.fingerprint,
+                key: key, subject, parameters, cardFingerprint: sealed?.instrument.fingerprint,
                 by: tokenizer, deadline: exchange.deadline)
         } else {
             claim = .minted(from: random)
@@ -169,7 +169,7 @@ extension MerchantService {
             funding: draft.funding, fingerprint: token.fingerprint,
             hasVerificationCode: draft.verificationCode != nil)
         return NewPaymentMethod(
-            id: id, card: facts, sealedCard: token.sealedCard,
+            id: id, instrument: .card(facts), sealedCard: token.sealedCard,
             verificationCode: draft.verificationCode, billing: draft.billing,
             metadata: draft.metadata)
     }

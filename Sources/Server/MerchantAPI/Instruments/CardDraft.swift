@@ -43,7 +43,9 @@ struct CardDraft: Sendable {
     ) throws(APIError) {
         func name(_ part: String) -> String { prefix.isEmpty ? part : "\(prefix)[\(part)]" }
         let type = name("type")
-        guard try parameters.required(type) == "card" else {
+        switch Instrument.Kind(name: try parameters.required(type)) {
+        case .card?: break
+        case nil:
             throw .invalid(
                 "Invalid \(type): this gateway takes cards only, so it must be card", param: type)
         }

@@ -25,14 +25,25 @@ extension JSONWriter {
         member("object", "payment_method")
         member("allow_redisplay", "unspecified")
         billingDetails(method.billing)
-        object("card") { $0.card(method.card) }
+        object(method.instrument.kind.name) { writer in
+            switch method.instrument {
+            case .card(let card): writer.card(card)
+            }
+        }
         member("created", created.seconds)
         self.customer(customer, expansion)
         null("customer_account")
         member("livemode", isLive)
         self.metadata(metadata)
         object("radar_options") { _ in }
-        member("type", "card")
+        member("type", method.instrument.kind.name)
+    }
+
+    /// The `payment_method_types` of an intent or a session, which takes every kind.
+    mutating func paymentMethodTypes() {
+        array("payment_method_types") { writer in
+            for name in Instrument.Kind.names { writer.element(name) }
+        }
     }
 
     private mutating func card(_ card: CardFacts) {

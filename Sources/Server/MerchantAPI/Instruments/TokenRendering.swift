@@ -4,40 +4,47 @@ import Primitives
 extension JSONWriter {
     /// The members of a `token`: a payment method, as programs from before payment methods know it.
     mutating func token(_ method: PaymentMethod) {
-        let (card, billing) = (method.card, method.billing)
         member("id", "tok_\(method.id.stem.text)")
         member("object", "token")
-        object("card") { writer in
-            writer.member("id", "card_\(method.id.stem.text)")
-            writer.member("object", "card")
-            writer.member("address_city", billing.city)
-            writer.member("address_country", billing.country)
-            writer.member("address_line1", billing.line1)
-            writer.null("address_line1_check")
-            writer.member("address_line2", billing.line2)
-            writer.member("address_state", billing.state)
-            writer.member("address_zip", billing.postalCode)
-            writer.null("address_zip_check")
-            writer.member("brand", card.brand.title)
-            writer.null("country")
-            writer.member("cvc_check", card.hasVerificationCode ? "unchecked" : nil)
-            writer.null("dynamic_last4")
-            writer.member("exp_month", Int64(card.expiry.month))
-            writer.member("exp_year", Int64(card.expiry.year))
-            writer.member("fingerprint", card.fingerprint)
-            writer.member("funding", card.funding.name)
-            writer.member("last4", card.lastFour)
-            writer.metadata([])
-            writer.member("name", billing.name)
-            writer.null("tokenization_method")
-            writer.null("wallet")
+        object(method.instrument.kind.name) { writer in
+            switch method.instrument {
+            case .card(let card): writer.tokenCard(card, method.id, method.billing)
+            }
         }
         null("client_ip")
         member("created", method.created.seconds)
         member("livemode", method.isLive)
-        member("type", "card")
+        member("type", method.instrument.kind.name)
         // A token works until its card belongs to a customer.
         member("used", method.owner != .none)
+    }
+
+    private mutating func tokenCard(
+        _ card: CardFacts, _ id: PaymentMethodID, _ billing: BillingDetails
+    ) {
+        member("id", "card_\(id.stem.text)")
+        member("object", "card")
+        member("address_city", billing.city)
+        member("address_country", billing.country)
+        member("address_line1", billing.line1)
+        null("address_line1_check")
+        member("address_line2", billing.line2)
+        member("address_state", billing.state)
+        member("address_zip", billing.postalCode)
+        null("address_zip_check")
+        member("brand", card.brand.title)
+        null("country")
+        member("cvc_check", card.hasVerificationCode ? "unchecked" : nil)
+        null("dynamic_last4")
+        member("exp_month", Int64(card.expiry.month))
+        member("exp_year", Int64(card.expiry.year))
+        member("fingerprint", card.fingerprint)
+        member("funding", card.funding.name)
+        member("last4", card.lastFour)
+        metadata([])
+        member("name", billing.name)
+        null("tokenization_method")
+        null("wallet")
     }
 }
 

@@ -43,16 +43,20 @@ extension JSONWriter {
             $0.payment(payment, $1)
         }
         object("payment_method_details") { writer in
-            writer.object("card") { writer in
-                let brand = payment.attempts.last?.method.card.brand ?? .unknown
-                writer.member("brand", brand.name)
-                writer.member(
-                    "case_type",
-                    dispute.status.holdsMoney || dispute.status == .won ? "chargeback" : "inquiry")
-                writer.member("network", brand.name)
-                writer.null("network_reason_code")
+            let instrument = payment.attempts.last?.method.instrument
+            let kind = instrument?.kind ?? .card
+            writer.object(kind.name) { writer in
+                switch kind {
+                case .card:
+                    let brand = instrument?.brand ?? .unknown
+                    let isChargeback = dispute.status.holdsMoney || dispute.status == .won
+                    writer.member("brand", brand.name)
+                    writer.member("case_type", isChargeback ? "chargeback" : "inquiry")
+                    writer.member("network", brand.name)
+                    writer.null("network_reason_code")
+                }
             }
-            writer.member("type", "card")
+            writer.member("type", kind.name)
         }
         member("reason", dispute.reason.name)
         member("status", dispute.status.name)

@@ -219,7 +219,7 @@ extension APIResponse {
     fileprivate static func question(
         about subject: Challenged, _ challenge: Challenge
     ) -> APIResponse {
-        let card = challenge.method.card.lastFour
+        let card = challenge.method.instrument.lastFour
         let (title, text): (String, HTMLText) =
             switch subject {
             case .payment(let payment):

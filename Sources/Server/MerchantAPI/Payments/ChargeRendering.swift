@@ -14,12 +14,10 @@ private struct ChargeFacts {
     let blockedCheck: VerificationCodeCheck?
     var networkStatus = "approved_by_network"
     var outcomeType = "authorized"
-    var addressChecks: (line: String?, postalCode: String?)
 
     init(_ attempt: Attempt, of payment: Payment, in version: APIVersion) {
         hold = attempt.hold
         blockedCheck = attempt.blockedCheck
-        if !payment.isLive { addressChecks = TestCards.addressChecks(of: attempt.method.card) }
         amountCaptured = attempt.collectible
         switch attempt.state {
         case .authorized:
@@ -105,8 +103,14 @@ extension JSONWriter {
         }
         member("payment_method", attempt.method.id.description)
         object("payment_method_details") { writer in
-            writer.object("card") { $0.cardDetails(attempt, facts) }
-            writer.member("type", "card")
+            let instrument = attempt.method.instrument
+            writer.object(instrument.kind.name) { writer in
+                switch instrument {
+                case .card(let card):
+                    writer.details(of: card, attempt, facts, isLive: payment.isLive)
+                }
+            }
+            writer.member("type", instrument.kind.name)
         }
         null("presentment_details")
         radarOptions(attempt)
@@ -146,8 +150,10 @@ extension JSONWriter {
         }
     }
 
-    private mutating func cardDetails(_ attempt: Attempt, _ facts: ChargeFacts) {
-        let card = attempt.method.card
+    private mutating func details(
+        of card: CardFacts, _ attempt: Attempt, _ facts: ChargeFacts, isLive: Bool
+    ) {
+        let addressChecks = isLive ? nil : TestCards.addressChecks(of: card)
         member("amount_authorized", facts.isPaid ? attempt.shownAmount : nil)
         member("authorization_code", facts.hold?.approval.code)
         member("brand", card.brand.name)
@@ -155,8 +161,8 @@ extension JSONWriter {
             member("capture_before", hold.expires.seconds)
         }
         object("checks") { writer in
-            writer.member("address_line1_check", facts.addressChecks.line)
-            writer.member("address_postal_code_check", facts.addressChecks.postalCode)
+            writer.member("address_line1_check", addressChecks?.line)
+            writer.member("address_postal_code_check", addressChecks?.postalCode)
             writer.member("cvc_check", facts.verificationCodeCheck(card))
         }
         null("country")

@@ -118,7 +118,7 @@ extension CommandDraft {
         _ parameters: inout Parameters, confirm: Bool, in context: ReadingContext
     ) throws(APIError) -> (TermsDetails.AutomaticMethods?, ConfirmationContext?) {
         let types = try parameters.takeArray("payment_method_types")
-        if let place = types.firstIndex(where: { $0 != "card" }) {
+        if let place = types.firstIndex(where: { Instrument.Kind(name: $0) == nil }) {
             throw .invalid(
                 "The payment method type '\(APIError.shown(types[place]))' is not supported by "
                     + "this gateway: it takes cards only, so payment_method_types can hold card.",

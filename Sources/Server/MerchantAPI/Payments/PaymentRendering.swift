@@ -40,7 +40,7 @@ extension JSONWriter {
         method(payment.method, of: payment, expansion)
         null("payment_method_configuration_details")
         paymentMethodOptions(payment.terms.holdOptions)
-        array("payment_method_types") { $0.element("card") }
+        paymentMethodTypes()
         null("presentment_details")
         null("processing")
         member("receipt_email", payment.terms.receiptEmail)

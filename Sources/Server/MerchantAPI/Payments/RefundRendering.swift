@@ -19,13 +19,17 @@ extension JSONWriter {
         member("currency", payment.terms.amount.currency.code)
         customer(payment.terms.details.customer, expansion)
         object("destination_details") { writer in
-            writer.object("card") { writer in
-                writer.member("reference", refund.trace.reference)
-                writer.member("reference_status", "available")
-                writer.member("reference_type", "retrieval_reference_number")
-                writer.member("type", "refund")
+            let kind = payment.attempts.last?.method.instrument.kind ?? .card
+            writer.object(kind.name) { writer in
+                switch kind {
+                case .card:
+                    writer.member("reference", refund.trace.reference)
+                    writer.member("reference_status", "available")
+                    writer.member("reference_type", "retrieval_reference_number")
+                    writer.member("type", "refund")
+                }
             }
-            writer.member("type", "card")
+            writer.member("type", kind.name)
         }
         // A failed refund has these members; others do not.
         if case .failed(.returned, _) = refund.state {

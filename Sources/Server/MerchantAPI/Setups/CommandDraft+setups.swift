@@ -65,7 +65,7 @@ extension CommandDraft {
         update.description = try parameters.textUpdate("description", characterCountMax: 1000)
         update.metadata = try parameters.metadataUpdate()
         let types = try parameters.takeArray("payment_method_types")
-        guard types.allSatisfy({ $0 == "card" }) else {
+        guard types.allSatisfy({ Instrument.Kind(name: $0) != nil }) else {
             throw .invalid(
                 "This gateway takes cards only, so payment_method_types can hold card.",
                 param: "payment_method_types")

@@ -39,7 +39,7 @@ extension JSONWriter {
                 writer.member("request_three_d_secure", "automatic")
             }
         }
-        array("payment_method_types") { $0.element("card") }
+        paymentMethodTypes()
         null("single_use_mandate")
         member("status", intent.status.name.word)
         member("usage", facts.isForOffSession ? "off_session" : "on_session")
