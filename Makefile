@@ -3,6 +3,7 @@
 #   SUNNY_SCRATCH  where built things are kept (default .build); a folder outside the clone keeps
 #                  the dependencies, which cost minutes, between clones
 #   SUNNY_VENV     where the Python of the client tests is kept (default .venv)
+#   TEST           what `check` runs: a pattern of Swift tests' names, or a file of client tests
 #   ARGS           passed on to what `demo` and `bench` run
 #   PREFIX         where `install` puts the program (default /usr/local); DESTDIR goes before it
 
@@ -16,21 +17,23 @@ SUNNY_SCRATCH ?= .build
 SUNNY_VENV ?= .venv
 ARGS ?=
 
-# There is one configuration, so that every command shares every object.
-SWIFT_FLAGS := -c release --scratch-path "$(SUNNY_SCRATCH)"
-BINARY := $(abspath $(SUNNY_SCRATCH))/release/sunny
+# Two builds (docs/decisions/0009): the optimized one, whose objects programs and tests share, and a
+# quick one for `check` and `demo`. Full debug information would only cost time in either.
+BUILD_FLAGS := -debug-info-format none -Xswiftc -gline-tables-only --disable-index-store
+SWIFT_FLAGS := -c release --scratch-path "$(SUNNY_SCRATCH)" $(BUILD_FLAGS)
+QUICK_FLAGS := --scratch-path "$(SUNNY_SCRATCH)/quick" $(BUILD_FLAGS) \
+  -Xswiftc -assert-config -Xswiftc Release
+BUILT := $(abspath $(SUNNY_SCRATCH))/release
+QUICK := $(abspath $(SUNNY_SCRATCH))/quick/debug
+BINARY := $(BUILT)/sunny
 SOURCES := Package.swift Sources Tests
+PYTEST = "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q
 
-# The libraries that the package links, as pkg-config and apt call them, and what else is run.
-LIBRARIES := libuv openssl sqlite3
-PACKAGES := pkg-config libuv1-dev libssl-dev openssl libsqlite3-dev python3 python3-venv nodejs \
-  spin gcc libc6-dev debootstrap iproute2 nftables libsofthsm2-dev gdb prometheus buildah \
-  esbuild node-typescript node-react node-react-dom node-qrcode-generator libxgboost-dev \
-  libmimalloc-dev
-TOOLS := node openssl spin cc strip ip ss nft gcore promtool buildah esbuild tsc
-FILES := /usr/include/softhsm/cryptoki.h /usr/include/xgboost/c_api.h /usr/include/mimalloc.h \
-  $(addprefix /usr/share/nodejs/,react-dom qrcode-generator typescript)
-# Only tests need these.
+# Debian's packages: for the program and its demo, and what tests and tools need beyond them.
+BUILD_PACKAGES := pkg-config libuv1-dev libssl-dev libsqlite3-dev libsofthsm2-dev libxgboost-dev \
+  libmimalloc-dev esbuild node-react node-react-dom node-qrcode-generator
+TEST_PACKAGES := openssl python3 python3-venv nodejs node-typescript spin gcc libc6-dev \
+  debootstrap iproute2 nftables gdb prometheus buildah haproxy jq curl
 BROWSER := chromium fonts-noto-core
 # Only `bench-payments` needs these.
 RIVALS := etcd-server postgresql
@@ -46,22 +49,23 @@ SHOPS := $(foreach shop,tryton djstripe,$(SUNNY_VENV)/shops/$(shop)/installed.tx
 
 setup: $(SUNNY_VENV)/installed.txt $(SUNNY_VENV)/old-stripe ## Install what is missing, by apt and pip.
 
-install = echo "installing $(1)"; $(AS_ROOT) apt-get update -qq; \
-  $(AS_ROOT) env DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends \
-  $(1) >/dev/null
+# Installs those of the packages that are missing. Looked at each time, as it costs nothing.
+install = missing=$$(for package in $(1); do \
+    [ "$$(dpkg-query -W -f '$${db:Status-Status}' $$package 2>/dev/null)" = installed ] \
+      || echo $$package; done); \
+  if [ -n "$$missing" ]; then echo installing $$missing; $(AS_ROOT) apt-get update -qq; \
+    $(AS_ROOT) env DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends \
+      $$missing >/dev/null; fi
 
-# Looked at each time, as it costs nothing.
-.PHONY: system browser
-system:
-	@if ! pkg-config --exists $(LIBRARIES) 2>/dev/null \
-	    || ! ls -d $(FILES) >/dev/null 2>&1 \
-	    || ! python3 -c 'import ensurepip, venv' 2>/dev/null \
-	    || ! PATH="$$PATH:/usr/sbin:/sbin" type -P $(TOOLS) >/dev/null; then \
-	  $(call install,$(PACKAGES)); \
-	fi
+.PHONY: build-packages system browser
+build-packages:
+	@$(call install,$(BUILD_PACKAGES))
+
+system: build-packages
+	@$(call install,$(TEST_PACKAGES))
 
 browser: system
-	@[ -x /usr/bin/chromium ] || { $(call install,$(BROWSER)); }
+	@$(call install,$(BROWSER))
 
 # The copy says what was installed, so that a change of the list installs anew.
 $(SUNNY_VENV)/installed.txt: $(REQUIREMENTS) | system
@@ -89,11 +93,11 @@ $(BUILD_INFO):
 	printf '#define SUNNY_%s "%s"\n' COMMIT "$$commit" DATE "$$date" SWIFT "$$swift" >$@.new
 	@if cmp -s $@.new $@; then rm $@.new; else mv $@.new $@; fi
 
-web: system ## Bundle the scripts and styles of the pages, for the program to contain.
+web: build-packages ## Bundle the scripts and styles of the pages, for the program to contain.
 	@Sources/Web/build
 
-build: web $(BUILD_INFO) ## Build the release binary.
-	swift build $(SWIFT_FLAGS) --product sunny
+build: web $(BUILD_INFO) ## Build the optimized programs.
+	swift build $(SWIFT_FLAGS)
 
 PREFIX ?= /usr/local
 DESTDIR ?=
@@ -108,14 +112,39 @@ package: build ## Make a Debian package, in the folder of built things.
 image: build ## Make the container image sunny, in root's store of buildah.
 	$(AS_ROOT) Packaging/image "$(BINARY)" sunny
 
-demo: build ## Run three regions and two acquirers on this machine, to try out.
-	@"$(BINARY)" demo $(ARGS)
+demo: ## Run three regions and two acquirers on this machine, to try out.
+	@echo "1/3 Looking for the packages that the build needs."
+	@$(MAKE) -s web $(BUILD_INFO)
+	@echo "2/3 Building sunny. The first time takes minutes, and counts its steps."
+	@swift build $(QUICK_FLAGS) --product sunny
+	@echo "3/3 Starting $(QUICK)/sunny. It is not optimized: to measure or install, make build."
+	@"$(QUICK)/sunny" demo $(ARGS)
 
-test: setup browser $(SHOPS) lint wasm web $(BUILD_INFO) ## Check the format, build everything, and run every test.
-	swift build $(SWIFT_FLAGS) --explicit-target-dependency-import-check error
-	swift test $(SWIFT_FLAGS) --disable-testable-imports
-	cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q \
-	  --numprocesses auto --dist loadfile
+export TEST
+ifeq ($(findstring .py,$(value TEST)),)
+check: web $(BUILD_INFO) ## Build quickly what has changed, and run the tests that TEST names.
+	@[ -n "$$TEST" ] || { echo "name tests: make check TEST=Webhook, or TEST=test_refunds.py"; exit 64; }
+	swift build $(QUICK_FLAGS) --product sunnyPackageTests
+	@python3 Tests/run.py "$(QUICK)" --only "$$TEST"
+else
+check: test-setup
+	swift build $(QUICK_FLAGS)
+	cd Tests/Clients && SUNNY_BIN="$(QUICK)/sunny" $(PYTEST) $(TEST)
+endif
+
+test: system ## Check the format, build everything, run every test, and time each part.
+	@python3 Tests/run.py "$(BUILT)"
+
+# The parts that Tests/run.py calls.
+.PHONY: check test-setup build-tests test-clients
+test-setup: setup browser $(SHOPS) web $(BUILD_INFO)
+
+build-tests:
+	swift build $(SWIFT_FLAGS) --build-tests --explicit-target-dependency-import-check error
+
+test-clients:
+	cd Tests/Clients && SUNNY_BIN="$(BINARY)" $(PYTEST) --numprocesses auto --dist loadfile \
+	  --durations 10
 
 # Payments without an operating system: the golden vectors, replayed by Node.js.
 WASM := $(abspath $(SUNNY_SCRATCH))/wasm
@@ -232,3 +261,4 @@ bench-operator-console: build setup browser ## Measure the cost of a live view o
 
 clean: ## Remove what was built.
 	swift package --scratch-path "$(SUNNY_SCRATCH)" clean
+	rm -rf "$(SUNNY_SCRATCH)/quick"

@@ -2,16 +2,9 @@
 
 import PackageDescription
 
-// The layers are the folders of `Sources`, from the bottom up:
-//
-//   Core        values that take events and return directives: no clock, no chance, no `async`
-//   System      loop, network, disk, cryptography and metrics of the machine
-//   Server      the node: shards, payments, the API, its settings and pages
-//   Simulation  the acquirer to try out, and whole clusters in virtual time
-//   CLI         the command `sunny`
-//
-// A target imports targets of lower layers, and those that stand before it in its own. `layer`
-// refuses another dependency, and the build an import that is not declared.
+// The layers are the folders of `Sources` (docs/architecture.md). A target imports targets of lower
+// layers, and those that stand before it in its own. `layer` refuses another dependency, and the
+// build an import that is not declared.
 
 /// The settings of every target of ours: Swift 6 mode, explicit existentials, imports that are
 /// private unless said otherwise, and `async` functions that stay on their caller's executor, so
@@ -24,6 +17,8 @@ let strict: [SwiftSetting] = [
     .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
     .treatAllWarnings(as: .error),
 ]
+
+let unoptimized: [SwiftSetting] = strict + [.unsafeFlags(["-Onone"])]
 
 /// For the one Swift importer of each C library: every unsafe use is written `unsafe`.
 let strictMemory: [SwiftSetting] =
@@ -66,10 +61,13 @@ func layer(_ folder: String, _ targets: [Target]) -> [Target] {
     return targets
 }
 
-func tests(of name: String, _ dependencies: [Target.Dependency] = []) -> Target {
+/// Optimizing a test takes longer than running it, unless its own code explores or fuzzes.
+func tests(
+    of name: String, _ dependencies: [Target.Dependency] = [], optimized: Bool = false
+) -> Target {
     .testTarget(
         name: "\(name)Tests", dependencies: [.byName(name: name)] + dependencies,
-        swiftSettings: strict)
+        swiftSettings: optimized ? strict : unoptimized)
 }
 
 let deque: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
@@ -130,7 +128,8 @@ let system = layer(
             settings: strictMemory),
         .systemLibrary(name: "COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
         room(
-            "NodeTLS", ["COpenSSL", "Environment", "Primitives", "Renewal"], settings: strictMemory),
+            "NodeTLS", ["COpenSSL", "Environment", "Primitives", "Renewal"],
+            settings: strictMemory),
         room("Journal", ["Environment", "Primitives", crypto]),
         .systemLibrary(name: "CFileRange"),
         room("StateStore", ["CFileRange", "Environment", "Primitives", grdb, sqlite]),
@@ -302,19 +301,23 @@ let package = Package(
     ],
     targets: core + system + server + simulation + commandLine + [
         tests(of: "Primitives"),
-        tests(of: "Payments", ["CAllocations", "Clearing", "Primitives"]),
-        tests(of: "Liveness", ["Primitives", "ScriptKit"]),
-        tests(of: "Gossip", ["Primitives", "ScriptKit"]),
+        tests(of: "Payments", ["CAllocations", "Clearing", "Primitives"], optimized: true),
+        tests(of: "Liveness", ["Primitives", "ScriptKit"], optimized: true),
+        tests(of: "Gossip", ["Primitives", "ScriptKit"], optimized: true),
         tests(of: "Linearizability", ["Primitives"]),
         tests(of: "Topology", ["Primitives"]),
         tests(of: "Renewal", ["Primitives", "ScriptKit"]),
-        .target(name: "CAllocations", path: "Tests/CAllocations"),
-        tests(of: "CoreSimulator", ["CAllocations", "Linearizability", "Primitives", "Raft"]),
+        .target(
+            name: "CAllocations", path: "Tests/CAllocations",
+            linkerSettings: [.linkedLibrary("mimalloc")]),
+        tests(
+            of: "CoreSimulator", ["CAllocations", "Linearizability", "Primitives", "Raft"],
+            optimized: true),
         .target(name: "ScriptKit", path: "Tests/ScriptKit", swiftSettings: strict),
-        tests(of: "Raft", ["Primitives", "ScriptKit"]),
+        tests(of: "Raft", ["Primitives", "ScriptKit"], optimized: true),
         tests(of: "Resilience", ["Primitives"]),
         tests(of: "Routing", ["Payments", "Primitives"]),
-        tests(of: "Risk", ["Boosting", "CAllocations", "FraudLab", "Primitives"]),
+        tests(of: "Risk", ["Boosting", "CAllocations", "FraudLab", "Primitives"], optimized: true),
         tests(of: "Rules", ["Primitives"]),
         tests(of: "ISO8583", ["Primitives", "ScriptKit"]),
         .executableTarget(

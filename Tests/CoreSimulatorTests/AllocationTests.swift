@@ -19,7 +19,9 @@ import Testing
         return Int(CAllocationsOfThread() - before)
     }
 
-    @Test("nothing is allocated for an entry, only for the lists of a proposal")
+    @Test(
+        "nothing is allocated for an entry, only for the lists of a proposal",
+        .enabled(if: CAllocationsAreOptimized()))
     func proposals() {
         let single = allocations(entriesOfProposal: 1)
         let many = allocations(entriesOfProposal: 64)
@@ -31,7 +33,9 @@ import Testing
         #expect(many <= 32 * 5 + 3 * (10 + 4))
     }
 
-    @Test("an event of the seeded world, with all its checks, costs less than one allocation")
+    @Test(
+        "an event of the seeded world, with all its checks, costs less than one allocation",
+        .enabled(if: CAllocationsAreOptimized()))
     func world() {
         let before = CAllocationsOfThread()
         let eventCount = CoreScenario.run(seed: 7).eventCount

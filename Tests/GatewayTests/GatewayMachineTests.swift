@@ -83,7 +83,9 @@ import Testing
         #expect(merchantNet == 1000 - 59)
     }
 
-    @Test("a replica applies a payment with few allocations")
+    @Test(
+        "a replica applies a payment with few allocations", .enabled(if: CAllocationsAreOptimized())
+    )
     mutating func allocations() throws {
         var counts: [Int] = []
         for number in UInt64(100)..<140 {

@@ -32,8 +32,8 @@ struct EvolveCostTests {
     }
 
     @Test(
-        "allocates only for new parts while a payment is paid, captured and paid back"
-    )
+        "allocates only for new parts while a payment is paid, captured and paid back",
+        .enabled(if: CAllocationsAreOptimized()))
     func allocations() {
         for capture in [CaptureMethod.automatic, .manual] {
             var walk = Walk(capture)

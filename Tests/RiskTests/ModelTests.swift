@@ -42,7 +42,8 @@ struct ModelTests {
         #expect(Trained.tests.contains { $0.features[.deviceAgeHours] == nil })
     }
 
-    @Test func theWalkerAllocatesNothing() {
+    @Test(.enabled(if: CAllocationsAreOptimized()))
+    func theWalkerAllocatesNothing() {
         let (tests, forest) = (Trained.tests, forest)
         var sum: Float = 0
         let before = CAllocationsOfThread()

@@ -1,6 +1,10 @@
 #pragma once
 
+#include <stdbool.h>
 #include <stdint.h>
+
+/// Whether this is the optimized build. Bounds on allocations hold only there.
+bool CAllocationsAreOptimized(void);
 
 /// How many allocations the calling thread has made so far: objects, and the storage of arrays,
 /// strings and closures.

@@ -1,0 +1,202 @@
+#!/usr/bin/env python3
+"""Runs the parts of `make test`, and says how long each took.
+
+    run.py BUILT                  every part; BUILT is the folder of the optimized build
+    run.py BUILT --only PATTERN   the Swift tests whose names match, as they are built
+
+Each suite of Swift tests has a process of its own, so that a test with a deadline never queues
+behind an explorer. Suites in virtual time get the processor time that the client tests leave.
+"""
+
+import argparse
+import os
+import re
+import subprocess
+import sys
+import time
+from collections import Counter
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[1]
+
+# Targets whose tests use sockets, other programs or the machine's clock.
+REAL_TIME = re.compile(
+    r"(Acquirer|HTTPClient|Ingress|NodeTLS|PostQuantum|Settings|Signing|Transport|Webhooks)Tests\."
+)
+# Begun first, so that no core works alone in the end.
+LONG = re.compile(r"SimulatorTests\.GatewayScenario|(Raft|Payments)Tests\.(Model|Explorer|Share)")
+
+TEST_ENDED = re.compile(
+    r"\S Test (?!run |case )(.+?)(?: with \d+ test cases?)? (passed|failed) after"
+)
+TEST_SKIPPED = re.compile(r"\S Test .+ skipped")
+RUN_ENDED = re.compile(r"\S Test run with (\d+) tests? ")
+
+
+@dataclass
+class Tally:
+    """The Swift tests that have run."""
+
+    outcomes: Counter[str] = field(default_factory=Counter)
+    processor_seconds: list[tuple[float, str]] = field(default_factory=list)
+
+    def add(self, other: "Tally") -> None:
+        self.outcomes += other.outcomes
+        self.processor_seconds += other.processor_seconds
+
+
+def processor_seconds(pid: int) -> float:
+    fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+    return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
+
+
+class SwiftTests:
+    """The tests of a bundle whose names match a pattern."""
+
+    def __init__(self, built: Path, pattern: str) -> None:
+        self.command = [
+            str(built / "sunnyPackageTests.xctest"),
+            "--testing-library",
+            "swift-testing",
+        ]
+        self.tally = Tally()
+        self.suites: dict[str, list[str]] = {}
+        for name in subprocess.check_output(
+            [*self.command, "--list-tests"], text=True
+        ).splitlines():
+            if re.search(pattern, name):
+                self.suites.setdefault(name.partition("/")[0], []).append(name)
+        self.is_whole = not pattern
+
+    def run(self, real_time: bool) -> bool:
+        suites = [name for name in self.suites if bool(REAL_TIME.match(name)) == real_time]
+        suites.sort(key=lambda name: (not LONG.match(name), not name.startswith("Simulator")))
+        failed = self.tally.outcomes["failed"]
+        with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+            for tally in pool.map(lambda suite: self.run_suite(suite, real_time), suites):
+                self.tally.add(tally)
+        return self.tally.outcomes["failed"] == failed
+
+    def run_suite(self, suite: str, real_time: bool) -> Tally:
+        names = self.suites[suite]
+        wanted = "|".join(map(re.escape, [suite] if self.is_whole else names))
+        command = [*self.command, "--no-parallel", "--filter", f"^({wanted})(/|$)"]
+        tally, lines, spent, count = Tally(), [], 0.0, 0
+        with subprocess.Popen(
+            command if real_time else ["nice", "-n", "19", *command],
+            cwd=ROOT,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            errors="replace",
+        ) as process:
+            for line in process.stdout or []:
+                lines.append(line)
+                if ended := TEST_ENDED.match(line):
+                    before, spent = spent, processor_seconds(process.pid)
+                    tally.outcomes[ended[2]] += 1
+                    tally.processor_seconds.append((spent - before, f"{suite} {ended[1]}"))
+                elif TEST_SKIPPED.match(line):
+                    tally.outcomes["skipped"] += 1
+                elif ended := RUN_ENDED.match(line):
+                    count = int(ended[1])
+        if process.returncode != 0 or count != len(names):
+            # A crash, or a test that was listed and did not run, has no line of its own.
+            tally.outcomes["failed"] = max(1, tally.outcomes["failed"])
+            say(f"{''.join(lines)}{suite} FAILED; {count} of its {len(names)} tests ran")
+        else:
+            # Explorers and simulations print how much they have visited.
+            say("".join(line for line in lines if line[0].isascii()) + f"{suite}: {count} passed")
+        return tally
+
+    def summary(self) -> str:
+        counts = self.tally.outcomes
+        return "swift: " + ", ".join(f"{counts[w]} {w}" for w in ("passed", "failed", "skipped"))
+
+
+def say(text: str) -> None:
+    sys.stdout.write(text + "\n")
+    sys.stdout.flush()
+
+
+def clock(seconds: float) -> str:
+    return f"{int(seconds) // 60:3}:{int(seconds) % 60:02}"
+
+
+def make(*targets: str) -> Callable[[], bool]:
+    command = ["make", "--no-print-directory", *targets]
+    return lambda: subprocess.run(command, cwd=ROOT, check=False).returncode == 0
+
+
+class Parts:
+    """Runs parts, and keeps a line about each."""
+
+    def __init__(self) -> None:
+        self.lines: list[str] = []
+
+    def run(self, parts: dict[str, Callable[[], bool]]) -> bool:
+        """Runs these side by side; whether all passed."""
+
+        def timed(name: str) -> bool:
+            say(f"== {name}")
+            begun = time.monotonic()
+            passed = parts[name]()
+            beside = "" if name == next(iter(parts)) else ", meanwhile"
+            took = clock(time.monotonic() - begun)
+            self.lines.append(f"{took}  {name}{beside}{'' if passed else ': FAILED'}")
+            return passed
+
+        with ThreadPoolExecutor(len(parts)) as pool:
+            return all(list(pool.map(timed, parts)))
+
+
+def run_all(built: Path) -> bool:
+    begun, parts, swift = time.monotonic(), Parts(), None
+    passed = parts.run({"set-up": make("test-setup")}) and parts.run(
+        {"build": make("build-tests"), "lint and WebAssembly": make("lint", "wasm")}
+    )
+    if passed:
+        swift = tests = SwiftTests(built, "")
+        passed = parts.run({"Swift tests in real time": lambda: tests.run(real_time=True)})
+        passed &= parts.run(
+            {
+                "client tests": make("test-clients"),
+                "Swift tests in virtual time": lambda: tests.run(real_time=False),
+            }
+        )
+        say("\nThe ten slowest Swift tests, in processor time:")
+        for seconds, name in sorted(tests.tally.processor_seconds, reverse=True)[:10]:
+            say(f"{clock(seconds)}  {name}")
+    say("\n".join(["\nThe parts:", *parts.lines, f"{clock(time.monotonic() - begun)}  in all"]))
+    if swift:
+        say(swift.summary())
+    return passed
+
+
+def run_only(built: Path, pattern: str) -> bool:
+    try:
+        tests = SwiftTests(built, pattern)
+    except re.error as error:
+        sys.exit(f"{pattern} is not a regular expression: {error}")
+    if not tests.suites:
+        sys.exit(f"no test matches {pattern}; a test is called like RaftTests.FuzzTests/messages()")
+    passed = tests.run(real_time=True) & tests.run(real_time=False)
+    say(tests.summary())
+    return passed
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description="Runs the parts of make test.")
+    parser.add_argument("built", type=Path, help="the folder of programs and tests")
+    parser.add_argument("--only", metavar="PATTERN", help="only the Swift tests that match")
+    options = parser.parse_args()
+    if options.only is not None:
+        return 0 if run_only(options.built, options.only) else 1
+    return 0 if run_all(options.built) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
