@@ -29,7 +29,6 @@ func randomPolicy(_ random: inout SeededRandom) throws -> BreakerPolicy {
         probeCountMax: Int.random(in: 1...3, using: &random),
         probeSuccessCount: Int.random(in: 1...3, using: &random),
         probeLifetime: .milliseconds(Int.random(in: 1...30, using: &random)),
-        probePlaces: random.chance(1, in: 3) ? .cluster : .node,
         halfOpenDurationMax: .milliseconds(Int.random(in: 5...80, using: &random)),
         slowStart: slowStart)
 }
@@ -47,7 +46,6 @@ struct BreakerRun {
     var now: Int64
     var open: [(token: CircuitBreaker.Token, number: Int)] = []
     /// Probes on the link, as their callers see them.
-    var grantCount: UInt64 = 1
     var probes: [(number: Int, admitted: MonotonicInstant)] = []
 
     init(seed: UInt64, _ random: inout SeededRandom) throws {
@@ -80,7 +78,7 @@ struct BreakerRun {
         _ event: Int, _ random: inout SeededRandom
     ) throws -> (CircuitBreaker.Transition?, NaiveBreaker.Move?) {
         let chance = random.next()
-        switch Int.random(in: 0..<100, using: &random) {
+        switch Int.random(in: 0..<94, using: &random) {
         case 0..<42:
             return try admit(event, chance)
         case 42..<82:
@@ -104,20 +102,7 @@ struct BreakerRun {
             breaker.cancel(call.token, at: instant)
             model.cancel(call.number, now)
             return (nil, nil)
-        case 88..<92:
-            accept(&random)
-            return (nil, nil)
-        case 92..<93:
-            let number = breaker.giveBackLease(at: instant)?.count
-            try require(
-                number, is: model.giveBackLease(now), "lease given back", seed: seed, event: event)
-            return (nil, nil)
-        case 93..<94:
-            let (token, number) = (breaker.overrule(at: instant), model.overrule(now))
-            try require(token != nil, is: number != nil, "overrule", seed: seed, event: event)
-            if let token, let number { open.append((token, number)) }
-            return (nil, nil)
-        case 94..<97:
+        case 88..<91:
             return hold(&random)
         default:
             return (breaker.release(by: night, at: instant), model.release(night, now))
@@ -145,18 +130,6 @@ struct BreakerRun {
             try require(may, is: reason == .slowStart, "mayAdmit", seed: seed, event: event)
         }
         return (transition, move)
-    }
-
-    private mutating func accept(_ random: inout SeededRandom) {
-        let places = Int.random(in: 1...3, using: &random)
-        let lifetime = Int64.random(in: 1_000_000...60_000_000, using: &random)
-        // Now and then a grant is reported again, or late.
-        if random.chance(4, in: 5) { grantCount += 1 }
-        let grant = ProbeTable.Grant(
-            placeCount: places, lifetime: .nanoseconds(lifetime),
-            number: .init(term: 1, count: grantCount))
-        breaker.accept(ProbeLease(grant, askedAt: instant))
-        model.accept(places: places, until: now + lifetime, number: grantCount)
     }
 
     private mutating func hold(

@@ -68,7 +68,7 @@ private struct Bench {
 
 private func policy(
     window: BreakerWindow = .calls(4), min: Int = 4, failure: Int = 50, unknown: Int = 50,
-    consecutive: Int = 100, slow: Int = 100, places: BreakerPolicy.ProbePlaces = .node,
+    consecutive: Int = 100, slow: Int = 100,
     halfOpenMax: Duration = .seconds(3600), slowStart: BreakerPolicy.SlowStart? = nil
 ) throws -> BreakerPolicy {
     try BreakerPolicy(
@@ -76,7 +76,7 @@ private func policy(
         consecutiveFailureCount: consecutive, slowCallDuration: .seconds(2), slowPercent: slow,
         openDurationMin: .seconds(1),
         openDurationMax: .seconds(4), decayInterval: .seconds(10), probeCountMax: 2,
-        probeSuccessCount: 2, probeLifetime: .seconds(5), probePlaces: places,
+        probeSuccessCount: 2, probeLifetime: .seconds(5),
         halfOpenDurationMax: halfOpenMax, slowStart: slowStart)
 }
 
@@ -295,36 +295,6 @@ struct CircuitBreakerTests {
         #expect(bench.record(third, .success)?.to == .closed)
     }
 
-    @Test("uses the cluster's places only, within the lease, and gives them back")
-    func leasedProbes() throws {
-        var bench = Bench(try policy(min: 1, places: .cluster))
-        #expect(bench.breaker.leaseWanted(at: bench.now) == 0)
-        bench.call(.failure)
-        bench.pass(1000)
-        #expect(bench.rejection() == .probeLeaseNeeded)
-        #expect(bench.breaker.leaseWanted(at: bench.now) == 2)
-        let grant = ProbeTable.Grant(
-            placeCount: 1, lifetime: .seconds(9), number: .init(term: 1, count: 4))
-        bench.breaker.accept(ProbeLease(grant, askedAt: bench.now))
-        #expect(bench.breaker.leaseWanted(at: bench.now) == 0)
-        let probe = try bench.take()
-        #expect(bench.rejection() == .probesUnderWay(retryAfter: .seconds(5)))
-        bench.record(probe, .success)
-        #expect(bench.breaker.giveBackLease(at: bench.now) == nil, "still of use")
-        // A probe of 5 s does not fit into the remaining time.
-        bench.pass(4001)
-        #expect(bench.rejection() == .probeLeaseNeeded)
-        let next = ProbeTable.Grant(
-            placeCount: 2, lifetime: .seconds(9), number: .init(term: 1, count: 5))
-        bench.breaker.accept(ProbeLease(next, askedAt: bench.now))
-        #expect(bench.call(.failure) == [.probeFailed(.failure)])
-        #expect(bench.breaker.giveBackLease(at: bench.now) == next.number)
-        #expect(bench.breaker.giveBackLease(at: bench.now) == nil)
-        bench.pass(2000)
-        bench.breaker.accept(ProbeLease(next, askedAt: bench.now))
-        #expect(bench.rejection() == .probeLeaseNeeded, "its grant came twice")
-    }
-
     @Test("a link that has recovered gets its calls back in a growing share")
     func slowStart() throws {
         let start = BreakerPolicy.SlowStart(duration: .seconds(10), percentMin: 20)
@@ -342,20 +312,6 @@ struct CircuitBreakerTests {
         }
         bench.call(.failure)
         #expect(bench.breaker.stateName == .open)
-    }
-
-    @Test("lets a call through in spite of itself when it is overruled, and learns nothing of it")
-    func overruled() throws {
-        var bench = Bench(try policy(min: 1))
-        #expect(bench.breaker.overrule(at: bench.now) == nil)
-        bench.call(.failure)
-        let overruled = bench.breaker.overrule(at: bench.now)
-        let token = try #require(overruled)
-        #expect(!token.isProbe)
-        #expect(bench.record(token, .failure) == nil)
-        #expect(bench.breaker.openingCount == 1)
-        _ = bench.breaker.hold(.init(.open, by: day), at: bench.now)
-        #expect(bench.breaker.overrule(at: bench.now) == nil)
     }
 
     @Test("open times lie in the upper half of their bound, and never wrap")

@@ -39,86 +39,16 @@ struct BackoffTests {
     }
 }
 
-@Suite("A token bucket")
-struct TokenBucketTests {
-    private func instant(_ milliseconds: Int64) -> MonotonicInstant {
-        MonotonicInstant(nanoseconds: milliseconds * 1_000_000)
-    }
-
-    @Test("gives what it holds, then one token an interval")
-    func transcript() throws {
-        var bucket = try #require(
-            TokenBucket(capacity: 3, interval: .milliseconds(100), at: instant(0)))
-        #expect(bucket.take(2, at: instant(0)) == .granted)
-        #expect(bucket.available(at: instant(0)) == 1)
-        #expect(bucket.take(2, at: instant(0)) == .rejected(retryAfter: .milliseconds(100)))
-        #expect(bucket.take(at: instant(0)) == .granted)
-        #expect(bucket.take(at: instant(40)) == .rejected(retryAfter: .milliseconds(60)))
-        #expect(bucket.available(at: instant(99)) == 0)
-        #expect(bucket.take(at: instant(100)) == .granted)
-        #expect(bucket.available(at: instant(10_000)) == 3)
-        #expect(bucket.take(3, at: instant(10_000)) == .granted)
-        #expect(bucket.take(0, at: instant(10_000)) == .granted)
-        #expect(bucket.take(4, at: instant(20_000)) == .impossible)
-        #expect(bucket.take(-1, at: instant(20_000)) == .impossible)
-    }
-
-    @Test("a clock that stands still or is read late gives nothing away")
-    func clock() throws {
-        var bucket = try #require(
-            TokenBucket(capacity: 2, interval: .seconds(1), at: instant(5000)))
-        #expect(bucket.take(2, at: instant(5000)) == .granted)
-        #expect(bucket.take(at: instant(1000)) == .rejected(retryAfter: .seconds(5)))
-        #expect(bucket.available(at: instant(1000)) == 0)
-    }
-
-    @Test("bounds out of reason are refused")
-    func refused() {
-        for (capacity, interval): (Int, Duration) in [
-            (0, .seconds(1)), (-1, .seconds(1)), (1_000_001, .nanoseconds(1)), (1, .zero),
-            (1, .seconds(3601)), (721, .seconds(3600)),
-        ] {
-            #expect(TokenBucket(capacity: capacity, interval: interval, at: instant(0)) == nil)
-        }
-        #expect(TokenBucket(capacity: 720, interval: .seconds(3600), at: instant(0)) != nil)
-    }
-}
-
-@Suite("A sliding window and a retry budget")
-struct WindowLimitTests {
+@Suite("A retry budget")
+struct RetryBudgetTests {
     private func instant(_ milliseconds: Int64) -> MonotonicInstant {
         MonotonicInstant(milliseconds: milliseconds)
-    }
-
-    @Test("a sliding window says when enough of it has left")
-    func slidingWindow() throws {
-        var limiter = try #require(
-            SlidingWindowLimit(limit: 5, window: .seconds(1), at: instant(0)))
-        #expect(limiter.take(2, at: instant(50)) == .granted)
-        #expect(limiter.take(3, at: instant(950)) == .granted)
-        #expect(limiter.take(1, at: instant(1049)) == .rejected(retryAfter: .milliseconds(51)))
-        #expect(limiter.take(3, at: instant(1049)) == .rejected(retryAfter: .milliseconds(951)))
-        #expect(limiter.take(6, at: instant(1049)) == .impossible)
-        #expect(limiter.take(-1, at: instant(1049)) == .impossible)
-        #expect(limiter.take(0, at: instant(1049)) == .granted)
-        #expect(limiter.take(2, at: instant(1100)) == .granted)
-        #expect(limiter.take(1, at: instant(60)) == .rejected(retryAfter: .milliseconds(1940)))
-        #expect(limiter.available(at: instant(1_000_000_000)) == 5)
-        #expect(SlidingWindowLimit(limit: 0, window: .seconds(1), at: instant(0)) == nil)
-        #expect(SlidingWindowLimit(limit: 1, window: .milliseconds(1), at: instant(0)) == nil)
-        #expect(
-            SlidingWindowLimit(limit: 1, window: .seconds(1), bucketCount: 65, at: instant(0))
-                == nil)
     }
 
     @Test("instants at the ends of the clock neither trap nor grant too much")
     func ends() throws {
         for end in [Int64.min, .max] {
             let now = MonotonicInstant(nanoseconds: end)
-            var limiter = try #require(
-                SlidingWindowLimit(limit: 1, window: .seconds(1), at: instant(0)))
-            #expect(limiter.take(at: now) == .granted)
-            #expect(limiter.take(at: now) != .granted)
             var budget = try #require(RetryBudget(at: now))
             #expect(budget.take(at: now) == true)
             #expect(budget.available(at: instant(0)) >= 9)

@@ -40,11 +40,6 @@ struct NaiveBreaker {
     var isRecovering = false
     var openUntil: Int64 = 0
     var order: CircuitBreaker.Order?
-    var leasePlaces = 0
-    var leaseUntil = Int64.min
-    var leaseNumber: UInt64 = 0
-    /// Leases up to this number were given back.
-    var givenBack: UInt64 = 0
     var openings = 0
     var outcomes: [Outcome] = []
     var run = 0
@@ -130,24 +125,13 @@ struct NaiveBreaker {
 
     private func rejectsProbe(_ now: Int64) -> CircuitBreaker.Rejection? {
         let lifetime = policy.probeLifetime.wholeNanoseconds
-        var places = policy.probeCountMax
-        if policy.probePlaces == .cluster {
-            guard leaseUntil >= now + lifetime else { return .probeLeaseNeeded }
-            places = min(places, leasePlaces)
-        }
         // Also those of earlier stretches: they are still on the link.
         let waits = calls.filter { $0.isProbe && !$0.isSpent }
             .map { $0.admitted + lifetime - now }.filter { $0 > 0 }
-        if waits.count >= places {
+        if waits.count >= policy.probeCountMax {
             return .probesUnderWay(retryAfter: .nanoseconds(waits.min()!))
         }
         return nil
-    }
-
-    mutating func overrule(_ now: Int64) -> Int? {
-        guard mode == .open || mode == .halfOpen else { return nil }
-        calls.append(Call(epoch: epoch, admitted: now, isProbe: false))
-        return calls.count - 1
     }
 
     private func hasPlace(_ number: Int, _ now: Int64) -> Bool {
@@ -264,23 +248,5 @@ struct NaiveBreaker {
     private mutating func endOrder(_ cause: Cause, _ now: Int64) -> Move {
         openings = 0
         return enter(.closed, cause, now)
-    }
-
-    mutating func accept(places: Int, until: Int64, number: UInt64) {
-        guard number > max(leaseNumber, givenBack) else { return }
-        leasePlaces = places
-        leaseUntil = until
-        leaseNumber = number
-    }
-
-    mutating func giveBackLease(_ now: Int64) -> UInt64? {
-        let lifetime = policy.probeLifetime.wholeNanoseconds
-        let isProbing = calls.contains {
-            $0.isProbe && !$0.isSpent && $0.admitted + lifetime > now
-        }
-        guard leaseNumber > 0, mode != .halfOpen, !isProbing else { return nil }
-        defer { (leaseNumber, leasePlaces, leaseUntil) = (0, 0, .min) }
-        givenBack = leaseNumber
-        return leaseNumber
     }
 }

@@ -108,7 +108,6 @@ public struct Instance: Sendable {
     package internal(set) var intake: Intake = .none
     /// Reads that were forwarded to the leader.
     package internal(set) var forwardedReads: [UInt64] = []
-    var nextReadNumber: UInt64 = 1
     /// The time of the next report while this member recovers.
     package internal(set) var recoveryNoticeAt: MonotonicInstant?
     /// Peers that have reported that they recover.

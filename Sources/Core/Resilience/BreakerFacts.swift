@@ -125,11 +125,9 @@ extension CircuitBreaker {
         case open(retryAfter: Duration)
         /// Every probe's place is taken; the first lapses after this time.
         case probesUnderWay(retryAfter: Duration)
-        /// The link's owner hands out the cluster's probes: request a lease.
-        case probeLeaseNeeded
         /// The link has just recovered, and the call exceeds its present share.
         case slowStart
-        /// A person's word, and how long it holds; nil: without end.
+        /// An operator holds the breaker open for this long; nil: without end.
         case forcedOpen(retryAfter: Duration?)
 
         /// Retry no sooner than this; nil when time alone does not decide.
@@ -138,7 +136,6 @@ extension CircuitBreaker {
             case .open(let duration), .probesUnderWay(let duration): duration
             case .forcedOpen(let duration): duration
             case .slowStart: .zero
-            case .probeLeaseNeeded: nil
             }
         }
     }

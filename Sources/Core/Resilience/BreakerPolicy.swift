@@ -2,12 +2,6 @@ import Primitives
 
 /// The conditions for opening and closing a breaker, and its open time.
 public struct BreakerPolicy: Hashable, Sendable {
-    /// Whether the places of probes are the node's own, or handed out for the whole cluster by the
-    /// link's one `ProbeTable`.
-    public enum ProbePlaces: Hashable, Sendable {
-        case node, cluster
-    }
-
     /// The return of traffic to a recovered link: a share that grows evenly from `percentMin` to
     /// all calls over `duration` (Envoy's slow start, with an aggression of 1).
     public struct SlowStart: Hashable, Sendable {
@@ -50,7 +44,6 @@ public struct BreakerPolicy: Hashable, Sendable {
     public let probeSuccessCount: Int
     /// After which time a probe without an outcome loses its place.
     public let probeLifetime: Duration
-    public let probePlaces: ProbePlaces
     /// How long after its first probe a half-open breaker that has not closed opens again.
     public let halfOpenDurationMax: Duration
     /// Nil: a recovered link gets all calls at once.
@@ -78,7 +71,7 @@ public struct BreakerPolicy: Hashable, Sendable {
         openDurationMin: Duration = .seconds(1), openDurationMax: Duration = .seconds(60),
         decayInterval: Duration = .seconds(60), probeCountMax: Int = 3,
         probeSuccessCount: Int = 3, probeLifetime: Duration = .seconds(30),
-        probePlaces: ProbePlaces = .node, halfOpenDurationMax: Duration = .seconds(86_400),
+        halfOpenDurationMax: Duration = .seconds(86_400),
         slowStart: SlowStart? = nil
     ) throws(Fault) {
         let durations = Duration.milliseconds(1)...Self.durationMax
@@ -114,7 +107,6 @@ public struct BreakerPolicy: Hashable, Sendable {
         self.probeCountMax = probeCountMax
         self.probeSuccessCount = probeSuccessCount
         self.probeLifetime = probeLifetime
-        self.probePlaces = probePlaces
         self.halfOpenDurationMax = halfOpenDurationMax
         self.slowStart = slowStart
     }

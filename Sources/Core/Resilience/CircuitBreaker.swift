@@ -22,7 +22,6 @@ public import Primitives
 //  halfOpen     probe failed, unknown or slow        open          recordProbe
 //  halfOpen     time, too long after its first       open          pass
 //               probe
-//  any          a lease of the cluster's places      the same      accept
 //  any          an order                             held          hold
 //  held         time, after the order's end          closed        pass
 //  held         release                              closed        release
@@ -71,10 +70,6 @@ public struct CircuitBreaker: Sendable {
     /// them: when one probe opens the breaker again the others are still on the link, and the next
     /// stretch has so many places fewer.
     private var probes: [Probe] = []
-    /// The cluster's places that this breaker may use.
-    var lease: ProbeLease?
-    /// The number of the last returned lease: a repetition of its grant is void.
-    var lastGivenBack: ProbeTable.Number?
     private var generation: UInt64 = 0
     private var callCount: UInt64 = 0
     /// How often the breaker opened without a long enough recovery in between: the exponent.
@@ -152,16 +147,6 @@ public struct CircuitBreaker: Sendable {
     ) -> (admission: Admission, transition: Transition?) {
         let transition = pass(to: now, chance: chance)
         return (decide(at: now, chance: chance), transition)
-    }
-
-    /// A permit in spite of an open or half-open breaker, for `EjectionRule`; nil where an operator
-    /// has closed the link, or where none is needed. Its outcome may be recorded and changes
-    /// nothing: the breaker relies on its probes.
-    public mutating func overrule(at now: MonotonicInstant) -> Token? {
-        switch state {
-        case .open, .halfOpen: token(isProbe: false, at: now)
-        case .closed, .held: nil
-        }
     }
 
     /// Gives a token back. `chance` is a random word, used when the breaker opens.
@@ -268,17 +253,9 @@ public struct CircuitBreaker: Sendable {
 
     private mutating func admitProbe(_ old: HalfOpen, at now: MonotonicInstant) -> Admission {
         let expires = now + policy.probeLifetime
-        var placeCount = policy.probeCountMax
-        if policy.probePlaces == .cluster {
-            // A probe ends within the lease, so that its slot is not used twice.
-            guard let lease, lease.until >= expires else {
-                return .rejected(.probeLeaseNeeded)
-            }
-            placeCount = min(placeCount, lease.placeCount)
-        }
         // A probe whose outcome has not come loses its place, so that no caller can block it.
         probes.removeAll { $0.expires <= now }
-        guard probes.count < placeCount else {
+        guard probes.count < policy.probeCountMax else {
             let first = probes.map(\.expires).min() ?? now
             return .rejected(.probesUnderWay(retryAfter: first - now))
         }

@@ -52,20 +52,6 @@ struct TimeBuckets<Value: AdditiveArithmetic & Sendable>: Sendable {
         total = .zero
     }
 
-    /// The first instant at which `isEnough` accepts the sum of the expired values; nil when not
-    /// even all of it is enough.
-    func instant(whenGone isEnough: (Value) -> Bool) -> MonotonicInstant? {
-        var gone = Value.zero
-        for age in (0..<Int64(ring.count)).reversed() {
-            gone += ring[place(of: newest - age)]
-            guard isEnough(gone) else { continue }
-            let next = newest - age + Int64(ring.count)
-            let (start, isFar) = next.multipliedReportingOverflow(by: width)
-            return MonotonicInstant(nanoseconds: isFar ? .max : start)
-        }
-        return nil
-    }
-
     private func place(of number: Int64) -> Int {
         let rest = Int(number % Int64(ring.count))
         return rest < 0 ? rest + ring.count : rest

@@ -48,20 +48,15 @@ public struct Profile: Hashable, Sendable {
 
     public var paymentsLastHour: Int64 { counts.paymentsHour.count(at: age, window: 3600) }
     public var paymentsLastDay: Int64 { counts.paymentsDay.count(at: age, window: 86_400) }
-    public var paymentsLastWeek: Int64 {
-        counts.paymentsWeek.count(at: age, window: SlidingCount.week)
-    }
     public var paymentsLastMonth: Int64 {
         counts.paymentsMonth.count(at: age, window: SlidingCount.month)
     }
     public var declinesLastHour: Int64 { counts.declinesHour.count(at: age, window: 3600) }
     public var declinesLastDay: Int64 { counts.declinesDay.count(at: age, window: 86_400) }
     /// Cards that were new to the subject; for a card, expiry dates that were new to it.
-    public var newCardsLastHour: Int64 { counts.partnersHour.count(at: age, window: 3600) }
     public var newCardsLastDay: Int64 { counts.partnersDay.count(at: age, window: 86_400) }
     /// Payments reported as fraud, since the last month without any.
     public var fraudCount: Int64 { frauds?.count ?? 0 }
-    public var secondsSinceFirstSeen: Int64 { age }
 
     // MARK: Changing
 

@@ -81,11 +81,6 @@ struct DiskNames {
         }
     }
 
-    func durableFile(_ path: String) -> DiskFile? {
-        if case .file(let file)? = durable[path] { return file }
-        return nil
-    }
-
     /// Names directly in a folder, sorted.
     func list(_ directory: String) -> [String] {
         let prefix = directory == "/" ? "/" : directory + "/"

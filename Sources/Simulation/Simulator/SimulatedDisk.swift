@@ -32,13 +32,6 @@ public final class SimulatedDisk: @unchecked Sendable {
         names.prepareDirectory(DiskNames.normalized(path))
     }
 
-    /// The content of a file if its machine lost power now and no unsynced data survived; nil when
-    /// not even its name would.
-    public func durableContents(_ path: String) -> [UInt8]? {
-        guard let file = names.durableFile(DiskNames.normalized(path)) else { return nil }
-        return file.durable.read(at: 0, count: file.durable.byteCount)
-    }
-
     /// A file's content for programs; nil without one.
     public func contents(_ path: String) -> [UInt8]? {
         guard case .file(let file)? = names.current[DiskNames.normalized(path)] else { return nil }
