@@ -51,7 +51,7 @@ extension Adopter {
     private func adopt(_ record: AcquirerRecord, _ id: PaymentID?) async throws(ClearingError)
         -> [ShardEvent]
     {
-        guard let link = shard.links?.options(of: record.link) else {
+        guard let link = shard.routing.links?.options(of: record.link) else {
             throw ClearingError("there is no such link")
         }
         let known: Payment? = if let id { await replica.payment(id) } else { nil }
@@ -61,8 +61,8 @@ extension Adopter {
             merchant.stem.text.hasPrefix(record.merchant)
         else { throw ClearingError("its merchant is unknown, or another") }
         let context = DecisionContext(
-            now: await shard.now(isLive: link.isLive), link: link.name,
-            fees: await shard.account(merchant)?.settings.fees ?? shard.options.fees,
+            now: shard.clock.now(isLive: link.isLive), link: link.name,
+            fees: await shard.replica.account(merchant)?.settings.fees ?? shard.options.fees,
             offer: shard.options.offer(isLive: link.isLive), currencies: link.currencies,
             clusterVersion: shard.host.clusterVersion)
         if let known {
@@ -123,7 +123,7 @@ extension Adopter {
         }
         guard
             case .success(let sent) = payout.decide(
-                .send, at: await shard.now(isLive: payout.terms.owner.isLive))
+                .send, at: shard.clock.now(isLive: payout.terms.owner.isLive))
         else { return false }
         try await shard.commit([sent.fact(after: payout)])
         return true
@@ -142,7 +142,7 @@ extension Adopter {
         }
         if plans.count > 1 { plans.removeAll { $0.account(for: currency)?.number != number } }
         guard plans.count == 1 else { throw ClearingError("it fits \(plans.count) merchants") }
-        let now = await shard.now(isLive: bank.isLive)
+        let now = shard.clock.now(isLive: bank.isLive)
         let created = order.line.due?.advanced(by: -2).start ?? now
         let account =
             plans[0].accounts.first { $0.number == number }
@@ -183,14 +183,16 @@ extension PaymentCommand {
     }
 }
 
-extension ShardGateway {
+extension TransactionActor {
     /// The adopted payment that a command may repeat, for as long as its lost key would have
     /// lasted.
     func adopted(like command: PaymentCommand, on payment: Payment) async -> PaymentID? {
-        guard let openedAt,
-            nextStamp() < openedAt.advanced(byMilliseconds: IdempotencyRecord.lifetimeMilliseconds),
+        guard let openedAt = await shard.openedAt,
+            shard.clock.nextStamp()
+                < openedAt.advanced(byMilliseconds: IdempotencyRecord.lifetimeMilliseconds),
             let request = command.likeness(on: payment),
-            case .backup(.adopted(_, let id))? = await replica.fetch(.backup(request, in: group))
+            case .backup(.adopted(_, let id))? = await shard.replica.fetch(
+                .backup(request, in: shard.group))
         else { return nil }
         return id
     }

@@ -44,7 +44,7 @@ actor Adopter: LoopActor {
         case (.takeOver, _): return pollTakeover(restoration)
         case (.adopt(let records, let payouts), .adopting): return try await adopt(records, payouts)
         case (.open, .adopting):
-            restoration.phase = .open(since: await shard.nextStamp())
+            restoration.phase = .open(since: shard.clock.nextStamp())
             try await shard.commit([
                 .idRangesSkipped(eras: 0, traces: Self.traceJump),
                 .backup(.restoration(restoration)),
@@ -90,7 +90,7 @@ actor Adopter: LoopActor {
         var next: String? = restoration.history
         while let history = next, history != own, !histories.contains(history) {
             let head = try await archiver.run { try $0.head(of: history) }
-            if let head, await shard.nextStamp() < head.silentFrom {
+            if let head, shard.clock.nextStamp() < head.silentFrom {
                 throw ArchiveError("the original still runs: it has just written to the archive")
             }
             histories.append(history)
@@ -104,7 +104,9 @@ actor Adopter: LoopActor {
         var (count, conflicts) = (0, [String]())
         var dropped = DroppedSettings(of: replica.group)
         if let archiver, let last = histories.last {
-            if await replica.catalog().history.isEmpty { try await shard.beginHistory() }
+            if await replica.catalog().history.isEmpty {
+                try await Archiver.beginHistory(of: shard)
+            }
             let own = await replica.catalog().history
             try await archiver.run { try $0.write(successor: own, of: last) }
             if try await archiver.run({ try $0.head(of: restoration.history) }) == nil {
@@ -162,7 +164,7 @@ actor Adopter: LoopActor {
             dropped.note(events)
             for event in events where event.outlivesRestore {
                 var facts = [event.carried]
-                if case .erased(let rows) = event { facts += await shard.forgetting(rows) }
+                if case .erased(let rows) = event { facts += await shard.screener.forgetting(rows) }
                 try await shard.commit(facts)
                 count += 1
             }

@@ -81,7 +81,7 @@ extension Archiver {
     private func answer(_ gateway: ShardGateway) async -> BackupAnswer {
         switch job!.phase {
         case .working: .working(byteCount: job!.byteCount)
-        case .prepared: .stamp(await gateway.nextStamp())
+        case .prepared: .stamp(gateway.clock.nextStamp())
         case .done: .done(count: job!.byteCount, conflicts: [])
         case .failed(let reason): .failed(reason)
         }
@@ -149,7 +149,7 @@ extension Archiver {
         async throws -> Job.Phase
     {
         // An entry that is later than the stamp marks the backup's end.
-        while await gateway.nextStamp() <= record.stamp, !gateway.hasEnded {
+        while gateway.clock.nextStamp() <= record.stamp, !gateway.hasEnded {
             await loop.sleep(for: .milliseconds(10))
         }
         var catalog = await replica.catalog()

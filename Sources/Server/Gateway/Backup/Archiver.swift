@@ -142,7 +142,7 @@ actor Archiver: LoopActor {
         var head = try await currentHead(gateway)
         if let hole { head.index = min(head.index, hole - 1) }
         let catalog = await replica.catalog()
-        head.stamp = await gateway.nextStamp()
+        head.stamp = gateway.clock.nextStamp()
         guard await replica.host.readBarrier(), gateway.mayAct else {
             throw ArchiveError.leaderChanged
         }
@@ -163,7 +163,7 @@ actor Archiver: LoopActor {
         }
         // The rest is compacted.
         if head.index < end { (head.wholeAfter, head.index) = (end, end) }
-        head.silentFrom = await gateway.nextStamp().advanced(
+        head.silentFrom = gateway.clock.nextStamp().advanced(
             byMilliseconds: 3 * parts.interval.wholeMilliseconds)
         try await run { [head] in try $0.write(head, of: catalog.history) }
         (written, behindSince) = ((gateway.term, head), nil)
@@ -179,6 +179,13 @@ actor Archiver: LoopActor {
             defer { byteCount += entry.payload.count }
             return byteCount < ShardArchive.partByteCount
         }
+    }
+
+    /// Gives the shard's log a new name in the archive.
+    static func beginHistory(of gateway: ShardGateway) async throws {
+        var catalog = await gateway.replica.catalog()
+        (catalog.history, catalog.base) = (String(gateway.random.next(), radix: 36), nil)
+        try await gateway.commit([.backup(.catalog(catalog))])
     }
 
     /// Begins a history where there is none to continue.
@@ -199,7 +206,7 @@ actor Archiver: LoopActor {
             // Otherwise the data folder was put back to an earlier day.
             if await replica.host.applied >= head.index { return head }
         }
-        try await gateway.beginHistory()
+        try await Self.beginHistory(of: gateway)
         return ArchiveHead()
     }
 
@@ -219,16 +226,4 @@ actor Archiver: LoopActor {
 
 extension ArchiveError {
     static let leaderChanged = ArchiveError("the shard got another leader")
-}
-
-extension ShardGateway {
-    func commit(_ events: [ShardEvent]) async throws {
-        guard await proposeCertainly(events) else { throw ArchiveError.leaderChanged }
-    }
-
-    func beginHistory() async throws {
-        var catalog = await replica.catalog()
-        (catalog.history, catalog.base) = (String(randomBits(), radix: 36), nil)
-        try await commit([.backup(.catalog(catalog))])
-    }
 }

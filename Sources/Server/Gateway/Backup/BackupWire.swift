@@ -15,18 +15,6 @@ package enum BackupAsk: Hashable, Sendable {
     case takeOver
     case adopt([AcquirerRecord], payouts: [BankOrder])
     case open
-
-    /// Its first byte, which no other ask of a merchant shard has.
-    private static let mark: UInt8 = 0xC2
-
-    var message: [UInt8] { [Self.mark] + encoded }
-
-    /// Nil for other messages.
-    init?(message: [UInt8]) {
-        guard message.first == Self.mark, let ask = try? Self(encoded: Array(message.dropFirst()))
-        else { return nil }
-        self = ask
-    }
 }
 
 /// A payout as its bank has it.

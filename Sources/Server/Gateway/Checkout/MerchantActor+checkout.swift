@@ -28,10 +28,10 @@ extension MerchantActor {
             return await expire(session, key)
         case .createLink(let terms, let message):
             let link = PaymentLink(
-                id: PaymentLinkID(stem: await shard.newStem(in: id.stem.slot)), owner: owner,
-                created: await shard.nextStamp(), terms: terms, inactiveMessage: message)
+                id: PaymentLinkID(stem: shard.newStem(in: id.stem.slot)), owner: owner,
+                created: shard.clock.nextStamp(), terms: terms, inactiveMessage: message)
             let fact = ShardEvent.recordChanged(.checkout(.link(link)), told: .linkCreated)
-            return await shard.commit([fact], showing: .link(link), key)
+            return await shard.sessions.commit([fact], showing: .link(link), key)
         case .updateLink(let id, let update):
             return await updateLink(id, update, of: owner, key)
         case .pay(let form, let card):
@@ -42,22 +42,23 @@ extension MerchantActor {
     private func createSession(
         _ terms: CheckoutTerms, _ expires: Timestamp?, of owner: MerchantMode, _ key: KeyFacts
     ) async -> CommandReply {
-        let id = SessionID(stem: await shard.newStem(in: id.stem.slot))
-        var session = await shard.newSession(id, terms, expires: expires, link: nil, of: owner)
-        if let customerID = terms.customer, let customer = await shard.customer(customerID) {
+        let id = SessionID(stem: shard.newStem(in: id.stem.slot))
+        var session = shard.sessions.newSession(id, terms, expires: expires, link: nil, of: owner)
+        if let customerID = terms.customer, let customer = await shard.replica.customer(customerID)
+        {
             session = session.prefilled(from: customer)
         }
         var facts = [session.fact(told: nil)]
         if case .setup(let description, let metadata, _) = terms.purpose {
             var creation = SetupCreated(
                 id: SetupIntentID(stem: session.intent), merchant: self.id, isLive: owner.isLive,
-                at: await shard.nextStamp(), isForOffSession: true, customer: terms.customer,
+                at: shard.clock.nextStamp(), isForOffSession: true, customer: terms.customer,
                 description: description, metadata: metadata,
                 clientSecret: Base62.random(25, from: random), method: nil)
             creation.session = id
             facts.append(.recordChanged(.setupIntent(SetupIntent(creation)), told: .setupCreated))
         }
-        return await shard.commit(facts, showing: .session(session), key)
+        return await shard.sessions.commit(facts, showing: .session(session), key)
     }
 
     private func updateLink(
@@ -73,7 +74,7 @@ extension MerchantActor {
             return await refuse(.metadataTooLarge, key)
         }
         let fact = ShardEvent.recordChanged(.checkout(.link(next)), told: .linkUpdated)
-        return await shard.commit(next == link ? [] : [fact], showing: .link(next), key)
+        return await shard.sessions.commit(next == link ? [] : [fact], showing: .link(next), key)
     }
 
     private func pay(
@@ -92,7 +93,7 @@ extension MerchantActor {
             order.form = form
             return await setUp(order, request, key)
         }
-        if await shard.isBlocked(new.instrument, of: id, isLive: owner.isLive) {
+        if await shard.declines.isBlocked(new.instrument, of: id, isLive: owner.isLive) {
             return .failure(.cardBlocked)
         }
         let method = await register(new, request)
@@ -115,7 +116,8 @@ extension MerchantActor {
     func updateCustomer(of id: SessionID, _ progress: CheckoutProgress) async -> [ShardEvent] {
         guard case .succeeded = progress, let session = await shard.replica.session(id),
             session.status == .open, let customerID = session.terms.customer,
-            let customer = await shard.customer(customerID), let next = session.updating(customer)
+            let customer = await shard.replica.customer(customerID),
+            let next = session.updating(customer)
         else { return [] }
         return [.recordChanged(.customer(next), told: .customerUpdated)]
     }
@@ -134,10 +136,12 @@ extension MerchantActor {
         await enterObjectsCertainly()
         defer { leaveObjects() }
         guard let session = await shard.replica.session(known.id),
-            let intent = await shard.setupIntent(setup)
+            let intent = await shard.replica.setupIntent(setup)
         else { return .failure(.unavailable) }
         var facts: [ShardEvent] = []
-        if case .success(let events) = await shard.decide(intent, .cancel(reason: .abandoned)) {
+        if case .success(let events) = await shard.decider.decide(
+            intent, .cancel(reason: .abandoned))
+        {
             facts = [.recordChanged(.setupIntent(intent.committing(events)), told: .setupCanceled)]
         }
         return await expire(session, CheckoutProgress(intent), canceling: facts, key)
@@ -146,10 +150,11 @@ extension MerchantActor {
     /// In the payment's mailbox.
     private func expirePayment(of id: SessionID, _ key: KeyFacts?) async -> CommandReply {
         guard let session = await shard.replica.session(id) else { return .failure(.unavailable) }
-        let payment = await shard.payment(PaymentID(stem: session.intent))
+        let payment = await shard.replica.payment(PaymentID(stem: session.intent))
         var facts: [ShardEvent] = []
         if let payment, payment.openHold == nil,
-            case .success(let events) = await shard.decide(payment, .cancel(reason: .automatic))
+            case .success(let events) = await shard.decider.decide(
+                payment, .cancel(reason: .automatic))
         {
             facts = [.payment(PaymentScope(payment), base: payment.version, events: events)]
         }
@@ -162,7 +167,7 @@ extension MerchantActor {
     ) async -> CommandReply {
         switch session.expiring(progress) {
         case .success(let expired):
-            return await shard.commit(
+            return await shard.sessions.commit(
                 facts + [expired.fact(told: .sessionExpired)], showing: .session(expired), key)
         case .failure(let refusal):
             guard let key else { return .outcome(.refused(.checkout(refusal), nil), replayOf: nil) }
@@ -181,7 +186,7 @@ extension MerchantActor {
         guard let id = intent.facts.session else { return .success(intent) }
         if let form = order.form, let card {
             let owner = MerchantMode(merchant: self.id, isLive: intent.facts.isLive)
-            return await shard.admit(form, card, of: owner, &facts).map { session in
+            return await shard.sessions.admit(form, card, of: owner, &facts).map { session in
                 var next = intent
                 next.facts.customer = session.terms.customer
                 return next
@@ -191,7 +196,7 @@ extension MerchantActor {
         case .update(_, let update) where order.method == nil && update.customer == .keep:
             return .success(intent)
         case .authenticate(_, _, let proof):
-            let isOpen = await shard.takesCards(id)
+            let isOpen = await shard.sessions.takesCards(id)
             return proof == nil || isOpen ? .success(intent) : .failure(.noSuchChallenge)
         case .create, .update, .confirm, .cancel: return .failure(.checkout(.intentOfSession))
         }

@@ -37,7 +37,18 @@ extension OperatorRequest {
     }
 }
 
-extension ShardGateway {
+extension Replica where Machine == GatewayMachine {
+    /// The newest line of the audit log.
+    func lastAuditLine() async -> AuditLine? {
+        let page = ObjectPage(
+            kind: .auditLines, limit: 1, cursor: nil, createdFrom: nil, createdThrough: nil)
+        guard
+            case .auditLine(let line)? =
+                await list(page, merchant: .operators, isLive: false)?.first
+        else { return nil }
+        return line
+    }
+
     /// The place of a new line in its merchant's list; nil for a line about no merchant.
     func place(of line: AuditLine) async -> AuditPlace? {
         // Its sender has seen the version.
@@ -50,7 +61,7 @@ extension ShardGateway {
             return AuditPlace(merchant: action.merchant, request: line.number)
         case .concluded(let request, _, _):
             guard
-                case .auditPlace(var place)? = await replica.fetch(.auditPlace(request, in: group))
+                case .auditPlace(var place)? = await fetch(.auditPlace(request, in: group))
             else { return nil }
             place.result = line.number
             return place

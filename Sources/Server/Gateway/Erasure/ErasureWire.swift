@@ -35,16 +35,6 @@ public enum ErasureSubject: Hashable, Sendable, CustomStringConvertible {
         case .session(let id, let isLive): id.text(isLive: isLive)
         }
     }
-
-    /// Distinguishes the ask from a merchant's (`MerchantWire.swift`).
-    private static let prefix: [UInt8] = [1, 0x20]
-
-    var ask: [UInt8] { Self.prefix + description.utf8 }
-
-    init?(ask: [UInt8]) {
-        guard ask.starts(with: Self.prefix) else { return nil }
-        self.init(String(decoding: ask.dropFirst(Self.prefix.count), as: UTF8.self))
-    }
 }
 
 /// How far an erasure is. Asking again continues it, at any leader.

@@ -16,18 +16,6 @@ package enum ClearingAsk: Hashable, Sendable {
     case resolve(id: String, note: String)
     /// From version 8 of the cluster on.
     case correct(PaymentID, note: String)
-
-    /// Its first byte, which no other ask of a merchant shard has.
-    private static let mark: UInt8 = 0xC1
-
-    var message: [UInt8] { [Self.mark] + encoded }
-
-    /// Nil for other messages.
-    init?(message: [UInt8]) {
-        guard message.first == Self.mark, let ask = try? Self(encoded: Array(message.dropFirst()))
-        else { return nil }
-        self = ask
-    }
 }
 
 package enum ClearingAnswer: Hashable, Sendable {

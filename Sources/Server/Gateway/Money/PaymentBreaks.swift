@@ -51,7 +51,7 @@ extension Treasury {
 
     private func reportMisplacedLoss(of id: PaymentID) async {
         guard let payment = await replica.payment(id),
-            let found = payment.misplacedLossBreak(at: await shard.now(isLive: payment.isLive)),
+            let found = payment.misplacedLossBreak(at: shard.clock.now(isLive: payment.isLive)),
             await replica.clearingBreak(found.id) == nil
         else { return }
         await store([.break(found)])

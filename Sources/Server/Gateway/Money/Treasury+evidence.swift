@@ -12,7 +12,7 @@ extension Treasury {
         _ facts: inout [ShardEvent]
     ) async throws(Refusal) -> EvidenceFile {
         guard byteCount <= EvidenceFile.byteCountMax else { throw .evidenceTooLarge }
-        let now = await shard.now(isLive: owner.isLive)
+        let now = shard.clock.now(isLive: owner.isLive)
         let recent = AggregateQuery(
             group: group, kind: .file, owner: owner.listText,
             createdFrom: now.milliseconds - CivilDay.milliseconds, limit: EvidenceFile.dailyCountMax
@@ -20,7 +20,7 @@ extension Treasury {
         guard await replica.list(recent).count < EvidenceFile.dailyCountMax else {
             throw .money(.filesExhausted)
         }
-        let id = FileID(stem: await shard.newStem(in: owner.merchant.stem.slot))
+        let id = FileID(stem: shard.newStem(in: owner.merchant.stem.slot))
         let file = EvidenceFile(
             id: id, owner: owner, created: now, name: name, format: format, byteCount: byteCount)
         facts.append(.recordChanged(.money(.file(file)), told: nil))
@@ -71,7 +71,7 @@ extension Treasury {
             payment.disputes.contains(where: \.status.needsResponse)
         else { return .success(true) }
         return await inLane { treasury in
-            let now = await treasury.shard.now(isLive: owner.isLive)
+            let now = treasury.shard.clock.now(isLive: owner.isLive)
             var facts: [ShardEvent] = []
             for fileID in ids {
                 guard let file = try? await treasury.file(fileID, .stored, of: owner) else {
@@ -95,7 +95,7 @@ extension Treasury {
             guard let file = await treasury.replica.file(id), let expires = file.expires else {
                 return
             }
-            let now = await treasury.shard.now(isLive: file.owner.isLive)
+            let now = treasury.shard.clock.now(isLive: file.owner.isLive)
             guard expires <= now else { return }
             let open = await treasury.openPayments(of: file)
             _ = await treasury.shard.propose([
@@ -162,7 +162,7 @@ extension Treasury {
                 amount: amount, currency: payment.terms.amount.currency.code, detail: name)
         }
         let header = ClearingHeader(
-            source: source.name, number: 0, day: CivilDay(await shard.now(isLive: source.isLive)))
+            source: source.name, number: 0, day: CivilDay(shard.clock.now(isLive: source.isLive)))
         return await send(ClearingFile(header, lines).bytes, named: "\(stem).csv", to: source)
     }
 }

@@ -30,7 +30,7 @@ extension Treasury {
         }
         // A mistyped year would close every day until then.
         let header = batch.file.header
-        guard header.day <= CivilDay(await shard.now(isLive: source.isLive)).advanced(by: 1) else {
+        guard header.day <= CivilDay(shard.clock.now(isLive: source.isLive)).advanced(by: 1) else {
             let reason = "its day, \(header.day), is in the future"
             return await inLane { await $0.obstruct(source.name, at: header.number, reason) }
         }
@@ -61,7 +61,7 @@ extension Treasury {
         var cursor = await replica.cursor(of: source.name)
         guard let entries = cursor.rest(of: batch) else { return }
         var intake = Intake(
-            source: source, header: batch.file.header, now: await shard.now(isLive: source.isLive))
+            source: source, header: batch.file.header, now: shard.clock.now(isLive: source.isLive))
         var (end, appliedCount) = (batch.end, 0)
         var breaks: [MoneyRow] = []
         for entry in entries {
@@ -109,7 +109,8 @@ extension Treasury {
                 throw .broken(.otherAcquirer, "it was sent to \(other.name)")
             }
             // In the API's units, as other breaks have their amounts.
-            let currencies = shard.links?.options(of: intake.source.name)?.currencies ?? .standard
+            let currencies =
+                shard.routing.links?.options(of: intake.source.name)?.currencies ?? .standard
             let amount = Currency(code: line.currency).flatMap {
                 currencies.scale(of: $0).amount(ofUnits: line.amount)
             }
@@ -153,8 +154,9 @@ extension Treasury {
             preconditionFailure("\(id) is in an index and does not exist")
         }
         let context = DecisionContext(
-            now: await shard.now(isLive: payment.isLive), link: nil,
-            fees: await shard.fees(of: payment.merchant), clusterVersion: shard.host.clusterVersion)
+            now: shard.clock.now(isLive: payment.isLive), link: nil,
+            fees: await shard.decider.fees(of: payment.merchant),
+            clusterVersion: shard.host.clusterVersion)
         return (actor, PaymentClearing(payment, in: context))
     }
 
@@ -234,7 +236,7 @@ extension Treasury {
         _ detail: String
     ) async {
         guard await replica.clearingBreak(id) == nil else { return }
-        let now = await shard.now(isLive: source.isLive)
+        let now = shard.clock.now(isLive: source.isLive)
         await store([
             .break(
                 ClearingBreak(

@@ -44,7 +44,7 @@ extension Treasury {
         case .updatePayout(let id, let update):
             return try await change(id, .update(update), of: owner, &facts)
         case .plan(let schedule, let given):
-            let day = CivilDay(await shard.now(isLive: owner.isLive)).advanced(
+            let day = CivilDay(shard.clock.now(isLive: owner.isLive)).advanced(
                 by: BankAccount.waitingDayCount)
             let account = given.map {
                 BankAccount(
@@ -75,9 +75,9 @@ extension Treasury {
             throw .money(.noBankAccount)
         }
         let terms = PayoutTerms(
-            owner: owner, amount: amount, created: await shard.now(isLive: owner.isLive),
+            owner: owner, amount: amount, created: shard.clock.now(isLive: owner.isLive),
             bank: bank.name, destination: account, period: period, description: description)
-        return try await shard.decidePayout(terms, metadata).get()
+        return try await shard.reserves.decidePayout(terms, metadata, random: shard.random).get()
     }
 
     private func change(
@@ -87,7 +87,7 @@ extension Treasury {
         guard let payout = await replica.payout(id), payout.terms.owner == owner else {
             throw .money(.noSuchPayout)
         }
-        let next = try payout.decide(command, at: await shard.now(isLive: owner.isLive)).get()
+        let next = try payout.decide(command, at: shard.clock.now(isLive: owner.isLive)).get()
         if next != payout { facts.append(next.fact(after: payout)) }
         return .payout(next)
     }
@@ -100,7 +100,7 @@ extension Treasury {
 
     /// Once a day, behind the acquirers' files of the day before.
     func schedulePayouts(by bank: ClearingSource) async {
-        let today = CivilDay(await shard.now(isLive: bank.isLive))
+        let today = CivilDay(shard.clock.now(isLive: bank.isLive))
         let last = await replica.cursor(of: bank.name).payoutDay
         guard last != today else { return }
         if let last, last < today {
@@ -177,7 +177,7 @@ extension Treasury {
     private func advance(_ id: PayoutID, at bank: ClearingSource) async {
         guard let payout = await replica.payout(id) else { return }
         let (terms, closed) = (payout.terms, await replica.cursor(of: bank.name).closing?.day)
-        let now = await shard.now(isLive: bank.isLive)
+        let now = shard.clock.now(isLive: bank.isLive)
         switch payout.state {
         case .pending:
             // An account may have been replaced because it was a thief's.

@@ -20,6 +20,8 @@ actor Treasury: LoopActor {
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
     nonisolated let sources: [ClearingSource]
     private let exchange: ExchangeParts?
+    /// Nil while the shard is closed.
+    private let expiry: ExpirySweep?
     private var lane = Mailbox()
     private var isWorking = false
     private var hasChores = false
@@ -33,7 +35,8 @@ actor Treasury: LoopActor {
     /// The last orders of payouts that are unknown.
     var ordered: [PayoutID: MonotonicInstant] = [:]
 
-    init(_ shard: ShardGateway, exchange: ExchangeParts?) {
+    init(_ shard: ShardGateway, exchange: ExchangeParts?, expiry: ExpirySweep?) {
+        self.expiry = expiry
         self.shard = shard
         replica = shard.replica
         loop = shard.loop
@@ -98,7 +101,7 @@ actor Treasury: LoopActor {
         var cursors: [ClearingCursor] = []
         for source in sources { cursors.append(await replica.cursor(of: source.name)) }
         return ShardStanding(
-            testLead: await shard.testLead, cursors: cursors, isAtRest: !isWorking && lane.isIdle)
+            testLead: shard.clock.testLead, cursors: cursors, isAtRest: !isWorking && lane.isIdle)
     }
 
     func obstruct(_ name: String, at file: Int, _ reason: String) async -> ClearingCursor {
@@ -106,7 +109,7 @@ actor Treasury: LoopActor {
         guard let source = sources.first(where: { $0.name == name }), cursor.next.file == file,
             cursor.obstacle?.text != reason
         else { return cursor }
-        let now = await shard.now(isLive: source.isLive)
+        let now = shard.clock.now(isLive: source.isLive)
         cursor.obstacle = ClearingCursor.Obstacle(
             text: reason, since: cursor.obstacle?.since ?? now)
         await store([.cursor(cursor)])
@@ -152,7 +155,7 @@ actor Treasury: LoopActor {
     private func doChores() async {
         if hasClockMoved {
             hasClockMoved = false
-            await shard.expireDue()
+            await expiry?.expireDue()
         }
         guard !sources.isEmpty, shard.host.clusterVersion.supports(.settlement) else { return }
         await sendEvidence()

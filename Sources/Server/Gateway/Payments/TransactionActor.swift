@@ -95,7 +95,7 @@ actor TransactionActor: LoopActor {
         timeline = order.timeline
         defer { if timeline === order.timeline { timeline = nil } }
         timeline?.addWait("wait for the payment", from: arrived, to: loop.now)
-        orderedFault = await shard.fault(of: order.key.requestID)
+        orderedFault = await shard.faults.fault(of: order.key.requestID)
         var isHeld = true
         defer { if isHeld { leaveMailbox() } }
         // A command must not be done after its caller was told of the timeout.
@@ -108,7 +108,7 @@ actor TransactionActor: LoopActor {
         if let creation = order.creation {
             payment = Payment(creation)
         } else {
-            guard let found = await shard.payment(id), found.merchant == order.merchant,
+            guard let found = await shard.replica.payment(id), found.merchant == order.merchant,
                 found.isLive == order.isLive
             else { return await refuse(.noSuchPayment(id), nil, order) }
             payment = found
@@ -118,12 +118,12 @@ actor TransactionActor: LoopActor {
         {
             return await refuse(refusal, payment, order)
         }
-        if let adopted = await shard.adopted(like: order.command, on: payment) {
+        if let adopted = await adopted(like: order.command, on: payment) {
             return .failure(.adopted(adopted))
         }
         guard loop.now < order.deadline else { return .failure(.unavailable) }
         var sendBy = loop.now + shard.options.sendWithin
-        var decision = await shard.decide(payment, order.command)
+        var decision = await shard.decider.decide(payment, order.command)
         if case .failure(.noLinkAvailable) = decision,
             await timed(
                 "wait for a link",
@@ -131,11 +131,11 @@ actor TransactionActor: LoopActor {
         {
             // The mailbox is held: the payment has not changed.
             sendBy = loop.now + shard.options.sendWithin
-            decision = await shard.decide(payment, order.command)
+            decision = await shard.decider.decide(payment, order.command)
         }
         switch decision {
         case .failure(.noLinkAvailable):
-            return await shard.replyWithoutLink(isLive: order.isLive)
+            return shard.routing.replyWithoutLink(isLive: order.isLive)
         case .failure(.incrementPending):
             // The state passes with the next answer, so this rejection is not stored under the key.
             return .failure(.lockTimeout)
@@ -174,7 +174,7 @@ actor TransactionActor: LoopActor {
         for event in events { after.mustEvolve(event) }
         let awaited = AwaitedOutcome(of: events, on: after)
         // An attempt that cannot be sent would end as a decline of a good card.
-        guard awaited?.request == nil || shard.canOpenCards else {
+        guard awaited?.request == nil || shard.routing.canOpenCards else {
             return .concluded(.failure(.vaultUnavailable))
         }
         let reference = OutcomeReference(blocked: events) ?? OutcomeReference(atOnce: order.command)
@@ -230,7 +230,7 @@ actor TransactionActor: LoopActor {
     private func finish(_ pending: PendingCommand, _ reply: CommandReply) {
         pending.timer.cancel()
         if case .attempt = pending.awaited, let method = keptCode.take() {
-            shard.onLoop { $0.dropVerificationCode(method) }
+            shard.codes.onLoop { $0.drop(of: method) }
         }
         if let waiting = pending.reply {
             waiting.resume(returning: reply)
@@ -289,7 +289,7 @@ actor TransactionActor: LoopActor {
 
     /// Answers with the present state, whose outcome is still unknown.
     private func answerNow(_ commandID: UInt64) async {
-        guard let payment = await shard.payment(id),
+        guard let payment = await shard.replica.payment(id),
             let index = pendingCommands.firstIndex(where: { $0.id == commandID })
         else { return }
         let pending = pendingCommands.remove(at: index)
@@ -312,9 +312,9 @@ actor TransactionActor: LoopActor {
             leaveMailbox()
             treasury?.onLoop { $0.leaveLane() }
         }
-        guard let payment = await shard.payment(id) else { return }
+        guard let payment = await shard.replica.payment(id) else { return }
         var events: [PaymentEvent] = []
-        if let command, case .success(let decided) = await shard.decide(payment, command) {
+        if let command, case .success(let decided) = await shard.decider.decide(payment, command) {
             events = decided
         }
         var after = payment
@@ -322,7 +322,7 @@ actor TransactionActor: LoopActor {
         var begun: (request: AcquirerRequest, window: SendWindow)?
         if !events.isEmpty, let deadline = fallbackDeadline {
             let window = SendWindow(loop.now + shard.options.sendWithin, deadline)
-            if let start = shard.onLoop({ $0.decideFallback(of: after) }) {
+            if let start = shard.decider.onLoop({ $0.decideFallback(of: after) }) {
                 begun = (.authorization(attempt: after.attempts.count), window)
                 events.append(start)
                 after.mustEvolve(start)
@@ -347,7 +347,7 @@ actor TransactionActor: LoopActor {
             after.changesCustomer(with: events) ? await shard.merchant(after.merchant) : nil
         if let keeper { facts += await keeper.beginCustomerChange(after: after) }
         if let session = after.terms.details.session {
-            facts += await shard.follow(session, CheckoutProgress(after))
+            facts += await shard.sessions.follow(session, CheckoutProgress(after))
         }
         var isCommitted = true
         if !facts.isEmpty {
@@ -381,7 +381,7 @@ actor TransactionActor: LoopActor {
         case .effectAcknowledged, .effectRefused: break
         default: return nil
         }
-        guard let payment = await shard.payment(id), payment.loss > 0,
+        guard let payment = await shard.replica.payment(id), payment.loss > 0,
             let treasury = await shard.treasury
         else { return nil }
         leaveMailbox()
@@ -410,7 +410,7 @@ actor TransactionActor: LoopActor {
         for request in found.pendingRequests {
             await advance(.unanswered(request, .connectionLost))
         }
-        startWork(await shard.payment(id) ?? found)
+        startWork(await shard.replica.payment(id) ?? found)
     }
 
     /// Expires the parts of the payment that are due.
@@ -443,7 +443,7 @@ actor TransactionActor: LoopActor {
     /// Gives it back. The entry may have brought the outcome that a command or a session waits for.
     func release() async {
         leaveMailbox()
-        let hasSession = await shard.payment(id)?.terms.details.session != nil
+        let hasSession = await shard.replica.payment(id)?.terms.details.session != nil
         if !pendingCommands.isEmpty || hasSession { await advance(nil) }
         await shard.passivate(self)
     }

@@ -6,28 +6,14 @@ package import Risk
 package struct ModelAsk: Hashable, Sendable {
     let change: ModelChange?
 
-    /// Sets the message apart from the other asks of a merchant shard.
-    private static let mark: UInt8 = 0xC7
-
     package init(_ change: ModelChange?) { self.change = change }
+}
 
-    var message: [UInt8] {
-        var writer = ByteWriter()
-        writer.write(Self.mark)
-        writer.fields(change)
-        return writer.takeBytes()
-    }
+extension ModelAsk: BinaryCodable {
+    package func encode(to writer: inout ByteWriter) { writer.fields(change) }
 
-    /// Nil for other messages.
-    init?(message: [UInt8]) {
-        guard message.first == Self.mark else { return nil }
-        var reader = ByteReader(message.dropFirst())
-        do throws(DecodingError) {
-            change = try reader.field()
-            try reader.finish()
-        } catch {
-            return nil
-        }
+    package init(from reader: inout ByteReader) throws(DecodingError) {
+        change = try reader.field()
     }
 }
 

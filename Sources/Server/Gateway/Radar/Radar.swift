@@ -44,10 +44,8 @@ package struct Radar: Sendable {
     package var scorers = Scorers()
     /// Nil until all stored profiles are read.
     package var profiles: ProfileTable?
-    var loadingSince: MonotonicInstant?
     /// Of this term's payments only.
     var rings = RingFinder()
-    var ruleSets: [MerchantMode: RuleSet] = [:]
 
     /// Larger rings count as this size: the search is within the request.
     private static let ringSizeMax = 10

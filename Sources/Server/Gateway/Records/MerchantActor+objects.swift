@@ -28,7 +28,9 @@ extension MerchantActor {
             let shown = record.withoutSecrets
             facts.append(.keyCompleted(key, .record(shown), payment: nil))
             guard await shard.propose(facts) else { return .failure(.unavailable) }
-            if case .endpoint(let endpoint) = record { await shard.endpointChanged(endpoint) }
+            if case .endpoint(let endpoint) = record {
+                await shard.deliveries?.endpointChanged(endpoint)
+            }
             return .outcome(.record(shown), replayOf: nil)
         }
     }
@@ -38,11 +40,11 @@ extension MerchantActor {
     func disable(_ id: EndpointID) async {
         guard await enterObjects() else { return }
         defer { leaveObjects() }
-        guard let endpoint = await shard.endpoint(id), endpoint.isEnabled else { return }
-        let disabled = endpoint.disabledForFailures(at: await shard.nextStamp())
+        guard let endpoint = await shard.replica.endpoint(id), endpoint.isEnabled else { return }
+        let disabled = endpoint.disabledForFailures(at: shard.clock.nextStamp())
         let fact = ShardEvent.recordChanged(.endpoint(disabled), told: .endpointDisabled)
         guard await shard.proposeCertainly([fact]) else { return }
-        await shard.endpointChanged(disabled)
+        await shard.deliveries?.endpointChanged(disabled)
         shard.onNotice(.endpointDisabled(id, of: self.id))
     }
 
@@ -100,7 +102,7 @@ extension MerchantActor {
             guard let endpoint = await endpoint(id, request) else {
                 return .failure(.object(.noSuchEndpoint(id)))
             }
-            let next = endpoint.applying(update, at: await shard.nextStamp())
+            let next = endpoint.applying(update, at: shard.clock.nextStamp())
             return put(.endpoint(next), nil, &facts)
         case .deleteEndpoint(let id):
             guard let endpoint = await endpoint(id, request) else {
@@ -109,17 +111,17 @@ extension MerchantActor {
             return put(.endpoint(endpoint.deleted), nil, &facts)
         case .resendEvent(let number, let id):
             guard let endpoint = await endpoint(id, request),
-                await shard.resend(number, to: id)
+                await shard.deliveries?.resend(number, to: id) == true
             else { return .failure(.object(.noSuchEndpoint(id))) }
             return .success(.endpoint(endpoint))
         case .log(let entry):
             guard id == .operators else { return .failure(.object(.account(.missing))) }
-            let last = await shard.lastAuditLine()
+            let last = await shard.replica.lastAuditLine()
             let line = AuditLine(
-                number: (last?.number ?? 0) + 1, at: await shard.nextStamp(),
+                number: (last?.number ?? 0) + 1, at: shard.clock.nextStamp(),
                 previous: last.map { sha256Digest(of: $0.encoded) } ?? AuditLine.noDigest,
                 entry: entry)
-            if let place = await shard.place(of: line) { facts.append(.auditPlaced(place)) }
+            if let place = await shard.replica.place(of: line) { facts.append(.auditPlaced(place)) }
             return put(.auditLine(line), nil, &facts)
         case .money: preconditionFailure("the treasury decides on the money of \(id)")
         case .checkout: preconditionFailure("\(id) decides on sessions and links elsewhere")
@@ -141,8 +143,8 @@ extension MerchantActor {
         _ command: AccountCommand, _ facts: inout [ShardEvent]
     ) async -> Result<MerchantRecord, Refusal> {
         guard id != .operators else { return .failure(.object(.account(.missing))) }
-        let account = await shard.account(id)
-        switch Account.decide(command, on: account, id: id, now: await shard.nextStamp()) {
+        let account = await shard.replica.account(id)
+        switch Account.decide(command, on: account, id: id, now: shard.clock.nextStamp()) {
         case .success(let next):
             // Nothing new in the nodes' files.
             if let account, next.version == account.version { return .success(.account(account)) }
@@ -154,10 +156,12 @@ extension MerchantActor {
     private func decide(
         _ command: TeamCommand, _ facts: inout [ShardEvent]
     ) async -> Result<MerchantRecord, Refusal> {
-        guard await shard.account(id) != nil else { return .failure(.object(.account(.missing))) }
+        guard await shard.replica.account(id) != nil else {
+            return .failure(.object(.account(.missing)))
+        }
         let team = await shard.replica.team(of: id, only: command.onlyMember)
-        let newID = TeamMemberID(stem: await shard.newStem(in: id.stem.slot))
-        let now = await shard.nextStamp()
+        let newID = TeamMemberID(stem: shard.newStem(in: id.stem.slot))
+        let now = shard.clock.nextStamp()
         do throws(TeamRefusal) {
             let member = try command.decide(on: team, of: id, newID: newID, now: now)
             return put(.teamMember(member), nil, &facts)
@@ -172,7 +176,7 @@ extension MerchantActor {
         _ update: CustomerUpdate, _ source: MethodSource?, _ request: MerchantRequest,
         _ facts: inout [ShardEvent]
     ) async -> Result<MerchantRecord, Refusal> {
-        let customer = CustomerID(stem: await shard.newStem(in: id.stem.slot))
+        let customer = CustomerID(stem: shard.newStem(in: id.stem.slot))
         var details = update.applied(to: Customer.Details())
         var attachment: [ShardEvent] = []
         if let source {
@@ -191,7 +195,7 @@ extension MerchantActor {
             return .failure(.noSuchPaymentMethod(method))
         }
         let created = Customer(
-            id: customer, merchant: id, isLive: request.isLive, created: await shard.nextStamp(),
+            id: customer, merchant: id, isLive: request.isLive, created: shard.clock.nextStamp(),
             details: details)
         // No event names the customer before the one that tells of its creation.
         defer { facts += attachment }
@@ -273,14 +277,14 @@ extension MerchantActor {
     }
 
     func customer(_ id: CustomerID, _ request: MerchantRequest) async -> Customer? {
-        guard let customer = await shard.customer(id), customer.merchant == self.id,
+        guard let customer = await shard.replica.customer(id), customer.merchant == self.id,
             customer.isLive == request.isLive
         else { return nil }
         return customer
     }
 
     func ownMethod(_ id: PaymentMethodID, _ request: MerchantRequest) async -> PaymentMethod? {
-        guard let method = await shard.method(id), method.merchant == self.id,
+        guard let method = await shard.replica.method(id), method.merchant == self.id,
             method.isLive == request.isLive
         else { return nil }
         return method
@@ -289,7 +293,7 @@ extension MerchantActor {
     // MARK: Webhook endpoints
 
     private func endpoint(_ id: EndpointID, _ request: MerchantRequest) async -> WebhookEndpoint? {
-        guard let endpoint = await shard.endpoint(id), endpoint.merchant == self.id,
+        guard let endpoint = await shard.replica.endpoint(id), endpoint.merchant == self.id,
             endpoint.isLive == request.isLive, !endpoint.isDeleted
         else { return nil }
         return endpoint
@@ -298,17 +302,17 @@ extension MerchantActor {
     private func createEndpoint(
         _ new: NewEndpoint, _ request: MerchantRequest, _ facts: inout [ShardEvent]
     ) async -> Result<MerchantRecord, Refusal> {
-        let count = await shard.endpointCount(of: id, isLive: request.isLive)
+        let count = await shard.replica.endpoints(of: id, isLive: request.isLive).count
         guard count < WebhookEndpoint.countMax else {
             return .failure(.object(.endpointsExhausted))
         }
         let endpoint = WebhookEndpoint(
-            id: EndpointID(stem: await shard.newStem(in: id.stem.slot)), merchant: id,
-            isLive: request.isLive, created: await shard.nextStamp(), url: new.url,
+            id: EndpointID(stem: shard.newStem(in: id.stem.slot)), merchant: id,
+            isLive: request.isLive, created: shard.clock.nextStamp(), url: new.url,
             events: new.events, description: new.description, metadata: new.metadata,
             secret: new.secret, apiVersion: new.apiVersion)
         // It is sent what happens from now on.
-        let next = await shard.nextEventNumber(of: id, isLive: request.isLive)
+        let next = await shard.replica.feed(MerchantMode(merchant: id, isLive: request.isLive)).next
         facts.append(.delivered([DeliveryProgress(endpoint: endpoint.id, next: next)]))
         return put(.endpoint(endpoint), nil, &facts)
     }

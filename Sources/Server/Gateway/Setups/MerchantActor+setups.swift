@@ -29,12 +29,12 @@ extension MerchantActor {
             defer { leaveObjects() }
             guard case .failure(let refusal) = decided else { return .failure(.unavailable) }
             if refusal == .noLinkAvailable {
-                return await shard.replyWithoutLink(isLive: request.isLive)
+                return shard.routing.replyWithoutLink(isLive: request.isLive)
             }
             return await refuse(refusal, key)
         }
         if order.action.confirms, let instrument = intent.method?.instrument,
-            await shard.isBlocked(instrument, of: id, isLive: request.isLive)
+            await shard.declines.isBlocked(instrument, of: id, isLive: request.isLive)
         {
             leaveObjects()
             return .failure(.cardBlocked)
@@ -46,7 +46,7 @@ extension MerchantActor {
             guard await shard.propose(facts) else { return .failure(.unavailable) }
             return .outcome(.record(.setupIntent(intent)), replayOf: nil)
         }
-        guard shard.canOpenCards else {
+        guard shard.routing.canOpenCards else {
             leaveObjects()
             return .failure(.vaultUnavailable)
         }
@@ -58,14 +58,14 @@ extension MerchantActor {
         guard let concluded = await conclude(intent.facts.id, result, key) else {
             return .failure(.unavailable)
         }
-        if case .declined = result { await shard.noteDecline(instrument, of: id) }
+        if case .declined = result { await shard.declines.add(instrument, of: id) }
         return .outcome(.record(.setupIntent(concluded)), replayOf: nil)
     }
 
     /// Ends a challenge that has expired, so that its event precedes those of the next change.
     private func expire(_ id: SetupIntentID, _ request: MerchantRequest) async {
-        guard let intent = await shard.setupIntent(id), intent.facts.merchant == self.id,
-            let expires = intent.expires, await shard.nextStamp() >= expires
+        guard let intent = await shard.replica.setupIntent(id), intent.facts.merchant == self.id,
+            let expires = intent.expires, shard.clock.nextStamp() >= expires
         else { return }
         _ = await conclude(id, .expire, nil)
     }
@@ -76,8 +76,8 @@ extension MerchantActor {
     ) async -> SetupIntent? {
         await enterObjectsCertainly()
         defer { leaveObjects() }
-        guard let intent = await shard.setupIntent(id),
-            case .success(let events) = await shard.decide(intent, result)
+        guard let intent = await shard.replica.setupIntent(id),
+            case .success(let events) = await shard.decider.decide(intent, result)
         else { return nil }
         var next = intent
         var facts: [ShardEvent] = []
@@ -86,7 +86,7 @@ extension MerchantActor {
             facts.append(.recordChanged(.setupIntent(next), told: next.announcement))
         }
         if case .succeeded(let method, let networkTransactionID?, _) = next.status,
-            let stored = await shard.method(method.id), case .succeeded = next.status,
+            let stored = await shard.replica.method(method.id), case .succeeded = next.status,
             !events.isEmpty
         {
             let ready = stored.setUp(
@@ -96,7 +96,7 @@ extension MerchantActor {
         }
         if let session = next.facts.session {
             facts += await updateCustomer(of: session, CheckoutProgress(next))
-            facts += await shard.follow(session, CheckoutProgress(next))
+            facts += await shard.sessions.follow(session, CheckoutProgress(next))
         }
         if let key {
             facts.append(.keyCompleted(key, .record(.setupIntent(next)), payment: nil))
@@ -116,8 +116,8 @@ extension MerchantActor {
 
     private func storeCard(of payment: Payment) async -> [ShardEvent] {
         guard let customer = payment.terms.details.customer, let attempt = payment.attempts.last,
-            await shard.customer(customer)?.details != nil,
-            let method = await shard.method(attempt.method.id)
+            await shard.replica.customer(customer)?.details != nil,
+            let method = await shard.replica.method(attempt.method.id)
         else { return [] }
         switch method.owner {
         case .none: break
@@ -211,7 +211,7 @@ extension MerchantActor {
             let intent = SetupIntent(
                 SetupCreated(
                     id: id, merchant: self.id, isLive: request.isLive,
-                    at: await shard.nextStamp(), isForOffSession: isForOffSession,
+                    at: shard.clock.nextStamp(), isForOffSession: isForOffSession,
                     customer: customer, description: update.description.applied(to: nil),
                     metadata: metadata, clientSecret: Base62.random(25, from: random),
                     method: method))
@@ -234,17 +234,17 @@ extension MerchantActor {
     private func run(
         _ command: SetupCommand, on intent: SetupIntent, isNew: Bool = false
     ) async -> Result<(SetupIntent, EventType?), Refusal> {
-        await shard.decide(intent, command).map { events in
+        await shard.decider.decide(intent, command).map { events in
             let next = isNew ? intent.beginning(with: events) : intent.committing(events)
             return (next, next.announcement)
         }
     }
 
     func setupIntent(_ id: SetupIntentID, _ request: MerchantRequest) async -> SetupIntent? {
-        guard let intent = await shard.setupIntent(id), intent.facts.merchant == self.id,
+        guard let intent = await shard.replica.setupIntent(id), intent.facts.merchant == self.id,
             intent.facts.isLive == request.isLive
         else { return nil }
-        return intent.settled(at: await shard.nextStamp())
+        return intent.settled(at: shard.clock.nextStamp())
     }
 
     /// Asks the issuer whether the card is valid.
@@ -252,10 +252,11 @@ extension MerchantActor {
         _ verification: Verification, of intent: SetupIntent
     ) async -> SetupCommand {
         let failure = SetupCommand.failed(number: verification.number)
-        guard let links = shard.links, let method = await shard.method(verification.method.id),
+        guard let links = shard.routing.links,
+            let method = await shard.replica.method(verification.method.id),
             let message = try? LinkMessages.verification(verification, of: intent)
         else { return failure }
-        var code = await shard.verificationCode(method.id)
+        var code = await shard.codes.code(of: method.id)
         defer { code?.wipe() }
         // No payment has this id: a late answer finds nothing to reverse.
         let subject = LinkSubject(
@@ -272,7 +273,7 @@ extension MerchantActor {
         guard case .answered(let answer, _) = reply, let response = answer.responseCode else {
             return failure
         }
-        if code != nil { await shard.dropVerificationCode(method.id) }
+        if code != nil { await shard.codes.drop(of: method.id) }
         return LinkMessages.read(response, to: verification)
     }
 }

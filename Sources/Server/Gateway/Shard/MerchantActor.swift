@@ -32,25 +32,36 @@ actor MerchantActor: LoopActor {
 
     var isIdle: Bool { activeCount == 0 && objects.isIdle }
 
+    /// Whether the account has the key that a request came with. Without an account, the node
+    /// that was asked has checked the key against its configuration.
+    private func accepts(_ request: MerchantRequest) async -> Bool {
+        guard let digest = request.keyDigest,
+            let account = await shard.replica.account(request.merchant)
+        else {
+            return true
+        }
+        return account.accepts(digest, isLive: request.isLive, at: shard.clock.nextStamp())
+    }
+
     func reserveKey(for request: MerchantRequest) async -> CommandReply {
         guard activeCount < Self.activeCountMax else { return .failure(.overloaded) }
         activeCount += 1
         defer { activeCount -= 1 }
-        guard await shard.accepts(request) else { return .failure(.keyEnded) }
+        guard await accepts(request) else { return .failure(.keyEnded) }
         let claim = request.claim
-        let record = await shard.record(claim)
+        let record = await shard.replica.record(claim)
         if let fingerprint = reservations[claim.keyDigest] {
             return fingerprint == claim.fingerprint ? inUse(claim) : .failure(.keyMismatch)
         }
         // The reservation may have ended during the read: then the record is in memory.
-        let current = record == nil ? await shard.record(claim) : record
-        let now = await shard.nextStamp()
+        let current = record == nil ? await shard.replica.record(claim) : record
+        let now = shard.clock.nextStamp()
         if let current, let reply = reply(to: claim, from: current, now) { return reply }
         guard reservations[claim.keyDigest] == nil else { return inUse(claim) }
         if request.isReplayOnly { return .failure(.nothingStored) }
         reservations[claim.keyDigest] = claim.fingerprint
         defer { reservations[claim.keyDigest] = nil }
-        if let fault = request.fault { await shard.order(fault, for: request.requestID) }
+        if let fault = request.fault { await shard.faults.add(fault, for: request.requestID) }
         let key = KeyFacts(merchant: id, claim: claim, requestID: request.requestID)
         return await execute(request, key: key)
     }
@@ -151,7 +162,7 @@ actor MerchantActor: LoopActor {
         case .success(let found): method = found
         case .failure(let refusal): return await refuse(refusal, key)
         }
-        let now = await shard.now(isLive: request.isLive)
+        let now = shard.clock.now(isLive: request.isLive)
         let paymentID = PaymentID(stem: IdentifierStem(slot: id.stem.slot, at: now, random: random))
         let creation = PaymentCreated(
             id: paymentID, merchant: id, isLive: request.isLive,
@@ -168,7 +179,9 @@ actor MerchantActor: LoopActor {
             guard await shard.propose(facts) else { return .failure(.unavailable) }
             return .outcome(.payment(Payment(creation)), replayOf: nil)
         }
-        if let method, await shard.isBlocked(method.instrument, of: id, isLive: request.isLive) {
+        if let method,
+            await shard.declines.isBlocked(method.instrument, of: id, isLive: request.isLive)
+        {
             return .failure(.cardBlocked)
         }
         var order = TransactionActor.Order(
@@ -192,9 +205,9 @@ actor MerchantActor: LoopActor {
         case .success(let found): method = found
         case .failure(let refusal): return await refuse(refusal, key)
         }
-        let found = await shard.payment(payment)
+        let found = await shard.replica.payment(payment)
         if let instrument = (method ?? found?.method)?.instrument,
-            await shard.isBlocked(instrument, of: id, isLive: request.isLive)
+            await shard.declines.isBlocked(instrument, of: id, isLive: request.isLive)
         {
             return .failure(.cardBlocked)
         }
@@ -251,7 +264,7 @@ actor MerchantActor: LoopActor {
             presence.credential == nil
         {
             var earlier: PaymentMethod?
-            if let stored { earlier = await shard.method(stored) }
+            if let stored { earlier = await shard.replica.method(stored) }
             presence = presence.with(
                 StoredCredential(
                     initiator: presence.isOffSession ? .merchant : .cardholder,
@@ -266,7 +279,7 @@ actor MerchantActor: LoopActor {
         _ request: MerchantRequest, _ key: KeyFacts
     ) async -> CommandReply {
         if let charge {
-            let found = await shard.payment(payment)
+            let found = await shard.replica.payment(payment)
             guard let found, found.merchant == id, found.isLive == request.isLive,
                 found.attempts.indices.contains(charge), found.attempts[charge].isCharge
             else { return await refuse(.noSuchPart(PartID(payment: payment, number: charge)), key) }
@@ -312,7 +325,7 @@ actor MerchantActor: LoopActor {
         let reply = await actor.decideAndCommit(order)
         await shard.passivate(actor)
         if case .outcome(.declined(let payment, let attempt), _) = reply {
-            await shard.noteDecline(payment.attempts[attempt].method.instrument, of: id)
+            await shard.declines.add(payment.attempts[attempt].method.instrument, of: id)
         }
         return reply
     }
@@ -332,7 +345,7 @@ actor MerchantActor: LoopActor {
         _ source: MethodSource?, of payment: PaymentID, changedBy update: PaymentUpdate? = nil,
         _ request: MerchantRequest, _ facts: inout [ShardEvent]
     ) async -> Result<PaymentMethodSnapshot?, Refusal> {
-        let found = await shard.payment(payment)
+        let found = await shard.replica.payment(payment)
         // Another merchant's payment is refused later.
         guard let found, found.merchant == id, found.isLive == request.isLive else {
             return await resolve(source, for: nil, request, &facts)
@@ -377,9 +390,9 @@ actor MerchantActor: LoopActor {
         _ new: NewPaymentMethod, _ request: MerchantRequest,
         owner: PaymentMethod.Owner = .none
     ) async -> PaymentMethod {
-        if let code = new.verificationCode { await shard.keep(code, of: new.id) }
+        if let code = new.verificationCode { await shard.codes.keep(code, of: new.id) }
         return PaymentMethod(
-            id: new.id, merchant: id, isLive: request.isLive, created: await shard.nextStamp(),
+            id: new.id, merchant: id, isLive: request.isLive, created: shard.clock.nextStamp(),
             instrument: new.instrument, sealedCard: new.sealedCard, billing: new.billing,
             metadata: new.metadata, owner: owner)
     }

@@ -41,6 +41,9 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     var serving = ServedTerm<ShardGateway>()
     /// Nil without a destination for backups.
     nonisolated let archiver: Archiver?
+    /// These serve operators' asks during the present term.
+    private var eraser: Eraser?
+    private var models: ModelKeeper?
     /// Of the present term, while the shard is closed.
     private var adopter: Adopter?
     private var lateApprovalCount = 0
@@ -103,15 +106,12 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     private func callLeader() async {
         let end = loop.now + Self.callTimeout
         while loop.now < end, let leader = leaderGuess.memberToAsk(of: host, node) {
-            let outcome = await node.ask(leader, of: group, Self.call, deadline: end)
+            let outcome = await node.ask(leader, of: group, ShardAsk.ping.message, deadline: end)
             learn(from: outcome, of: leader)
             if case .answer = outcome { return }
             await loop.sleep(for: Self.pause)
         }
     }
-
-    /// An empty ask: the answer says that this node leads and serves.
-    private static let call: [UInt8] = []
 
     private func learn(from outcome: AskOutcome, of asked: MemberID) {
         leaderGuess.learn(from: outcome, of: asked)
@@ -124,6 +124,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         onLoop { shard in
             let gateway = shard.makeTerm(term)
             shard.serving.start(gateway)
+            (shard.eraser, shard.models) = (Eraser(gateway), ModelKeeper(gateway))
             _ = Task { await shard.begin(gateway) }
         }
     }
@@ -148,7 +149,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         onLoop { shard in
             guard let gateway = shard.serving.server, gateway.term == term else { return }
             shard.serving.end()
-            shard.adopter = nil
+            (shard.eraser, shard.models, shard.adopter) = (nil, nil, nil)
             gateway.end()
         }
     }
@@ -248,11 +249,10 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     /// Has the leader erase a person; nil when none answers.
     func erase(_ subject: ErasureSubject, deadline: MonotonicInstant) async -> ErasureState? {
         while loop.now < deadline {
-            if let gateway = await current() {
-                return await gateway.erase(subject, until: deadline)
-            }
+            if let state = await eraseHere(subject, deadline: deadline) { return state }
             if let leader = leaderGuess.memberToAsk(of: host, node) {
-                let outcome = await node.ask(leader, of: group, subject.ask, deadline: deadline)
+                let outcome = await node.ask(
+                    leader, of: group, ShardAsk.erasure(subject).message, deadline: deadline)
                 learn(from: outcome, of: leader)
                 if case .answer(let bytes) = outcome { return try? ErasureState(encoded: bytes) }
             }
@@ -263,30 +263,37 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
 
     /// Has the leader's treasury answer; nil when none does. Every such ask may be repeated.
     func ask(_ ask: ClearingAsk, deadline: MonotonicInstant) async -> ClearingAnswer? {
-        await askLeader(ask.message, deadline: deadline) { await answerHere(ask) }
+        await askLeader(.clearing(ask), deadline: deadline) { await answerHere(ask) }
     }
 
     func ask(_ ask: BackupAsk, deadline: MonotonicInstant) async -> BackupAnswer? {
-        await askLeader(ask.message, deadline: deadline) { await answerHere(ask) }
+        await askLeader(.backup(ask), deadline: deadline) { await answerHere(ask) }
     }
 
     func ask(_ ask: ModelAsk, deadline: MonotonicInstant) async -> ShardModels? {
-        await askLeader(ask.message, deadline: deadline) { await answerHere(ask) }
+        await askLeader(.models(ask), deadline: deadline) { await answerHere(ask) }
     }
 
     private func askLeader<Answer: BinaryCodable & Sendable>(
-        _ message: @autoclosure () -> [UInt8], deadline: MonotonicInstant, here: () async -> Answer?
+        _ ask: ShardAsk, deadline: MonotonicInstant, here: () async -> Answer?
     ) async -> Answer? {
         while loop.now < deadline {
             if let answer = await here() { return answer }
             if serving.server == nil, let leader = leaderGuess.memberToAsk(of: host, node) {
-                let outcome = await node.ask(leader, of: group, message(), deadline: deadline)
+                let outcome = await node.ask(leader, of: group, ask.message, deadline: deadline)
                 learn(from: outcome, of: leader)
                 if case .answer(let bytes) = outcome { return try? Answer(encoded: bytes) }
             }
             await loop.sleep(for: Self.pause)
         }
         return nil
+    }
+
+    private func eraseHere(_ subject: ErasureSubject, deadline: MonotonicInstant) async
+        -> ErasureState?
+    {
+        guard await current() != nil else { return nil }
+        return await eraser?.erase(subject, until: deadline)
     }
 
     private func answerHere(_ ask: ClearingAsk) async -> ClearingAnswer? {
@@ -297,9 +304,9 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     }
 
     private func answerHere(_ ask: ModelAsk) async -> ShardModels? {
-        guard let gateway = await current(), await host.readBarrier() else { return nil }
+        guard await current() != nil, let models, await host.readBarrier() else { return nil }
         host.noteInUse(.riskModels)
-        return await gateway.answer(ask)
+        return await models.answer(ask)
     }
 
     private func answerHere(_ ask: BackupAsk) async -> BackupAnswer? {
@@ -376,38 +383,33 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     }
 
     private func answerAsk(_ payload: [UInt8], deadline: MonotonicInstant) async -> AskAnswer {
-        if payload == Self.call {
-            return await current() == nil ? .moved(to: host.leaderToTell) : .answer([])
+        let answer: [UInt8]?
+        switch ShardAsk.read(payload, deadline: deadline) {
+        case .ping: answer = await current() == nil ? nil : []
+        case .erasure(let subject): answer = await eraseHere(subject, deadline: deadline)?.encoded
+        case .clearing(let ask): answer = await answerHere(ask)?.encoded
+        case .backup(let ask): answer = await answerHere(ask)?.encoded
+        case .models(let ask): answer = await answerHere(ask)?.encoded
+        case .lateApproval(let approval):
+            let isTaken = await current()?.take(approval)
+            if isTaken == false { return .moved(to: nil) }
+            answer = isTaken == nil ? nil : LateApproval.acknowledged
+        case .merchant(let question):
+            return await serve(
+                question, isTraced: MerchantAsk.isTraced(payload), deadline: deadline)
+        // The asker retries until its deadline.
+        case nil: return .moved(to: nil)
         }
-        if let subject = ErasureSubject(ask: payload) {
-            guard let gateway = await current() else { return .moved(to: host.leaderToTell) }
-            return .answer(await gateway.erase(subject, until: deadline).encoded)
-        }
-        if let ask = ClearingAsk(message: payload) {
-            return await answerHere(ask).map { .answer($0.encoded) }
-                ?? .moved(to: host.leaderToTell)
-        }
-        if let ask = BackupAsk(message: payload) {
-            return await answerHere(ask).map { .answer($0.encoded) }
-                ?? .moved(to: host.leaderToTell)
-        }
-        if let ask = ModelAsk(message: payload) {
-            return await answerHere(ask).map { .answer($0.encoded) }
-                ?? .moved(to: host.leaderToTell)
-        }
-        if let approval = LateApproval(encoded: payload) {
-            guard let gateway = await current() else { return .moved(to: host.leaderToTell) }
-            return await gateway.take(approval)
-                ? .answer(LateApproval.acknowledged) : .moved(to: nil)
-        }
-        guard let question = try? MerchantAsk(encoded: payload, deadline: deadline) else {
-            // The asker rejects this as an answer, and retries until its deadline.
-            return .moved(to: nil)
-        }
+        return answer.map { .answer($0) } ?? .moved(to: host.leaderToTell)
+    }
+
+    private func serve(
+        _ question: MerchantAsk, isTraced: Bool, deadline: MonotonicInstant
+    ) async -> AskAnswer {
         guard let gateway = await current() else { return .moved(to: host.leaderToTell) }
         switch question {
         case .command(var request):
-            if MerchantAsk.isTraced(payload) { request.timeline = Timeline(from: loop.now) }
+            if isTraced { request.timeline = Timeline(from: loop.now) }
             defer { request.command.newMethod?.verificationCode?.wipe() }
             guard case .reply(let reply) = await serveAsLeader(request, by: gateway) else {
                 return .moved(to: nil)

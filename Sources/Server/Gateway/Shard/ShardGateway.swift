@@ -1,101 +1,57 @@
+import Archive
 import Cluster
 import Environment
-public import Payments
+import Payments
 import Primitives
-public import Routing
 import StateStore
 import Telemetry
-import Vault
 
-/// The gateway's settings.
-public struct GatewayOptions: Sendable {
-    /// The time for which the answer to a capture or refund waits for the acquirer.
-    public var advicePatience: Duration = .seconds(3)
-    /// The same for commands whose caller is gone: their record is completed soon.
-    public var adoptedPatience: Duration = .seconds(30)
-    /// The largest age of a decision when its message is written.
-    public var sendWithin: Duration = .seconds(5)
-    /// The longest pause between two attempts to deliver an effect: unknown outcomes must resolve
-    /// within a minute.
-    public var retryMax: Duration = .seconds(5)
-    public var fees = FeeSchedule(basisPoints: 290, fixedMinorUnits: 30)
-    /// The options that links grant to holds. Partial approvals are not among them: they are
-    /// reversed.
-    public var offer = HoldOptions(
-        allowsIncrements: true, allowsMulticapture: true, overcapturePercent: 15)
-    /// The lifetime of holds in test mode: as in live mode, unless a test wants to see them end.
-    public var testHoldSeconds = Hold.lifetimeSeconds
-    /// The lowest balances that refunds may lead to; unlimited by default.
-    public var balanceLimits = BalanceLimits()
-    /// The acquirers and banks that exchange files.
-    public var sources: [ClearingSource] = []
-    /// Nil for the first usable link, without fallbacks.
-    public var routing: RoutingSettings?
-
-    public init() {}
-
-    func offer(isLive: Bool) -> HoldOptions {
-        isLive ? offer : offer.lasting(seconds: testHoldSeconds)
-    }
-}
-
-/// One merchant shard, for one term of the node that serves it: hosts the active merchants and
-/// payments, decides with them, and proposes. It ends with the term, and so do they.
+/// One merchant shard, for one term of the node that serves it: hosts the actors of active
+/// merchants and payments, and proposes their facts. It ends with the term, and so do they.
+///
+/// A feature keeps its state of the term in a part of its own, on the same loop:
+///
+///     a command ─▶ MerchantActor ─▶ TransactionActor ─▶ decider ─▶ propose
+///     propose ─▶ committed ─▶ clock, screener, searches, deliveries ─▶ reserves are released
 actor ShardGateway: LoopActor {
     nonisolated let options: GatewayOptions
     nonisolated let replica: Replica<GatewayMachine>
     nonisolated var host: ShardHost { replica.host }
-    private nonisolated let directory: LinkDirectory
+    nonisolated var group: GroupID { host.group }
     nonisolated let loop: any NodeLoop
-    nonisolated var unownedExecutor: UnownedSerialExecutor {
-        loop.asUnownedSerialExecutor()
-    }
-
-    let random: any RandomSource
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+    nonisolated let random: any RandomSource
     nonisolated let metrics: GatewayMetrics
     nonisolated let onNotice: @Sendable (GatewayNotice) -> Void
+    nonisolated let exchange: ExchangeParts?
+    private let webhooks: WebhookParts?
+
+    nonisolated let clock: ShardClock
+    nonisolated let routing: LinkChooser
+    nonisolated let decider: Decider
+    nonisolated let screener: Screener
+    nonisolated let reserves: BalanceReserves
+    nonisolated let declines: CardDeclines
+    nonisolated let codes: VerificationCodes
+    nonisolated let faults: FaultOrders
+    nonisolated let searches: SearchKeeper
+    nonisolated var sessions: SessionSteps { SessionSteps(shard: self) }
+    /// Nil outside the term.
+    private(set) var treasury: Treasury?
+    /// Nil outside the term, and on a node that sends no webhooks.
+    private(set) var deliveries: WebhookDeliveries?
+    private var payments: [PaymentID: TransactionActor] = [:]
+    private var merchants: [MerchantID: MerchantActor] = [:]
+
     nonisolated let term: Term
-    var traces: TraceAllocator
-    /// The stamps of the term's entries (`ShardGateway+stamps`).
-    var stamps: StampClock
+    /// The time from which no message of an earlier leader can be written: each is written within
+    /// `sendWithin` of a decision from before this term.
+    nonisolated let predecessorSilentFrom: MonotonicInstant
     /// The term is over: nothing more is proposed or sent.
     private var isOver = false
     /// The last proposal was rejected, as the leadership is being transferred or was lost: the next
     /// leader may accept it.
     private var isLosingLeadership = false
-    /// The start of the term on this node.
-    private nonisolated let begunAt: MonotonicInstant
-    /// Whether another node may have led the shard before.
-    private nonisolated let hasPredecessor: Bool
-    private var payments: [PaymentID: TransactionActor] = [:]
-    private var merchants: [MerchantID: MerchantActor] = [:]
-    private var verificationCodes: EphemeralCardSecrets
-    /// Sends events to merchants; nil where nothing can.
-    private var deliveries: WebhookDeliveries?
-    private nonisolated let webhooks: WebhookParts?
-    nonisolated let searches: SearchKeeper
-    var radar = Radar()
-    /// True while a change of the models is being committed.
-    var isChangingModels = false
-    /// Declines by merchant and card.
-    private var declines = PeriodCounter<String>(period: .seconds(3600))
-    /// Faults that merchants of test mode have ordered.
-    private var orderedFaults = OrderedFaults()
-    /// Reserved refunds of merchants with a limit.
-    var tentative = TentativeDebits()
-    /// The payout that is being proposed.
-    var pendingPayout: PayoutTerms?
-    /// The test clock's lead, in milliseconds.
-    private(set) var testLead: Int64 = 0
-    /// Nil outside the term.
-    private(set) var treasury: Treasury?
-    let exchange: ExchangeParts?
-    /// True during a pass over due payments.
-    var isExpiring = false
-    /// Payments of that pass that are not checked yet.
-    var expiringCount = 0
-    /// Erasures that run, and those whose end was not fetched yet.
-    var erasures: [ErasureSubject: ErasureState] = [:]
     /// Whether the shard was restored, and neither sends nor takes commands so far.
     private(set) var isClosed = false
     /// The end of the last restore.
@@ -111,46 +67,48 @@ actor ShardGateway: LoopActor {
         onNotice: @escaping @Sendable (GatewayNotice) -> Void
     ) {
         self.replica = replica
+        self.term = term
+        self.options = options
         self.webhooks = webhooks
         self.exchange = exchange
-        self.term = term
-        begunAt = loop.now
-        hasPredecessor = replica.host.hasPeers
-        directory = links
-        self.options = options
         self.loop = loop
         self.random = random
         self.metrics = metrics
         self.onNotice = onNotice
-        traces = TraceAllocator(shard: replica.group.rawValue, next: 0)
-        stamps = StampClock(
-            stored: Timestamp(milliseconds: 0), time: replica.host.clusterTime, now: loop.now)
-        verificationCodes = EphemeralCardSecrets(random: random)
+        predecessorSilentFrom =
+            replica.host.hasPeers ? loop.now + LinkTiming.silence(options.sendWithin) : loop.now
+        clock = ShardClock(replica.host)
+        routing = LinkChooser(replica.host, directory: links, hasPolicy: options.routing != nil)
+        screener = Screener(replica, clock: clock)
+        reserves = BalanceReserves(replica)
+        decider = Decider(
+            replica, options: options, clock: clock, routing: routing, screener: screener,
+            reserves: reserves)
+        declines = CardDeclines(replica)
+        codes = VerificationCodes(loop: loop, random: random)
+        faults = FaultOrders(loop: loop)
         searches = SearchKeeper(replica)
     }
-
-    nonisolated var group: GroupID { host.group }
 
     // MARK: The term
 
     /// Takes up work that is open in the log. Commands are accepted once it returns.
     func begin() async {
-        let group = host.group
         var stored = Timestamp(milliseconds: 0)
         if case .shard(let facts)? = await replica.fetch(.shard(group)) {
-            traces = TraceAllocator(shard: group.rawValue, next: facts.nextTraceSequence)
+            await decider.resumeTraces(at: facts.nextTraceSequence)
             stored = facts.stamp
-            testLead = facts.testLead ?? 0
+            await clock.raiseTestLead(to: facts.testLead ?? 0)
             if facts.testLead != nil { host.noteInUse(.testClock) }
         }
         if await replica.usesRecords { host.noteInUse(.records) }
-        await beginStamps(after: stored)
-        await loadModels()
+        await clock.begin(after: stored) { self.hasEnded }
+        await screener.use(replica.modelShelf())
         if let restoration = await replica.restoration() {
             host.noteInUse(.backups)
             (isClosed, openedAt) = (true, restoration.openedAt)
             guard openedAt != nil else {
-                if !isOver { treasury = Treasury(self, exchange: nil) }
+                if !isOver { treasury = Treasury(self, exchange: nil, expiry: nil) }
                 return
             }
         }
@@ -174,9 +132,10 @@ actor ShardGateway: LoopActor {
             _ = await merchant.conclude(intent.facts.id, .failed(number: begun.number), nil)
             passivate(merchant)
         }
-        if !isOver { treasury = Treasury(self, exchange: exchange) }
+        let expiry = ExpirySweep(self)
+        if !isOver { treasury = Treasury(self, exchange: exchange, expiry: expiry) }
         (isClosed, isUrgent) = (false, true)
-        scheduleExpiry()
+        await expiry.start()
         guard let webhooks else { return }
         let deliveries = WebhookDeliveries(shard: self, parts: webhooks, loop: loop)
         self.deliveries = deliveries
@@ -189,7 +148,8 @@ actor ShardGateway: LoopActor {
         onLoop { shard in
             guard !shard.isOver else { return }
             shard.isOver = true
-            shard.verificationCodes = EphemeralCardSecrets(random: shard.random)
+            shard.codes.onLoop { $0.end() }
+            shard.screener.onLoop { $0.end() }
             let active = shard.payments.sorted { $0.key < $1.key }
             shard.payments.removeAll()
             shard.merchants.removeAll()
@@ -214,12 +174,6 @@ actor ShardGateway: LoopActor {
         onLoop { !$0.isOver } && host.servingTerm == term
     }
 
-    /// The time from which no message of an earlier leader can be written: each is written within
-    /// `sendWithin` of a decision from before this term.
-    nonisolated var predecessorSilentFrom: MonotonicInstant {
-        hasPredecessor ? begunAt + LinkTiming.silence(options.sendWithin) : begunAt
-    }
-
     /// The term under which the shard's messages are sent.
     nonisolated var fence: LinkFence { LinkFence(group: host.group, term: term) }
 
@@ -232,35 +186,11 @@ actor ShardGateway: LoopActor {
         await transaction(awaited.payment).adopt(awaited, key: key)
     }
 
-    // MARK: Deciding and proposing
-
-    /// Decides a command on the payment's present state; synchronous, so that nothing can change
-    /// meanwhile.
-    func decide(
-        _ payment: Payment, _ command: PaymentCommand, fees: FeeSchedule, refundMaximum: Int64?
-    ) -> Result<[PaymentEvent], Refusal> {
-        let (link, route) = route(command, of: payment)
-        let currencies = link.flatMap { links?.options(of: $0)?.currencies }
-        let context = DecisionContext(
-            now: now(isLive: payment.isLive), link: link, fees: fees,
-            offer: options.offer(isLive: payment.isLive), refundMaximum: refundMaximum,
-            currencies: currencies ?? .standard,
-            route: route, clusterVersion: host.clusterVersion)
-        return payment.decide(command, in: context, traces: &traces)
-    }
-
-    /// The same for a setup intent.
-    func decide(
-        _ intent: SetupIntent, _ command: SetupCommand
-    ) -> Result<[SetupEvent], Refusal> {
-        let context = DecisionContext(
-            now: nextStamp(), link: link(for: command, of: intent), fees: options.fees)
-        return intent.decide(command, in: context, traces: &traces)
-    }
+    // MARK: Proposing
 
     /// Commits and applies facts together; false when certainly nothing was committed.
     func propose(_ events: [ShardEvent]) async -> Bool {
-        defer { release(events) }
+        defer { reserves.onLoop { $0.release(events) } }
         guard !isOver else { return false }
         let entry = entry(events)
         switch await host.propose(entry.encoded, expectedTerm: term) {
@@ -281,7 +211,7 @@ actor ShardGateway: LoopActor {
 
     /// The same for facts that must not be lost: waits while the shard is overloaded.
     func proposeCertainly(_ events: [ShardEvent]) async -> Bool {
-        defer { release(events) }
+        defer { reserves.onLoop { $0.release(events) } }
         while true {
             guard !isOver else { return false }
             let entry = entry(events)
@@ -301,34 +231,48 @@ actor ShardGateway: LoopActor {
         }
     }
 
+    /// The same for the work of backups and restores, which ends by an error.
+    func commit(_ events: [ShardEvent]) async throws {
+        guard await proposeCertainly(events) else { throw ArchiveError.leaderChanged }
+    }
+
+    /// An entry with these facts, and with a correction if the stamps were set back.
+    private func entry(_ events: [ShardEvent]) -> ShardEntry {
+        let stamp = clock.nextStamp()
+        var kept: [ShardEvent] = []
+        kept.reserveCapacity(events.count + 4)
+        if host.clusterVersion.supports(.events) { kept.append(.eventsKept) }
+        if host.clusterVersion.supports(.testClock) {
+            kept.append(.testClock(lead: clock.testLead))
+        }
+        if host.clusterVersion.supports(.hourlyTotals), events.contains(where: { $0.isCounted }) {
+            kept.append(.countsInTotals)
+        }
+        kept += events
+        if host.clusterVersion.supports(.furtherEvents),
+            events.contains(where: { $0.isToldInTwoWays })
+        {
+            kept.append(.allChangesTold)
+        }
+        let rows = screener.onLoop { $0.takeChangedProfiles() }
+        if !rows.isEmpty { kept.append(.radar(rows)) }
+        if clock.isCorrected { kept.append(.clockCorrected) }
+        return ShardEntry(stamp: stamp, events: kept)
+    }
+
     private func committed(_ entry: ShardEntry, _ events: [ShardEvent]) {
-        noteApplied(entry)
+        clock.onLoop { $0.committed(entry) }
         metrics.committed(events)
-        radarCommitted(events)
+        screener.onLoop { $0.committed(events) }
         searches.onLoop { $0.committed(events) }
         isUrgent = isUrgent || events.contains { $0.outlivesRestore }
-        guard let deliveries else { return }
-        for event in events {
-            switch event {
-            case .payment(let scope, _, _):
-                deliveries.onLoop { $0.eventsCommitted(of: MerchantMode(scope)) }
-            case .recordChanged(let record, _?):
-                deliveries.onLoop { $0.eventsCommitted(of: MerchantMode(record)) }
-            case .balanceAvailable(let balance):
-                deliveries.onLoop { $0.eventsCommitted(of: balance.owner) }
-            case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
-                .recordChanged, .delivered, .cardsResealed, .erased, .testClock, .stored, .backup,
-                .recordCarried, .idRangesSkipped, .countsInTotals, .auditPlaced, .radar,
-                .allChangesTold:
-                continue
-            }
-        }
+        deliveries?.onLoop { $0.committed(events) }
     }
 
     /// Moves the test clock forward, and commits that. Every entry has the lead, so that no
     /// decision by the new time is committed without it.
     func setTestClock(lead: Int64) async -> Bool {
-        testLead = max(testLead, lead)
+        await clock.raiseTestLead(to: lead)
         guard await proposeCertainly([]) else { return false }
         await deliveries?.clockMoved()
         return true
@@ -339,26 +283,6 @@ actor ShardGateway: LoopActor {
         return isUrgent
     }
 
-    func addBacklog(to backlog: inout GatewayBacklog) async {
-        backlog.paymentCount += payments.count
-        backlog.reversalCount += payments.values.count { $0.onLoop { $0.isReversing } }
-        backlog.webhookCount += await deliveries?.backlog() ?? 0
-    }
-
-    func webhookAnswered(_ answer: WebhookAnswer) { metrics.webhookAnswered(answer) }
-
-    func endpointChanged(_ endpoint: WebhookEndpoint) {
-        guard let deliveries else { return }
-        deliveries.onLoop { deliveries in _ = Task { await deliveries.changed(endpoint) } }
-    }
-
-    func resend(_ number: UInt64, to id: EndpointID) async -> Bool {
-        await deliveries?.resend(number, to: id) ?? false
-    }
-
-    /// A new id for a merchant's object.
-    func newStem(in slot: Slot) -> IdentifierStem { IdentifierStem(slot: slot, random: random) }
-
     /// Stores a rejection under its key; false when it could not. A minted key needs none: nothing
     /// was done, and a retry may decide again.
     func store(
@@ -366,43 +290,6 @@ actor ShardGateway: LoopActor {
     ) async -> Bool {
         if key.claim.isMinted { return true }
         return await propose([.keyCompleted(key, .refused(refusal), payment: payment)])
-    }
-
-    func usableLink(isLive: Bool) -> String? {
-        guard case .link(let name)? = links?.choice(isLive: isLive) else { return nil }
-        return name
-    }
-
-    /// The links for the shard's payments; nil before they exist. Loop only.
-    nonisolated var links: RegionLinks? { directory.links(of: host.group) }
-
-    /// False while the links' owner can open no card. Loop only.
-    nonisolated var canOpenCards: Bool { links?.canOpenCards ?? true }
-
-    /// Waits while it is unknown whether a link can be used, as during a change of owner. True when
-    /// a new attempt is worthwhile.
-    func untilLinkIsUsable(isLive: Bool, deadline: MonotonicInstant) async -> Bool {
-        while loop.now < deadline, !isOver {
-            if let links {
-                return await links.untilUsable(isLive: isLive, deadline: deadline) {
-                    !self.isElsewhere
-                }
-            }
-            await loop.sleep(for: RegionLinks.pause)
-        }
-        return false
-    }
-
-    func randomBits() -> UInt64 { random.next() }
-
-    // MARK: Reading
-
-    func payment(_ id: PaymentID) async -> Payment? { await replica.payment(id) }
-
-    func method(_ id: PaymentMethodID) async -> PaymentMethod? { await replica.method(id) }
-
-    func record(_ claim: IdempotencyClaim) async -> IdempotencyRecord? {
-        await replica.record(claim)
     }
 
     // MARK: Entities
@@ -453,30 +340,32 @@ actor ShardGateway: LoopActor {
         if actor.onLoop({ $0.isIdle }) { merchants[actor.id] = nil }
     }
 
-    // MARK: Card testing
-
-    /// Whether a card was declined so often that it is not tried any more.
-    func isBlocked(_ instrument: Instrument, of merchant: MerchantID, isLive: Bool) async -> Bool {
-        let count = declines.count(
-            of: merchant.stem.text(prefix: "", suffix: instrument.fingerprint), at: loop.now)
-        guard count > 0 else { return false }
-        let limits = await account(merchant)?.settings.limits ?? TrafficLimits()
-        return limits.cardDeclineMax(isLive: isLive).map { count >= $0 } ?? false
+    func addBacklog(to backlog: inout GatewayBacklog) async {
+        backlog.paymentCount += payments.count
+        backlog.reversalCount += payments.values.count { $0.onLoop { $0.isReversing } }
+        backlog.webhookCount += await deliveries?.backlog() ?? 0
     }
 
-    func noteDecline(_ instrument: Instrument, of merchant: MerchantID) {
-        declines.add(merchant.stem.text(prefix: "", suffix: instrument.fingerprint), at: loop.now)
+    /// A new id for a merchant's object.
+    nonisolated func newStem(in slot: Slot) -> IdentifierStem {
+        IdentifierStem(slot: slot, random: random)
     }
 
-    // MARK: Ordered faults
+    // MARK: Links
 
-    func order(_ fault: OrderedFault, for request: String) {
-        orderedFaults.add(fault, for: request)
+    /// Waits while it is unknown whether a link can be used, as during a change of owner. True when
+    /// a new attempt is worthwhile.
+    func untilLinkIsUsable(isLive: Bool, deadline: MonotonicInstant) async -> Bool {
+        while loop.now < deadline, !isOver {
+            if let links = routing.links {
+                return await links.untilUsable(isLive: isLive, deadline: deadline) {
+                    !self.isElsewhere
+                }
+            }
+            await loop.sleep(for: RegionLinks.pause)
+        }
+        return false
     }
-
-    func fault(of request: String?) -> OrderedFault? { orderedFaults[request] }
-
-    // MARK: Late approvals
 
     /// Reverses a late approval, and returns once that is committed. False when the term has ended
     /// before.
@@ -501,38 +390,22 @@ actor ShardGateway: LoopActor {
         let key = AggregateKey.attempt(
             link: approval.link, reference: approval.reference, in: host.group)
         guard case .attempt(let place)? = await replica.fetch(key),
-            let payment = await payment(place.payment),
+            let payment = await replica.payment(place.payment),
             payment.attempts.indices.contains(place.number),
             let request = approval.request(of: payment.attempts[place.number])
         else { return nil }
         return LinkSubject(payment: place.payment, request: request)
     }
+}
 
-    // MARK: Card verification codes
-
-    /// Wipes codes that were not used in time.
-    func expireVerificationCodes() {
-        verificationCodes.expire(loop.now)
+// For `TransactionActor+sending`, until it calls the parts itself.
+extension ShardGateway {
+    nonisolated var links: RegionLinks? { routing.links }
+    func randomBits() -> UInt64 { random.next() }
+    func payment(_ id: PaymentID) async -> Payment? { await replica.payment(id) }
+    func method(_ id: PaymentMethodID) async -> PaymentMethod? { await replica.method(id) }
+    func verificationCode(_ id: PaymentMethodID) async -> Secret<[UInt8]>? {
+        await codes.code(of: id)
     }
-
-    /// Keeps a copy of a code, encrypted.
-    func keep(_ code: SensitiveBytes, of method: PaymentMethodID) {
-        // Ignores a wiped code.
-        guard !code.isWiped else { return }
-        var digits = code.read { Secret(Array($0)) }
-        defer { digits.wipe() }
-        // A full store loses the code, not the payment, which goes on with the code as
-        // "unavailable".
-        try? verificationCodes.put(method.stem.text, code: digits, now: loop.now)
-    }
-
-    func verificationCode(_ method: PaymentMethodID) -> Secret<[UInt8]>? {
-        verificationCodes.peek(method.stem.text, now: loop.now)
-    }
-
-    /// Wipes a code that was sent, or may have been.
-    func dropVerificationCode(_ method: PaymentMethodID) {
-        var code = verificationCodes.take(method.stem.text, now: loop.now)
-        code?.wipe()
-    }
+    func dropVerificationCode(_ id: PaymentMethodID) async { await codes.drop(of: id) }
 }

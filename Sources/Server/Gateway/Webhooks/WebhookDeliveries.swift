@@ -79,7 +79,11 @@ actor WebhookDeliveries: LoopActor {
     }
 
     /// An endpoint was created or changed.
-    func changed(_ endpoint: WebhookEndpoint) async {
+    func endpointChanged(_ endpoint: WebhookEndpoint) {
+        _ = Task { await follow(endpoint) }
+    }
+
+    private func follow(_ endpoint: WebhookEndpoint) async {
         guard endpoint.isEnabled else {
             if let lane = lanes.removeValue(forKey: endpoint.id) {
                 lane.timer?.cancel()
@@ -109,8 +113,23 @@ actor WebhookDeliveries: LoopActor {
         advance(endpoint.id)
     }
 
-    /// Events of a merchant were committed.
-    func eventsCommitted(of owner: MerchantMode) {
+    /// Looks for new events of the merchants whose facts were committed.
+    func committed(_ events: [ShardEvent]) {
+        for event in events {
+            switch event {
+            case .payment(let scope, _, _): eventsCommitted(of: MerchantMode(scope))
+            case .recordChanged(let record, _?): eventsCommitted(of: MerchantMode(record))
+            case .balanceAvailable(let balance): eventsCommitted(of: balance.owner)
+            case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
+                .recordChanged, .delivered, .cardsResealed, .erased, .testClock, .stored, .backup,
+                .recordCarried, .idRangesSkipped, .countsInTotals, .auditPlaced, .radar,
+                .allChangesTold:
+                continue
+            }
+        }
+    }
+
+    private func eventsCommitted(of owner: MerchantMode) {
         for id in lanesByOwner[owner] ?? [] { advance(id) }
     }
 
@@ -141,7 +160,7 @@ actor WebhookDeliveries: LoopActor {
 
     /// Retries go by the clock of their mode; signatures by the real one, as merchants check it.
     private func now(of id: EndpointID) async -> Timestamp {
-        await shard.now(isLive: lanes[id]?.endpoint.isLive ?? true)
+        shard.clock.now(isLive: lanes[id]?.endpoint.isLive ?? true)
     }
 
     // MARK: Sending
@@ -224,10 +243,10 @@ actor WebhookDeliveries: LoopActor {
                 DeliveryAttempt(
                     of: event, to: id, number: one.attemptCount + 1, answer, at: loop.wallTime,
                     after: loop.now - begun), of: lane.owner)
-            await shard.webhookAnswered(answer)
+            shard.metrics.webhookAnswered(answer)
         }
         let now = await now(of: id)
-        let chance = await shard.randomBits()
+        let chance = shard.random.next()
         guard lanes[id] != nil else { return }
         lanes[id]!.inFlight.remove(one.number)
         if answer.isSuccess {
@@ -248,14 +267,14 @@ actor WebhookDeliveries: LoopActor {
         _ event: MerchantEvent, _ one: DeliveryProgress.Waiting, to endpoint: WebhookEndpoint
     ) async -> WebhookAnswer {
         let body = parts.render(event, APIVersion(endpoint.apiVersion))
-        let now = await shard.nextStamp()
+        let now = shard.clock.nextStamp()
         func post(_ body: [UInt8], _ headers: [(name: String, value: String)]) async
             -> WebhookAnswer
         {
             await self.post(WebhookPost(url: endpoint.url, headers: headers, body: body), of: event)
         }
         let headers = Self.headers(for: body, one, endpoint, now)
-        guard let fault = await shard.fault(of: event.requestID) else {
+        guard let fault = await shard.faults.fault(of: event.requestID) else {
             return await post(body, headers)
         }
         // What was ordered for a request of test mode.

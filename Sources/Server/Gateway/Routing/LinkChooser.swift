@@ -4,12 +4,28 @@ import Payments
 import Primitives
 import Routing
 
-// The link of a new attempt: by the policy, or without one the first that is usable.
+/// Chooses the link of a new attempt: by the policy, or without one the first that is usable. Loop
+/// only.
+struct LinkChooser {
+    private let host: ShardHost
+    private let directory: LinkDirectory
+    private let hasPolicy: Bool
 
-extension ShardGateway {
+    init(_ host: ShardHost, directory: LinkDirectory, hasPolicy: Bool) {
+        self.host = host
+        self.directory = directory
+        self.hasPolicy = hasPolicy
+    }
+
+    /// The links for the shard's payments; nil before they exist.
+    var links: RegionLinks? { directory.links(of: host.group) }
+
+    /// False while the links' owner can open no card.
+    var canOpenCards: Bool { links?.canOpenCards ?? true }
+
     /// The link for a command that may start an attempt, and the reasons that are stored with it.
     func route(_ command: PaymentCommand, of payment: Payment) -> (link: String?, route: Route?) {
-        guard options.routing != nil else { return (usableLink(isLive: payment.isLive), nil) }
+        guard hasPolicy else { return (usableLink(isLive: payment.isLive), nil) }
         let method: PaymentMethodSnapshot?
         let kind: PaymentKind
         switch (command, payment.status) {
@@ -33,7 +49,7 @@ extension ShardGateway {
     /// The same for a setup intent.
     func link(for command: SetupCommand, of intent: SetupIntent) -> String? {
         let facts = intent.facts
-        guard options.routing != nil else { return usableLink(isLive: facts.isLive) }
+        guard hasPolicy else { return usableLink(isLive: facts.isLive) }
         var method = intent.method
         if case .confirm(let given?, _, _) = command { method = given }
         if case .requiresAction(let challenge) = intent.status { method = challenge.method }
@@ -49,14 +65,8 @@ extension ShardGateway {
         return .outcome(.refused(.noLinkAvailable, nil), replayOf: nil)
     }
 
-    /// The start of a fallback from the payment's last attempt; nil when there is to be none.
-    func decideFallback(of payment: Payment) -> PaymentEvent? {
-        guard host.clusterVersion.supports(.routing), canOpenCards, let links else { return nil }
-        let now = now(isLive: payment.isLive)
-        guard let found = links.onLoop({ $0.fallback(of: payment, at: now) }) else { return nil }
-        let context = DecisionContext(
-            now: now, link: found.link, fees: options.fees,
-            currencies: links.options(of: found.link)?.currencies ?? .standard, route: found.route)
-        return payment.decideFallback(in: context, traces: &traces)
+    private func usableLink(isLive: Bool) -> String? {
+        guard case .link(let name)? = links?.choice(isLive: isLive) else { return nil }
+        return name
     }
 }

@@ -4,48 +4,7 @@ import Payments
 import Primitives
 import StateStore
 
-// What merchants' actors read and make beside payments.
-
-extension ShardGateway {
-    func account(_ id: MerchantID) async -> Account? { await replica.account(id) }
-    func customer(_ id: CustomerID) async -> Customer? { await replica.customer(id) }
-    func endpoint(_ id: EndpointID) async -> WebhookEndpoint? { await replica.endpoint(id) }
-
-    func setupIntent(_ id: SetupIntentID) async -> SetupIntent? { await replica.setupIntent(id) }
-
-    /// The newest line of the audit log.
-    func lastAuditLine() async -> AuditLine? {
-        let page = ObjectPage(
-            kind: .auditLines, limit: 1, cursor: nil, createdFrom: nil, createdThrough: nil)
-        guard
-            case .auditLine(let line)? =
-                await replica.list(page, merchant: .operators, isLive: false)?.first
-        else { return nil }
-        return line
-    }
-
-    func endpointCount(of merchant: MerchantID, isLive: Bool) async -> Int {
-        await replica.endpoints(of: merchant, isLive: isLive).count
-    }
-
-    func nextEventNumber(of merchant: MerchantID, isLive: Bool) async -> UInt64 {
-        await replica.feed(MerchantMode(merchant: merchant, isLive: isLive)).next
-    }
-
-    /// The fees of a merchant: its account's, once it has one.
-    func fees(of merchant: MerchantID) async -> FeeSchedule {
-        await account(merchant)?.settings.fees ?? options.fees
-    }
-
-    /// Whether the account has the key that a request came with. Without an account, the file of
-    /// the node that was asked has it.
-    func accepts(_ request: MerchantRequest) async -> Bool {
-        guard let digest = request.keyDigest, let account = await account(request.merchant) else {
-            return true
-        }
-        return account.accepts(digest, isLive: request.isLive, at: nextStamp())
-    }
-}
+// Reads merchants' records from a shard's replica.
 
 extension Account {
     func accepts(_ digest: [UInt8], isLive: Bool, at now: Timestamp) -> Bool {

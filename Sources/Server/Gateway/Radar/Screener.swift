@@ -5,82 +5,116 @@ import Primitives
 import Risk
 import StateStore
 
-// Screening within a term: the decision travels in the attempt's presence, and the profiles that it
-// has changed in the same entry (`entry`).
+/// Feeds a term's `Radar` with models, rules and profiles, and screens confirmations with it.
+///
+/// The decision travels in the attempt's context, and the profiles that it has changed in the same
+/// entry.
+actor Screener: LoopActor {
+    /// A confirmation with the decision about it.
+    struct Screened {
+        let command: PaymentCommand
+        fileprivate let instrument: Instrument
+        fileprivate let screening: Screening
+        fileprivate let at: Timestamp
+    }
 
-extension ShardGateway {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+
+    private let replica: Replica<GatewayMachine>
+    private var host: ShardHost { replica.host }
+    private let clock: ShardClock
+    private var radar = Radar()
+    private var ruleSets: [MerchantMode: RuleSet] = [:]
+    /// The start of the reading of stored profiles.
+    private var loadingSince: MonotonicInstant?
+    private var hasEnded = false
+
     /// The time for which a term's payments wait for the stored profiles, before they go by rules
     /// alone.
     private static let profilePatience = Duration.milliseconds(250)
     /// Merchants whose rules stay parsed.
     private static let ruleSetCountMax = 1024
 
-    /// Decides a command on the payment's present state; a confirmation is screened first, and an
-    /// approval that its decision blocks is reversed.
-    func decide(
-        _ payment: Payment, _ given: PaymentCommand
-    ) async -> Result<[PaymentEvent], Refusal> {
-        let command = payment.screened(given)
-        if case .confirm(let given, let presence, let authenticates) = command,
-            let method = given ?? payment.method, !continues(payment, with: method)
-        {
-            if presence.screening != nil { host.noteInUse(.radar) }
-            if host.clusterVersion.supports(.radar) {
-                return await confirm(payment, method, presence, authenticates)
-            }
-        }
-        let decision = await decideWithinBalance(payment, command)
-        if let (number, decline) = command.refusedAttempt, case .success(let events) = decision,
-            !events.isEmpty
-        {
-            let now = now(isLive: payment.isLive)
-            radar.count(decline, of: payment.attempts[number], payment, at: now)
-        }
-        return decision
+    init(_ replica: Replica<GatewayMachine>, clock: ShardClock) {
+        self.replica = replica
+        self.clock = clock
+        loop = replica.host.loop
     }
+
+    func use(_ models: ModelShelf) { radar.scorers = models.scorers }
+
+    func end() { hasEnded = true }
+
+    /// Nil for a command that needs no screening.
+    func screen(_ command: PaymentCommand, of payment: Payment) async -> Screened? {
+        guard case .confirm(let given, let context, let authenticates) = command,
+            let method = given ?? payment.method, !continues(payment, with: method)
+        else { return nil }
+        if context.screening != nil { host.noteInUse(.radar) }
+        guard host.clusterVersion.supports(.radar) else { return nil }
+        return await screen(payment, method, context, authenticates)
+    }
+
+    /// Counts a confirmation that the payment has accepted, and returns its events: a blocked
+    /// attempt ends at once.
+    func count(_ screened: Screened, of payment: Payment, _ events: [PaymentEvent])
+        -> [PaymentEvent]
+    {
+        radar.count(payment, screened.instrument, screened.screening, at: screened.at)
+        guard case .attemptStarted(let start)? = events.first, start.isBlocked else {
+            return events
+        }
+        return events + [.notSent(.authorization(attempt: start.number), at: start.at)]
+    }
+
+    /// Counts the decline that a command reports, if any.
+    func countDecline(in command: PaymentCommand, of payment: Payment) {
+        guard let (number, decline) = command.refusedAttempt else { return }
+        let now = clock.now(isLive: payment.isLive)
+        radar.count(decline, of: payment.attempts[number], payment, at: now)
+    }
+
+    /// The rows of the profiles that have changed since the last call.
+    func takeChangedProfiles() -> [RadarRow] { radar.profiles?.takeRows() ?? [] }
 
     /// Whether a confirmation follows a passed challenge, whose own confirmation was screened.
     private func continues(_ payment: Payment, with method: PaymentMethodSnapshot) -> Bool {
-        payment.passedChallenge(of: method).map { now(isLive: payment.isLive) < $0.expires }
+        payment.passedChallenge(of: method).map { clock.now(isLive: payment.isLive) < $0.expires }
             ?? false
     }
 
-    private func confirm(
+    private func screen(
         _ payment: Payment, _ method: PaymentMethodSnapshot, _ given: ConfirmationContext,
         _ authenticates: Bool
-    ) async -> Result<[PaymentEvent], Refusal> {
+    ) async -> Screened {
         let owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
         if radar.profiles == nil { await loadProfiles(within: Self.profilePatience) }
-        let rules = if let known = radar.ruleSets[owner] { known } else { await loadRules(owner) }
+        let rules = if let known = ruleSets[owner] { known } else { await loadRules(owner) }
         // Such a rule is accepted only in that version.
         if rules.readsCheck { host.noteInUse(.issuerCheckRules) }
         var email: String?
         if rules.readsEmail, let id = payment.terms.details.customer {
-            email = await customer(id)?.details?.contact.email
+            email = await replica.customer(id)?.details?.contact.email
         }
-        let now = now(isLive: payment.isLive)
+        let now = clock.now(isLive: payment.isLive)
         var risk = radar.decide(
             payment, method, given, authenticates: authenticates, rules, customerEmail: email,
             at: now)
         if !host.clusterVersion.supports(.modelUnits) { risk.findings.remove(.amountLeftOut) }
         let screening = Screening(given.screening?.payer ?? Payer(), decision: risk)
-        var presence = given
-        presence.screening = screening
-        let decision = await decideWithinBalance(
-            payment,
-            .confirm(method: method, presence, authenticates: risk.findings.contains(.challenged)))
-        guard case .success(let events) = decision else { return decision }
-        radar.count(payment, method.instrument, screening, at: now)
-        guard case .attemptStarted(let start)? = events.first, start.isBlocked else {
-            return decision
-        }
-        return .success(events + [.notSent(.authorization(attempt: start.number), at: start.at)])
+        var context = given
+        context.screening = screening
+        return Screened(
+            command: .confirm(
+                method: method, context, authenticates: risk.findings.contains(.challenged)),
+            instrument: method.instrument, screening: screening, at: now)
     }
 
     private func loadRules(_ owner: MerchantMode) async -> RuleSet {
         let rules = RuleSet(await replica.ruleBook(of: owner)?.rules ?? [])
-        if radar.ruleSets.count >= Self.ruleSetCountMax { radar.ruleSets.removeAll() }
-        radar.ruleSets[owner] = rules
+        if ruleSets.count >= Self.ruleSetCountMax { ruleSets.removeAll() }
+        ruleSets[owner] = rules
         return rules
     }
 
@@ -88,11 +122,11 @@ extension ShardGateway {
     ///
     /// - Parameter patience: of the caller that begins the reading; nil waits for its end.
     private func loadProfiles(within patience: Duration?) async {
-        if radar.loadingSince == nil {
-            radar.loadingSince = loop.now
+        if loadingSince == nil {
+            loadingSince = loop.now
             _ = Task { radar.profiles = await readProfiles() }
         }
-        while radar.profiles == nil, !hasEnded, let since = radar.loadingSince,
+        while radar.profiles == nil, !hasEnded, let since = loadingSince,
             patience.map({ loop.now < since + $0 }) ?? true
         { await loop.sleep(for: .milliseconds(1)) }
     }
@@ -111,22 +145,22 @@ extension ShardGateway {
     }
 
     /// Follows committed changes of rules, and reports of fraud.
-    func radarCommitted(_ facts: [ShardEvent]) {
+    func committed(_ facts: [ShardEvent]) {
         for fact in facts {
             switch fact {
             case .recordChanged(.rules(let book), _), .recordCarried(.rules(let book)):
-                radar.ruleSets[book.owner] = nil
+                ruleSets[book.owner] = nil
             case .payment(let scope, let base, let events)
             where events.contains(where: { $0.mayReportFraud })
                 && host.clusterVersion.supports(.radar):
-                let key = AggregateKey.payment(scope.payment, in: group)
+                let key = AggregateKey.payment(scope.payment, in: host.group)
                 guard case .payment(let recorded)? = replica.aggregate(key),
                     recorded.payment.isReportedAsFraud,
                     recorded.state(at: base)?.isReportedAsFraud == false
                 else { continue }
                 _ = Task {
                     await loadProfiles(within: nil)
-                    let now = now(isLive: scope.isLive)
+                    let now = clock.now(isLive: scope.isLive)
                     radar.countFraud(of: recorded.payment, at: now)
                 }
             default: continue
@@ -140,7 +174,7 @@ extension ShardGateway {
         await loadProfiles(within: nil)
         var people: [Observation] = []
         for row in rows {
-            switch await replica.fetch(row.key(in: group)) {
+            switch await replica.fetch(row.key(in: host.group)) {
             case .payment(let recorded)?:
                 people += recorded.payment.attempts.map { Observation($0, of: recorded.payment) }
                 // A cardholder who has failed a challenge has no attempt.
@@ -159,23 +193,6 @@ extension ShardGateway {
         if !people.isEmpty { radar.rings = RingFinder() }
         let emptied = people.flatMap { radar.profiles?.forget($0) ?? [] }
         return emptied.isEmpty ? [] : [.radar(emptied)]
-    }
-}
-
-extension MerchantActor {
-    /// The merchant's rules in their next version. In the lane of its objects.
-    func decide(
-        _ change: RuleChange, isLive: Bool, _ facts: inout [ShardEvent]
-    ) async -> Result<MerchantRecord, Refusal> {
-        shard.host.noteInUse(.radar)
-        let (owner, now) = (MerchantMode(merchant: id, isLive: isLive), await shard.nextStamp())
-        let book = await shard.replica.ruleBook(of: owner) ?? RuleBook(owner: owner, created: now)
-        switch book.applying(change) {
-        case .failure(let refusal): return .failure(.object(.rules(refusal)))
-        case .success(let next):
-            facts.append(.recordChanged(.rules(next), told: nil))
-            return .success(.rules(next))
-        }
     }
 }
 

@@ -7,39 +7,54 @@ import StateStore
 // Expiry: holds that were not captured, challenges that were not answered, sessions that were not
 // paid.
 //
-//   committed events ─▶ GatewayMachine keeps a line {object, when it is due}, or takes it away
+//   committed events ─▶ GatewayMachine keeps a row {object, when it is due}, or removes it
 //   every 30 s at least ─▶ a page of what is due by the shard's stamp, oldest first
 //              ─▶ each object's actor decides `expire` on its newest state ─▶ committed ─▶ outbox
 //
-// The lines are replicated and stored with the objects, so that a new leader, or a node that was
+// The rows are replicated and stored with the objects, so that a new leader, or a node that was
 // down for a week, finds overdue ones.
+actor ExpirySweep: LoopActor {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
 
-extension ShardGateway {
+    private let shard: ShardGateway
+    private var host: ShardHost { shard.host }
+    private var isExpiring = false
+    /// Objects of the present page that are not checked yet.
+    private var expiringCount = 0
+
     /// The largest delay of an expiry: holds last for days, unless a test wants to see them end.
-    nonisolated var expiryInterval: Duration {
-        .seconds(min(30, Int64(options.testHoldSeconds)))
+    private var interval: Duration {
+        .seconds(min(30, Int64(shard.options.testHoldSeconds)))
     }
     /// The objects that expire together: their commits share a few syncs.
-    static let duePageCount = 100
+    private static let duePageCount = 100
     /// The pages of one pass: 33 payments a second, each with a message to an acquirer, leave room
     /// for callers. The rest is due in the next pass.
-    static let duePageCountMax = 10
+    private static let duePageCountMax = 10
 
     /// The delay of a term's first pass: terms may be shorter than the interval, and overdue
     /// payments must not wait for a long one.
-    static let firstExpiryDelay = Duration.seconds(1)
+    private static let firstDelay = Duration.seconds(1)
 
-    /// Expires due payments repeatedly, for as long as the term lasts.
-    func scheduleExpiry(after delay: Duration = ShardGateway.firstExpiryDelay) {
-        loop.schedule(after: delay) { [self] in
-            onLoop { shard in
-                guard !shard.hasEnded else { return }
-                shard.expireVerificationCodes()
-                shard.scheduleExpiry(after: shard.expiryInterval)
-                if !shard.isExpiring { _ = Task { await shard.expireDue() } }
-                shard.treasury?.onLoop { $0.wake() }
-            }
-        }
+    init(_ shard: ShardGateway) {
+        self.shard = shard
+        loop = shard.loop
+    }
+
+    /// Sweeps repeatedly, for as long as the term lasts.
+    func start() { schedule(after: Self.firstDelay) }
+
+    private func schedule(after delay: Duration) {
+        loop.schedule(after: delay) { [self] in onLoop { $0.tick() } }
+    }
+
+    private func tick() {
+        guard !shard.hasEnded else { return }
+        shard.codes.onLoop { $0.expire() }
+        schedule(after: interval)
+        if !isExpiring { _ = Task { await expireDue() } }
+        shard.onLoop { $0.treasury }?.onLoop { $0.wake() }
     }
 
     /// Expires the payments that are due. One whose hold is being incremented is due in the next
@@ -68,14 +83,14 @@ extension ShardGateway {
                 group: host.group, kind: kind, owner: byTestClock ? ExpiringObject.testList : "",
                 cursor: .before(place),
                 createdFrom: AggregateKey.notDue + 1,
-                createdThrough: now(isLive: !byTestClock).milliseconds,
+                createdThrough: shard.clock.now(isLive: !byTestClock).milliseconds,
                 limit: Self.duePageCount)
-            let page = await replica.list(query)
+            let page = await shard.replica.list(query)
             await expireTogether(
                 page.reversed().compactMap { line in
                     if case .due(let object, _) = line { object } else { nil }
                 })
-            guard !hasEnded, page.count == Self.duePageCount,
+            guard !shard.hasEnded, page.count == Self.duePageCount,
                 case .due(let object, let time?)? = page.first
             else { return }
             place = ListPosition(created: time.milliseconds, id: object.stem.text)
@@ -99,23 +114,23 @@ extension ShardGateway {
     }
 
     private func expire(_ object: ExpiringObject) async {
-        guard !hasEnded else { return }
+        guard !shard.hasEnded else { return }
         switch object {
-        case .file(let id, _): await treasury?.expire(id)
+        case .file(let id, _): await shard.treasury?.expire(id)
         case .payment(let id), .testPayment(let id):
-            let actor = transaction(id)
+            let actor = await shard.transaction(id)
             await actor.expire()
-            passivate(actor)
+            await shard.passivate(actor)
         case .session(let id, _):
-            guard let session = await replica.session(id) else { return }
-            let actor = merchant(session.owner.merchant)
+            guard let session = await shard.replica.session(id) else { return }
+            let actor = await shard.merchant(session.owner.merchant)
             _ = await actor.expire(session, nil)
-            passivate(actor)
+            await shard.passivate(actor)
         case .setupIntent(let id):
-            guard let owner = await setupIntent(id)?.facts.merchant else { return }
-            let actor = merchant(owner)
+            guard let owner = await shard.replica.setupIntent(id)?.facts.merchant else { return }
+            let actor = await shard.merchant(owner)
             _ = await actor.conclude(id, .expire, nil)
-            passivate(actor)
+            await shard.passivate(actor)
         }
     }
 }

@@ -12,8 +12,15 @@ import StateStore
 //           ├─ files of their disputes ─────▶ remove those that no open dispute has ──▶ search
 //           ├─ rows with personal data ─────▶ commit their erasure ──▶ search
 //           └─ none ────────────────────────▶ erased
+actor Eraser: LoopActor {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
 
-extension ShardGateway {
+    private let shard: ShardGateway
+    private var replica: Replica<GatewayMachine> { shard.replica }
+    /// Erasures that run, and those whose result was not fetched yet.
+    private var erasures: [ErasureSubject: ErasureState] = [:]
+
     /// Searches of one shard at a time: they share the reading thread with requests.
     private static let searchCountMax = 4
     /// Results whose operator has gone away.
@@ -22,9 +29,14 @@ extension ShardGateway {
     private static let erasedCountMax = 256
     private static let shownCountMax = 20
 
+    init(_ shard: ShardGateway) {
+        self.shard = shard
+        loop = shard.loop
+    }
+
     /// Begins an erasure unless it runs, and waits for it until `deadline`.
     func erase(_ subject: ErasureSubject, until deadline: MonotonicInstant) async -> ErasureState {
-        while loop.now < deadline, !hasEnded {
+        while loop.now < deadline, !shard.hasEnded {
             let running = erasures.filter { $0.value == .searching }
             if let state = erasures[subject], state != .searching {
                 erasures[subject] = nil
@@ -42,13 +54,13 @@ extension ShardGateway {
 
     /// Nil when the term ends before.
     private func runErasure(of subject: ErasureSubject) async -> ErasureState? {
-        guard await host.readBarrier() else { return nil }
+        guard await shard.host.readBarrier() else { return nil }
         switch subject {
         case .customer(let id):
-            guard let customer = await customer(id) else { return .unknown }
+            guard let customer = await replica.customer(id) else { return .unknown }
             return await erase(ErasureScope(customer: id, objects: []), of: customer.merchant)
         case .method(let id):
-            guard let method = await method(id) else { return .unknown }
+            guard let method = await replica.method(id) else { return .unknown }
             if let customer = method.customer { return .attached(customer) }
             return await erase(ErasureScope(customer: nil, objects: [id.stem]), of: method.merchant)
         case .session(let id, let isLive):
@@ -74,9 +86,9 @@ extension ShardGateway {
                 return .waiting(Array(findings.open.prefix(Self.shownCountMax)))
             }
             let files = findings.files.subtracting(scope.files).subtracting(shared)
-            if !files.isEmpty, host.clusterVersion.supports(.evidenceErasure) {
+            if !files.isEmpty, shard.host.clusterVersion.supports(.evidenceErasure) {
                 for id in files.sorted() {
-                    guard let isRemoved = await treasury?.erase(id) else { return nil }
+                    guard let isRemoved = await shard.treasury?.erase(id) else { return nil }
                     if isRemoved { scope.files.insert(id) } else { shared.insert(id) }
                 }
                 continue
@@ -98,21 +110,22 @@ extension ShardGateway {
         var findings = ErasureScope.Findings()
         for kind in ErasureScope.kinds {
             var portions = replica.keyedPortions(kind) { scope.search($0, $1) }
-            while !hasEnded, let found = await portions.next() { findings.add(found) }
+            while !shard.hasEnded, let found = await portions.next() { findings.add(found) }
         }
-        return hasEnded ? nil : findings
+        return shard.hasEnded ? nil : findings
     }
 
     /// In the lane of the merchant's objects: a change that was decided before would bring the
     /// whole object back.
     private func commitErasure(of rows: [AggregateKey], _ id: MerchantID) async -> Bool {
         for start in stride(from: 0, to: rows.count, by: Self.erasedCountMax) {
-            let merchant = merchant(id)
+            let merchant = await shard.merchant(id)
             await merchant.enterObjectsCertainly()
             let names = rows[start...].prefix(Self.erasedCountMax).map { RowName($0) }
-            let isCommitted = await proposeCertainly(forgetting(names) + [.erased(names)])
+            let facts = await shard.screener.forgetting(names) + [.erased(names)]
+            let isCommitted = await shard.proposeCertainly(facts)
             await merchant.leaveObjects()
-            passivate(merchant)
+            await shard.passivate(merchant)
             guard isCommitted else { return false }
         }
         return true

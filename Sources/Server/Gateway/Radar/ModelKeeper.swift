@@ -5,41 +5,52 @@ public import Primitives
 package import Risk
 import StateStore
 
-// Each shard keeps its own copy of the models in one row, so that a payment asks no other shard,
-// and a new leader finds them in its state.
+/// Answers asks about a shard's models, for one term.
+///
+/// Each shard keeps its own copy of the models in one row, so that a payment asks no other shard,
+/// and a new leader finds them in its state.
+actor ModelKeeper: LoopActor {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+
+    private let shard: ShardGateway
+    private var isChanging = false
+
+    fileprivate static let shelfID = "models"
+
+    init(_ shard: ShardGateway) {
+        self.shard = shard
+        loop = shard.loop
+    }
+
+    /// Nil when the term ends before the change is committed.
+    func answer(_ ask: ModelAsk) async -> ShardModels? {
+        // The row is written whole, so changes take turns.
+        while isChanging { await loop.sleep(for: .milliseconds(5)) }
+        isChanging = true
+        defer { isChanging = false }
+        let old = await shard.replica.modelShelf()
+        var new = old
+        if let change = ask.change, await !shard.isClosed { new.apply(change) }
+        if new != old {
+            let row = RadarRow(kind: .models, id: Self.shelfID, created: 0, bytes: new.encoded)
+            guard await shard.proposeCertainly([.radar([row])]) else { return nil }
+            await shard.screener.use(new)
+        }
+        return ShardModels(
+            champion: new.champion?.card, challenger: new.challenger?.card,
+            previous: new.previous?.card, testLead: shard.clock.testLead)
+    }
+}
 
 extension AggregateKind {
     fileprivate static let models = AggregateKind(rawValue: 55)
 }
 
-extension ShardGateway {
-    private static let shelfID = "models"
-
-    /// At the start of a term, before the first payment.
-    func loadModels() async { radar.scorers = await shelf().scorers }
-
-    /// Nil when the term ends before the change is committed.
-    func answer(_ ask: ModelAsk) async -> ShardModels? {
-        // The row is written whole, so changes take turns.
-        while isChangingModels { await loop.sleep(for: .milliseconds(5)) }
-        isChangingModels = true
-        defer { isChangingModels = false }
-        let old = await shelf()
-        var new = old
-        if let change = ask.change, !isClosed { new.apply(change) }
-        if new != old {
-            let row = RadarRow(kind: .models, id: Self.shelfID, created: 0, bytes: new.encoded)
-            guard await proposeCertainly([.radar([row])]) else { return nil }
-            radar.scorers = new.scorers
-        }
-        return ShardModels(
-            champion: new.champion?.card, challenger: new.challenger?.card,
-            previous: new.previous?.card, testLead: testLead)
-    }
-
+extension Replica where Machine == GatewayMachine {
     /// Empty also where this release cannot read the models: payments then go by rules.
-    private func shelf() async -> ModelShelf {
-        let row = await replica.radarRow(.models, Self.shelfID)
+    func modelShelf() async -> ModelShelf {
+        let row = await radarRow(.models, ModelKeeper.shelfID)
         return row.flatMap { try? ModelShelf(encoded: $0.bytes) } ?? ModelShelf()
     }
 }

@@ -4,33 +4,38 @@ import Payments
 import Primitives
 import StateStore
 
-// The largest refund that a merchant's balance allows: the balance, less the proposals in flight,
-// plus the merchant's limit below zero.
+/// Reserves refunds and payouts against merchants' balances from their decision until their
+/// proposal has ended, so that those in flight see each other.
+///
+/// No await lies between reading a balance and reserving against it.
+actor BalanceReserves: LoopActor {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
 
-extension ShardGateway {
-    /// Decides a command on the payment's present state, with no await between reading the balance
-    /// and reserving the refund.
-    func decideWithinBalance(
-        _ payment: Payment, _ command: PaymentCommand
+    private let replica: Replica<GatewayMachine>
+    private var group: GroupID { replica.group }
+    /// Reserved refunds of merchants with a limit.
+    private var tentative = TentativeDebits()
+    /// The payout that is being proposed.
+    private var pendingPayout: PayoutTerms?
+
+    init(_ replica: Replica<GatewayMachine>) {
+        self.replica = replica
+        loop = replica.host.loop
+    }
+
+    /// Has a command decided, and reserves its debits.
+    ///
+    /// - Parameters:
+    ///   - limit: how far the merchant's balance may fall below zero, in minor units.
+    ///   - decide: takes the largest refund: the balance, less the reserves, plus the limit.
+    func decide(
+        _ command: PaymentCommand, on payment: Payment, limit: Int64,
+        by decide: @Sendable (_ refundMaximum: Int64) -> Result<[PaymentEvent], Refusal>
     ) async -> Result<[PaymentEvent], Refusal> {
-        let account = await account(payment.merchant)
-        let fees = account?.settings.fees ?? options.fees
-        let wanted =
-            account.map { $0.settings.balanceLimit(isLive: payment.isLive) }
-            ?? options.balanceLimits[payment.merchant, isLive: payment.isLive]
-        guard let limit = wanted?.minorUnits(in: payment.terms.amount.currency) else {
-            return decide(payment, command, fees: fees, refundMaximum: nil)
-        }
         let books = AggregateKey.merchantBooks(PaymentScope(payment), in: group)
         var found: GatewayAggregate?
         if case .refund = command { found = await replica.fetch(books) }
-        return decide(payment, command, fees, limit: limit, books: books, found: found)
-    }
-
-    private func decide(
-        _ payment: Payment, _ command: PaymentCommand, _ fees: FeeSchedule, limit: Int64,
-        books: AggregateKey, found: GatewayAggregate?
-    ) -> Result<[PaymentEvent], Refusal> {
         // The books may have changed since they were fetched; they are still in memory then.
         var balance: Int64 = 0
         if case .books(let sums, _)? = replica.aggregate(books) ?? found {
@@ -38,8 +43,7 @@ extension ShardGateway {
         }
         let taken = reserved(in: books)
         let (least, isBeyond) = balance.subtractingReportingOverflow(taken)
-        let decision = decide(
-            payment, command, fees: fees, refundMaximum: isBeyond ? 0 : max(0, least + limit))
+        let decision = decide(isBeyond ? 0 : max(0, least + limit))
         if case .success(let events) = decision {
             tentative.reserve(events, of: payment, from: books)
         }
@@ -62,11 +66,14 @@ extension ShardGateway {
     }
 
     /// Decides a new payout, and reserves its amount. In the treasury's lane.
-    func decidePayout(_ terms: PayoutTerms, _ metadata: Metadata) async -> Result<Payout, Refusal> {
+    func decidePayout(_ terms: PayoutTerms, _ metadata: Metadata, random: any RandomSource) async
+        -> Result<Payout, Refusal>
+    {
         let key = AggregateKey.books(terms.owner, terms.amount.currency, in: group)
         let found = await replica.fetch(key)
         let books = LedgerBalances(replica.aggregate(key) ?? found)
-        let id = PayoutID(stem: newStem(in: terms.owner.merchant.stem.slot))
+        let id = PayoutID(
+            stem: IdentifierStem(slot: terms.owner.merchant.stem.slot, random: random))
         let decision = Payout.create(
             id, terms, metadata: metadata, payable: books.payable(reserved: reserved(in: key)))
         if case .success = decision { pendingPayout = terms }

@@ -3,19 +3,22 @@ import Environment
 import Payments
 import Primitives
 
-// The steps of a session that payments and setups share. Callers hold the lane of its intent.
+/// The steps of a session that payments and setups share. Callers hold the lane of its intent.
+struct SessionSteps {
+    let shard: ShardGateway
+    private var replica: Replica<GatewayMachine> { shard.replica }
+    private var clock: ShardClock { shard.clock }
 
-extension ShardGateway {
     /// - Parameter expires: by the merchant's clock, which the test clock may be ahead of.
     func newSession(
         _ id: SessionID, _ terms: CheckoutTerms, expires: Timestamp?, link: PaymentLinkID?,
         of owner: MerchantMode
     ) -> CheckoutSession {
-        let now = now(isLive: owner.isLive)
+        let now = clock.now(isLive: owner.isLive)
         let latest = now.advanced(byMilliseconds: CheckoutSession.lifetimeSeconds.upperBound * 1000)
         return CheckoutSession(
             id: id, owner: owner, created: now,
-            expires: expires?.advanced(byMilliseconds: owner.isLive ? 0 : testLead) ?? latest,
+            expires: expires?.advanced(byMilliseconds: owner.isLive ? 0 : clock.testLead) ?? latest,
             link: link, intent: id.intent, terms: terms)
     }
 
@@ -26,7 +29,7 @@ extension ShardGateway {
         let answer = key.map {
             ShardEvent.keyCompleted($0, .record(.checkout(record)), payment: nil)
         }
-        guard await propose(facts + (answer.map { [$0] } ?? [])) else {
+        guard await shard.propose(facts + (answer.map { [$0] } ?? [])) else {
             return .failure(.unavailable)
         }
         return .outcome(.record(.checkout(record)), replayOf: nil)
@@ -34,7 +37,7 @@ extension ShardGateway {
 
     func takesCards(_ id: SessionID) async -> Bool {
         guard let session = await replica.session(id) else { return false }
-        return session.takesCards(at: now(isLive: session.owner.isLive))
+        return session.takesCards(at: clock.now(isLive: session.owner.isLive))
     }
 
     /// The session with the form's card, and its facts: they are committed with the attempt, or
@@ -58,22 +61,22 @@ extension ShardGateway {
             return .failure(.checkout(.linkInactive))
         }
         var customer = session.terms.customer
-        if let customer, await self.customer(customer)?.details == nil {
+        if let customer, await replica.customer(customer)?.details == nil {
             return .failure(.object(.noSuchCustomer(customer)))
         }
         if customer == nil, session.terms.createsCustomer {
             var details = Customer.Details()
             details.contact = card.billing
             let new = Customer(
-                id: CustomerID(stem: newStem(in: owner.merchant.stem.slot)),
-                merchant: owner.merchant, isLive: owner.isLive, created: nextStamp(),
+                id: CustomerID(stem: shard.newStem(in: owner.merchant.stem.slot)),
+                merchant: owner.merchant, isLive: owner.isLive, created: clock.nextStamp(),
                 details: details)
             facts.append(.recordChanged(.customer(new), told: .customerCreated))
             customer = new.id
         }
         let decision = session.admitting(
             card, form: form.name, customer: customer, isNew: stored == nil,
-            at: now(isLive: owner.isLive))
+            at: clock.now(isLive: owner.isLive))
         if case .success(let next) = decision { facts.append(next.fact(told: nil)) }
         return decision.mapError { .checkout($0) }
     }
@@ -97,14 +100,14 @@ extension TransactionActor {
         let owner = MerchantMode(merchant: order.merchant, isLive: order.isLive)
         // The session is read last, right before its next version is proposed.
         _ = await shard.untilLinkIsUsable(isLive: order.isLive, deadline: order.deadline)
-        let isNew = await shard.payment(id) == nil
-        switch await shard.admit(form, card, of: owner, &order.facts) {
+        let isNew = await shard.replica.payment(id) == nil
+        switch await shard.sessions.admit(form, card, of: owner, &order.facts) {
         case .failure(let refusal): return refusal
         case .success(let session):
             guard isNew, let terms = session.paymentTerms else { return nil }
             let creation = PaymentCreated(
                 id: id, merchant: owner.merchant, isLive: owner.isLive,
-                at: await shard.now(isLive: owner.isLive), terms: terms,
+                at: shard.clock.now(isLive: owner.isLive), terms: terms,
                 clientSecret: Base62.random(25, from: shard.random), method: nil)
             if case .failure(let refusal) = Payment.decideCreate(creation) { return refusal }
             order.creation = creation
@@ -118,7 +121,7 @@ extension TransactionActor {
     {
         if command.bypassesSession(of: payment) { return .checkout(.intentOfSession) }
         guard case .authenticated(_, .some) = command else { return nil }
-        return await shard.takesCards(session) ? nil : .noSuchChallenge
+        return await shard.sessions.takesCards(session) ? nil : .noSuchChallenge
     }
 }
 

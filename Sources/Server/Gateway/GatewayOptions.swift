@@ -1,0 +1,35 @@
+public import Payments
+import Primitives
+public import Routing
+
+/// The gateway's settings.
+public struct GatewayOptions: Sendable {
+    /// The time for which the answer to a capture or refund waits for the acquirer.
+    public var advicePatience: Duration = .seconds(3)
+    /// The same for commands whose caller is gone: their record is completed soon.
+    public var adoptedPatience: Duration = .seconds(30)
+    /// The largest age of a decision when its message is written.
+    public var sendWithin: Duration = .seconds(5)
+    /// The longest pause between two attempts to deliver an effect: unknown outcomes must resolve
+    /// within a minute.
+    public var retryMax: Duration = .seconds(5)
+    public var fees = FeeSchedule(basisPoints: 290, fixedMinorUnits: 30)
+    /// The options that links grant to holds. Partial approvals are not among them: they are
+    /// reversed.
+    public var offer = HoldOptions(
+        allowsIncrements: true, allowsMulticapture: true, overcapturePercent: 15)
+    /// The lifetime of holds in test mode: as in live mode, unless a test wants to see them end.
+    public var testHoldSeconds = Hold.lifetimeSeconds
+    /// The lowest balances that refunds may lead to; unlimited by default.
+    public var balanceLimits = BalanceLimits()
+    /// The acquirers and banks that exchange files.
+    public var sources: [ClearingSource] = []
+    /// Nil for the first usable link, without fallbacks.
+    public var routing: RoutingSettings?
+
+    public init() {}
+
+    func offer(isLive: Bool) -> HoldOptions {
+        isLive ? offer : offer.lasting(seconds: testHoldSeconds)
+    }
+}

@@ -1,0 +1,117 @@
+import Cluster
+import Environment
+import Payments
+import Primitives
+import Routing
+
+/// Gives the pure decisions of payments and setups their context, and numbers a term's attempts.
+///
+///     command ─▶ screening ─▶ fees, the balance's limit ─▶ link ─▶ Payment.decide ─▶ events
+actor Decider: LoopActor {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+
+    private let replica: Replica<GatewayMachine>
+    private var host: ShardHost { replica.host }
+    private let options: GatewayOptions
+    private let clock: ShardClock
+    private let routing: LinkChooser
+    private let screener: Screener
+    private let reserves: BalanceReserves
+    private var traces: TraceAllocator
+
+    init(
+        _ replica: Replica<GatewayMachine>, options: GatewayOptions, clock: ShardClock,
+        routing: LinkChooser, screener: Screener, reserves: BalanceReserves
+    ) {
+        self.replica = replica
+        self.options = options
+        self.clock = clock
+        self.routing = routing
+        self.screener = screener
+        self.reserves = reserves
+        loop = replica.host.loop
+        traces = TraceAllocator(shard: replica.group.rawValue, next: 0)
+    }
+
+    /// Continues the numbers of earlier terms.
+    func resumeTraces(at sequence: UInt64) {
+        traces = TraceAllocator(shard: host.group.rawValue, next: sequence)
+    }
+
+    /// Decides a command on the payment's present state; a confirmation is screened first, and an
+    /// approval that its decision blocks is reversed.
+    func decide(
+        _ payment: Payment, _ given: PaymentCommand
+    ) async -> Result<[PaymentEvent], Refusal> {
+        let command = payment.screened(given)
+        if let screened = await screener.screen(command, of: payment) {
+            return await decideWithinBalance(payment, screened.command).map { events in
+                screener.onLoop { $0.count(screened, of: payment, events) }
+            }
+        }
+        let decision = await decideWithinBalance(payment, command)
+        if case .success(let events) = decision, !events.isEmpty {
+            screener.onLoop { $0.countDecline(in: command, of: payment) }
+        }
+        return decision
+    }
+
+    /// The same for a setup intent.
+    func decide(
+        _ intent: SetupIntent, _ command: SetupCommand
+    ) -> Result<[SetupEvent], Refusal> {
+        let context = DecisionContext(
+            now: clock.nextStamp(), link: routing.link(for: command, of: intent), fees: options.fees
+        )
+        return intent.decide(command, in: context, traces: &traces)
+    }
+
+    /// The start of a fallback from the payment's last attempt; nil when there is to be none.
+    func decideFallback(of payment: Payment) -> PaymentEvent? {
+        guard host.clusterVersion.supports(.routing), routing.canOpenCards,
+            let links = routing.links
+        else { return nil }
+        let now = clock.now(isLive: payment.isLive)
+        guard let found = links.onLoop({ $0.fallback(of: payment, at: now) }) else { return nil }
+        let context = DecisionContext(
+            now: now, link: found.link, fees: options.fees,
+            currencies: links.options(of: found.link)?.currencies ?? .standard, route: found.route)
+        return payment.decideFallback(in: context, traces: &traces)
+    }
+
+    /// The fees of a merchant: its account's, once it has one.
+    func fees(of merchant: MerchantID) async -> FeeSchedule {
+        await replica.account(merchant)?.settings.fees ?? options.fees
+    }
+
+    private func decideWithinBalance(
+        _ payment: Payment, _ command: PaymentCommand
+    ) async -> Result<[PaymentEvent], Refusal> {
+        let account = await replica.account(payment.merchant)
+        let fees = account?.settings.fees ?? options.fees
+        let wanted =
+            account.map { $0.settings.balanceLimit(isLive: payment.isLive) }
+            ?? options.balanceLimits[payment.merchant, isLive: payment.isLive]
+        guard let limit = wanted?.minorUnits(in: payment.terms.amount.currency) else {
+            return decide(payment, command, fees: fees, refundMaximum: nil)
+        }
+        return await reserves.decide(command, on: payment, limit: limit) { maximum in
+            onLoop { $0.decide(payment, command, fees: fees, refundMaximum: maximum) }
+        }
+    }
+
+    /// Synchronous, so that nothing can change meanwhile.
+    private func decide(
+        _ payment: Payment, _ command: PaymentCommand, fees: FeeSchedule, refundMaximum: Int64?
+    ) -> Result<[PaymentEvent], Refusal> {
+        let (link, route) = routing.route(command, of: payment)
+        let currencies = link.flatMap { routing.links?.options(of: $0)?.currencies }
+        let context = DecisionContext(
+            now: clock.now(isLive: payment.isLive), link: link, fees: fees,
+            offer: options.offer(isLive: payment.isLive), refundMaximum: refundMaximum,
+            currencies: currencies ?? .standard,
+            route: route, clusterVersion: host.clusterVersion)
+        return payment.decide(command, in: context, traces: &traces)
+    }
+}

@@ -1,0 +1,61 @@
+import Cluster
+import Environment
+import Primitives
+
+/// A shard's time during one term: the stamps of its entries, and the test clock ahead of them. Its
+/// nonisolated members are loop only.
+actor ShardClock: LoopActor {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+
+    private let host: ShardHost
+    private var stamps: StampClock
+    private var leadMilliseconds: Int64 = 0
+
+    /// The time for which a new leader waits for its peers' clocks, which are read with each new
+    /// connection.
+    private static let timePatience = Duration.seconds(2)
+
+    init(_ host: ShardHost) {
+        self.host = host
+        loop = host.loop
+        stamps = StampClock(
+            stored: Timestamp(milliseconds: 0), time: host.clusterTime, now: loop.now)
+    }
+
+    /// Starts the stamps behind the shard's last one.
+    func begin(after stored: Timestamp, unless hasEnded: @Sendable () -> Bool) async {
+        let end = loop.now + Self.timePatience
+        while !host.clusterTime.isKnown, loop.now < end, !hasEnded() {
+            await loop.sleep(for: .milliseconds(20))
+        }
+        stamps = StampClock(stored: stored, time: host.clusterTime, now: loop.now)
+    }
+
+    /// The stamp of the next entry, and the time of present decisions.
+    nonisolated func nextStamp() -> Timestamp {
+        onLoop { clock in
+            clock.stamps.next(
+                host.clusterTime, now: loop.now,
+                mayCorrect: host.clusterVersion.supports(.correctedStamps))
+        }
+    }
+
+    /// The time of payments, payouts and events in a mode. Keys never go by the test clock.
+    nonisolated func now(isLive: Bool) -> Timestamp {
+        nextStamp().advanced(byMilliseconds: isLive ? 0 : testLead)
+    }
+
+    /// The test clock's lead, in milliseconds.
+    nonisolated var testLead: Int64 { onLoop { $0.leadMilliseconds } }
+
+    /// The test clock never goes back.
+    func raiseTestLead(to lead: Int64) { leadMilliseconds = max(leadMilliseconds, lead) }
+
+    /// The stamps were set back, and the log does not have the correction yet.
+    nonisolated var isCorrected: Bool { onLoop { $0.stamps.isCorrected } }
+
+    func committed(_ entry: ShardEntry) {
+        if entry.isCorrected { stamps.correctionApplied() }
+    }
+}
