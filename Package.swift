@@ -161,11 +161,14 @@ let server = layer(
             ]),
         room("Archive", ["Cluster", "Environment", "Primitives", "StateStore"]),
         room(
+            "Requests",
+            ["Environment", "Payments", "Primitives", "Risk", "Rules", "Telemetry", "Vault"]),
+        room(
             "Gateway",
             [
                 "Archive", "Clearing", "Cluster", "Environment", "ISO8583", "Payments",
-                "Primitives", "Resilience", "Risk", "Routing", "Rules", "StateStore", "Telemetry",
-                "Vault", deque,
+                "Primitives", "Requests", "Resilience", "Risk", "Routing", "Rules", "StateStore",
+                "Telemetry", "Vault", deque,
             ]),
         .target(name: "CDocuments"),
         .target(name: "CWebAssets", sources: ["assets.c"]),

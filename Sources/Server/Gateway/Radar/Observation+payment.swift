@@ -1,4 +1,4 @@
-package import Payments
+import Payments
 import Primitives
 import Risk
 
@@ -34,14 +34,5 @@ extension Observation {
     /// merchant, in rows that are sealed.
     private func digest(of bytes: some Sequence<UInt8>) -> UInt64 {
         bytes.reduce(merchant ?? 0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
-    }
-}
-
-extension Payment {
-    /// Whether the issuer, the cardholder or the merchant has called the charge fraud.
-    package var isReportedAsFraud: Bool {
-        fraudWarning != nil || terms.details.judgement.report == .fraudulent
-            || disputes.contains { $0.reason == .fraudulent }
-            || refunds.contains { $0.reason == .fraudulent }
     }
 }

@@ -75,8 +75,7 @@ extension Replica where Machine == GatewayMachine {
             case nil: return .payments([], hasMore: false)
             }
         }
-        let isBefore = if case .before = page.cursor { true } else { false }
-        let (part, hasMore) = found.page(page.limit, isBefore: isBefore)
+        let (part, hasMore) = page.trim(found)
         return .payments(part, hasMore: hasMore)
     }
 
@@ -84,17 +83,15 @@ extension Replica where Machine == GatewayMachine {
         guard let found = await list(page, merchant: asker.merchant, isLive: asker.isLive) else {
             return .noSuchObject
         }
-        let isBefore = if case .before = page.cursor { true } else { false }
-        let (part, hasMore) = found.page(page.limit, isBefore: isBefore)
+        let (part, hasMore) = page.trim(found)
         return .objects(part, hasMore: hasMore)
     }
 
     private func answer(_ page: PartPage, by asker: MerchantAsker) async -> QueryReply {
         var page = page
-        let isBefore = if case .before = page.cursor { true } else { false }
         while true {
             guard let found = await list(page, by: asker) else { return .noSuchObject }
-            let (places, hasMore) = found.page(page.limit, isBefore: isBefore)
+            let (places, hasMore) = page.trim(found)
             var parts: [PaymentPart] = []
             for place in places {
                 guard let payment = await payment(place.payment) else { continue }
@@ -103,10 +100,11 @@ extension Replica where Machine == GatewayMachine {
                 parts.append(PaymentPart(payment: payment, number: place.number))
             }
             // An empty page would end a caller's paging.
-            guard parts.isEmpty, hasMore, let end = isBefore ? places.first : places.last else {
+            guard parts.isEmpty, hasMore, let end = page.isBefore ? places.first : places.last
+            else {
                 return .parts(parts, hasMore: hasMore)
             }
-            page = page.continued(from: PartID(payment: end.payment, number: end.number), isBefore)
+            page = page.continued(from: PartID(payment: end.payment, number: end.number))
         }
     }
 
@@ -123,24 +121,10 @@ extension Replica where Machine == GatewayMachine {
     }
 }
 
-extension MerchantMode {
-    init(_ asker: MerchantAsker) {
-        self.init(merchant: asker.merchant, isLive: asker.isLive)
-    }
-}
-
-extension Array {
-    /// A page out of rows that have one more than its limit if there are more. The extra row is at
-    /// the far end: the oldest, or the newest for a page before its cursor.
-    func page(_ limit: Int, isBefore: Bool) -> ([Element], hasMore: Bool) {
-        (Array(isBefore ? suffix(limit) : prefix(limit)), count > limit)
-    }
-}
-
-extension PartPage {
-    fileprivate func continued(from part: PartID, _ isBefore: Bool) -> PartPage {
-        PartPage(
-            kind: kind, limit: limit, cursor: isBefore ? .before(part) : .after(part),
-            createdFrom: createdFrom, createdThrough: createdThrough)
+extension ListPage {
+    /// The page out of rows that have one more than its limit if there are more. The extra row is
+    /// at the far end: the oldest, or the newest for a page before its cursor.
+    func trim<Row>(_ rows: [Row]) -> ([Row], hasMore: Bool) {
+        (Array(isBefore ? rows.suffix(limit) : rows.prefix(limit)), rows.count > limit)
     }
 }

@@ -24,7 +24,7 @@ public struct SetupOrder: Sendable {
     public let action: Action
     public let method: MethodSource?
     /// The form of the payment page that has brought the card; set by the shard alone.
-    var form: CheckoutForm?
+    package var form: CheckoutForm?
 
     public init(_ action: Action, method: MethodSource? = nil) {
         self.action = action
@@ -32,7 +32,7 @@ public struct SetupOrder: Sendable {
     }
 
     /// The setup intent that the command is about; nil where it creates one.
-    var intent: SetupIntentID? {
+    package var intent: SetupIntentID? {
         switch action {
         case .create: nil
         case .update(let id, _), .confirm(let id, _), .authenticate(let id, _, _),
@@ -42,7 +42,7 @@ public struct SetupOrder: Sendable {
     }
 
     /// Whether the issuer may have to be asked.
-    var asksIssuer: Bool {
+    package var asksIssuer: Bool {
         switch action {
         case .create(_, _, let presence): presence != nil
         case .confirm: true
@@ -53,30 +53,17 @@ public struct SetupOrder: Sendable {
 
     func encode(to writer: inout ByteWriter) {
         switch action {
-        case .create(let update, let isForOffSession, let presence):
-            writer.write(UInt8(0))
-            writer.write(update)
-            writer.write(isForOffSession)
-            writer.writeOptional(presence)
-        case .update(let id, let update):
-            writer.write(UInt8(1))
-            writer.write(id)
-            writer.write(update)
-        case .confirm(let id, let presence):
-            writer.write(UInt8(2))
-            writer.write(id)
-            writer.write(presence)
+        case .create(let update, let isForOffSession, let context):
+            writer.fields(0, update, isForOffSession, context)
+        case .update(let id, let update): writer.fields(1, id, update)
+        case .confirm(let id, let context): writer.fields(2, id, context)
         case .authenticate(let id, let challenge, let authentication):
-            writer.write(UInt8(3))
-            writer.write(id)
-            writer.writeVarint(challenge)
-            writer.writeOptional(authentication)
+            writer.fields(3, id, challenge, authentication)
         case .cancel(let id, let reason):
-            writer.write(UInt8(4))
-            writer.write(id)
+            writer.fields(4, id)
             writer.writeOptionalEnum(reason)
         }
-        writer.writeOptional(method) { $1.encode(to: &$0) }
+        writer.write(source: method)
     }
 
     init(from reader: inout ByteReader, _ code: SensitiveBytes?) throws(DecodingError) {
@@ -84,16 +71,16 @@ public struct SetupOrder: Sendable {
         switch try reader.readByte() {
         case 0:
             action = .create(
-                try reader.read(), isForOffSession: try reader.readBool(),
-                try reader.readOptional())
-        case 1: action = .update(try reader.read(), try reader.read())
-        case 2: action = .confirm(try reader.read(), try reader.read())
+                try reader.field(), isForOffSession: try reader.field(),
+                try reader.field())
+        case 1: action = .update(try reader.field(), try reader.field())
+        case 2: action = .confirm(try reader.field(), try reader.field())
         case 3:
             action = .authenticate(
-                try reader.read(), challenge: try reader.readVarint(), try reader.readOptional())
-        case 4: action = .cancel(try reader.read(), try reader.readOptionalEnum())
+                try reader.field(), challenge: try reader.field(), try reader.field())
+        case 4: action = .cancel(try reader.field(), try reader.readOptionalEnum())
         default: throw .invalid(what: "command about a setup intent", offset: start)
         }
-        method = try reader.readOptionalSource(code)
+        method = try reader.readSource(code)
     }
 }

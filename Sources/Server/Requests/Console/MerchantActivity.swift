@@ -48,7 +48,7 @@ public final class MerchantActivity: Sendable {
         }
     }
 
-    func add(_ attempt: DeliveryAttempt, of owner: MerchantMode) {
+    package func add(_ attempt: DeliveryAttempt, of owner: MerchantMode) {
         change(owner) { $0.deliveries.append(attempt) }
     }
 

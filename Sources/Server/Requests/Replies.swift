@@ -1,22 +1,72 @@
-import Payments
+public import Payments
 public import Primitives
 
-// The parts of an answer. Each change of one, or of a form in `Payments` within them, is a new
-// version of `MerchantAnswer`.
+/// The outcome of a command.
+public enum CommandReply: Sendable {
+    /// An outcome; `replayOf` is the first request's id when this is a retry's replay.
+    case outcome(Outcome, replayOf: String?)
+    case failure(GatewayFailure)
+}
 
-/// Objects of one answer: the largest page.
-private let itemCountMax = 100
+/// The result of a query.
+public enum QueryReply: Sendable {
+    /// Nil when this merchant, in this mode, has no such payment.
+    case payment(Payment?)
+    indirect case paymentMethod(PaymentMethod?)
+    case payments([Payment], hasMore: Bool)
+    /// The cursor names no payment of this merchant.
+    case noSuchCursor(PaymentID)
+    /// Nil for a key that is unknown, or has ended.
+    case key(AuthenticatedKey?)
+    /// Any merchant record.
+    case object(MerchantRecord?)
+    case objects([MerchantRecord], hasMore: Bool)
+    case parts([PaymentPart], hasMore: Bool)
+    /// The cursor is no object of this kind.
+    case noSuchObject
+    case events([MerchantEvent], hasMore: Bool)
+    case transactions([BalanceTransaction], hasMore: Bool)
+    case report(ConsoleReport)
+    /// A part of a file.
+    case contents([UInt8])
+    indirect case checkout(CheckoutView)
+    case failure(GatewayFailure)
+}
+
+/// Reasons why there is no outcome; nothing is stored under the key.
+public enum GatewayFailure: Hashable, Sendable {
+    /// No leader, no quorum, or no certain commit before the deadline: retry with the same key.
+    case unavailable
+    /// The same key of the caller is in flight.
+    case keyInUse
+    /// The same key was used with other parameters.
+    case keyMismatch
+    /// Another command on the same payment did not end in time.
+    case lockTimeout
+    /// Too much work is queued; nothing was done.
+    case overloaded
+    /// The account does not accept the caller's key any more.
+    case keyEnded
+    /// Too many events do not match the filter.
+    case searchTooWide
+    /// The card was declined too often; it was not tried.
+    case cardBlocked
+    /// No answer is stored, and the request asked for nothing else.
+    case nothingStored
+    /// The card cannot be opened now; nothing was done. An older release cannot read this
+    /// answer, and retries.
+    case vaultUnavailable
+    /// The cluster was restored, and is not open yet.
+    case closed
+    /// The request may repeat one whose key a restore has lost.
+    case adopted(PaymentID)
+}
 
 extension CommandReply: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .outcome(let outcome, let replayOf):
-            writer.write(UInt8(0))
-            writer.write(outcome)
-            writer.writeOptional(replayOf)
-        case .failure(let failure):
-            writer.write(UInt8(1))
-            writer.write(failure)
+        case .outcome(let outcome, let replayOf): writer.fields(0, outcome, replayOf)
+        case .failure(let failure): writer.fields(1, failure)
         }
     }
 
@@ -28,7 +78,7 @@ extension CommandReply: BinaryCodable {
             guard outcome.namesItsParts else { throw .invalid(what: "outcome", offset: start) }
             let replayOf = try reader.readBool() ? try reader.readRequestID() : nil
             self = .outcome(outcome, replayOf: replayOf)
-        case 1: self = .failure(try reader.read())
+        case 1: self = .failure(try reader.field())
         default: throw .invalid(what: "command reply", offset: start)
         }
     }
@@ -37,46 +87,21 @@ extension CommandReply: BinaryCodable {
 extension QueryReply: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .payment(let payment):
-            writer.write(UInt8(0))
-            writer.writeOptional(payment)
-        case .paymentMethod(let method):
-            writer.write(UInt8(1))
-            writer.writeOptional(method)
-        case .payments(let payments, let hasMore):
-            writer.write(UInt8(2))
-            writer.write(hasMore)
-            writer.writeArray(payments)
-        case .noSuchCursor(let id):
-            writer.write(UInt8(3))
-            writer.write(id)
-        case .failure(let failure):
-            writer.write(UInt8(4))
-            writer.write(failure)
-        case .key(let key):
-            writer.write(UInt8(5))
-            writer.writeOptional(key)
-        case .object(let record):
-            writer.write(UInt8(6))
-            writer.writeOptional(record)
-        case .objects(let records, let hasMore):
-            writer.write(UInt8(7))
-            writer.write(hasMore)
-            writer.writeArray(records)
-        case .noSuchObject:
-            writer.write(UInt8(8))
-        case .events(let events, let hasMore):
-            writer.write(UInt8(9))
-            writer.write(hasMore)
-            writer.writeArray(events)
-        case .parts(let parts, let hasMore):
-            writer.write(UInt8(10))
-            writer.write(hasMore)
-            writer.writeArray(parts)
+        case .payment(let payment): writer.fields(0, payment)
+        case .paymentMethod(let method): writer.fields(1, method)
+        case .payments(let payments, let hasMore): writer.fields(2, hasMore, payments)
+        case .noSuchCursor(let id): writer.fields(3, id)
+        case .failure(let failure): writer.fields(4, failure)
+        case .key(let key): writer.fields(5, key)
+        case .object(let record): writer.fields(6, record)
+        case .objects(let records, let hasMore): writer.fields(7, hasMore, records)
+        case .noSuchObject: writer.fields(8)
+        case .events(let events, let hasMore): writer.fields(9, hasMore, events)
+        case .parts(let parts, let hasMore): writer.fields(10, hasMore, parts)
         case .transactions(let transactions, let hasMore): writer.fields(11, transactions, hasMore)
         case .report(let report): writer.fields(40, report)
         case .contents(let bytes):
-            writer.write(UInt8(12))
+            writer.fields(12)
             writer.write(bytes)
         case .checkout(let view): writer.fields(13, view)
         }
@@ -85,20 +110,20 @@ extension QueryReply: BinaryCodable {
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: self = .payment(try reader.readOptional())
-        case 1: self = .paymentMethod(try reader.readOptional())
+        case 0: self = .payment(try reader.field())
+        case 1: self = .paymentMethod(try reader.field())
         case 2:
             let hasMore = try reader.readBool()
             self = .payments(try reader.readPage(), hasMore: hasMore)
-        case 3: self = .noSuchCursor(try reader.read())
-        case 4: self = .failure(try reader.read())
-        case 5: self = .key(try reader.readOptional())
-        case 6: self = .object(try reader.readOptional())
+        case 3: self = .noSuchCursor(try reader.field())
+        case 4: self = .failure(try reader.field())
+        case 5: self = .key(try reader.field())
+        case 6: self = .object(try reader.field())
         case 7:
             let hasMore = try reader.readBool()
             self = .objects(try reader.readPage(), hasMore: hasMore)
         case 8: self = .noSuchObject
-        case 40: self = .report(try reader.read())
+        case 40: self = .report(try reader.field())
         case 9:
             let hasMore = try reader.readBool()
             self = .events(try reader.readPage(), hasMore: hasMore)
@@ -107,7 +132,7 @@ extension QueryReply: BinaryCodable {
             self = .parts(try reader.readPage(), hasMore: hasMore)
         case 11: self = .transactions(try reader.readPage(), hasMore: try reader.readBool())
         case 12: self = .contents(try reader.readBytes())
-        case 13: self = .checkout(try reader.read())
+        case 13: self = .checkout(try reader.field())
         default: throw .invalid(what: "query reply", offset: start)
         }
     }
@@ -148,7 +173,7 @@ extension GatewayFailure: BinaryCodable {
         case 8: self = .nothingStored
         case 9: self = .vaultUnavailable
         case 10: self = .closed
-        case 11: self = .adopted(try reader.read())
+        case 11: self = .adopted(try reader.field())
         default: throw .invalid(what: "failure", offset: start)
         }
     }
@@ -175,7 +200,7 @@ extension ByteReader {
     fileprivate mutating func readPage<Item: BinaryCodable>() throws(DecodingError) -> [Item] {
         let start = offset
         let count = try readVarint()
-        guard count <= itemCountMax else {
+        guard count <= pageLimits.upperBound else {
             throw .invalid(what: "count of a page", offset: start)
         }
         var items: [Item] = []

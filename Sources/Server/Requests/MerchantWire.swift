@@ -16,6 +16,8 @@ public import Primitives
 //
 // The verification code comes first and not with its card, so that one place holds it, and so that
 // the rest has its space before the code is written.
+//
+// A change of any part, or of a form in `Payments` within it, is a new version of the message.
 
 /// A request to the node that serves a merchant's shard.
 public enum MerchantAsk: Sendable {
@@ -54,14 +56,12 @@ public enum MerchantAsk: Sendable {
         case .query(let query, let asker):
             Self.begin(&body, key: asker.keyDigest)
             body.write(Tag.query)
-            body.write(asker.merchant)
-            body.write(asker.isLive)
-            body.write(query)
+            body.fields(asker.merchant, asker.isLive, query)
             return body.bytes
         }
     }
 
-    static func isTraced(_ message: [UInt8]) -> Bool {
+    package static func isTraced(_ message: [UInt8]) -> Bool {
         message.starts(with: [formatVersion, Tag.traced])
     }
 
@@ -212,7 +212,7 @@ private enum Tag {
 }
 
 extension ByteReader {
-    mutating func readVersion(_ known: UInt8) throws(DecodingError) {
+    package mutating func readVersion(_ known: UInt8) throws(DecodingError) {
         let start = offset
         let version = try readByte()
         guard version == known else {

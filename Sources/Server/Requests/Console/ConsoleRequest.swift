@@ -27,6 +27,11 @@ public enum ConsoleReport: Hashable, Sendable {
 public struct AuditedChange: Hashable, Sendable {
     public let request: AuditLine
     public let result: AuditLine?
+
+    package init(request: AuditLine, result: AuditLine?) {
+        self.request = request
+        self.result = result
+    }
 }
 
 extension ConsoleQuery: BinaryCodable {

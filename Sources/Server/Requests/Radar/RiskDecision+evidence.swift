@@ -3,7 +3,7 @@ import Primitives
 public import Risk
 
 extension RiskDecision {
-    mutating func keep(_ assessment: Assessment, _ run: CardTesting?) {
+    package mutating func keep(_ assessment: Assessment, _ run: CardTesting?) {
         var writer = ByteWriter(capacity: 128)
         writer.write(assessment)
         writer.writeOptional(run)

@@ -97,7 +97,7 @@ extension MerchantQuery {
         case (.payments(let payments, _), .payments(let page)):
             payments.count <= page.limit && payments.allSatisfy { owner.has($0) }
         case (.noSuchCursor(let id), .payments(let page)):
-            page.cursor == .after(id) || page.cursor == .before(id)
+            page.cursor?.position == id
         case (.key, .key), (.noSuchObject, .objects), (.noSuchObject, .events):
             true
         case (.object(nil), .account), (.object(nil), .customer), (.object(nil), .endpoint),
@@ -205,10 +205,10 @@ extension MerchantQuery {
     /// Whether its page comes before a cursor.
     fileprivate var isBackwards: Bool {
         switch self {
-        case .payments(let page): if case .before = page.cursor { true } else { false }
-        case .objects(let page): if case .before = page.cursor { true } else { false }
-        case .events(let page): if case .before = page.cursor { true } else { false }
-        case .parts(let page): if case .before = page.cursor { true } else { false }
+        case .payments(let page): page.isBefore
+        case .objects(let page): page.isBefore
+        case .events(let page): page.isBefore
+        case .parts(let page): page.isBefore
         case .money(.transactions(let page)): page.isBefore
         case .checkout(.list(let page)): page.isBefore
         case .payment, .paymentMethod, .key, .money, .account, .customer, .endpoint, .event,

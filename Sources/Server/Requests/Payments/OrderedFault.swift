@@ -1,5 +1,3 @@
-import Primitives
-
 /// Something that goes wrong on purpose for one request of test mode, as its `Sunny-Fault` header
 /// orders it: a shop's developers see what their own program does then.
 public enum OrderedFault: String, CaseIterable, Sendable {
@@ -78,22 +76,5 @@ public enum OrderedFault: String, CaseIterable, Sendable {
         case .refundSlow: "has its refund pending for half a minute"
         case .refundFails: "has its refund refused by the bank, after it was answered"
         }
-    }
-}
-
-/// The faults that were ordered lately. They are forgotten when another node takes over the shard.
-struct OrderedFaults {
-    /// More than a test orders at a time.
-    private static let countMax = 10_000
-
-    private var byRequest: [String: OrderedFault] = [:]
-    private var order: [String] = []
-
-    subscript(request: String?) -> OrderedFault? { request.flatMap { byRequest[$0] } }
-
-    mutating func add(_ fault: OrderedFault, for request: String) {
-        if order.count >= Self.countMax { byRequest[order.removeFirst()] = nil }
-        byRequest[request] = fault
-        order.append(request)
     }
 }

@@ -41,7 +41,7 @@ public struct CheckoutForm: Hashable, Sendable {
         }
     }
 
-    var session: SessionID { Self.session(of: source, name: name) }
+    package var session: SessionID { Self.session(of: source, name: name) }
 }
 
 extension IdentifierStem {
@@ -60,7 +60,7 @@ extension IdentifierStem {
 
 extension SessionID {
     /// The stem of the session's intent.
-    var intent: IdentifierStem { stem.derived(for: "intent") }
+    package var intent: IdentifierStem { stem.derived(for: "intent") }
 }
 
 public enum CheckoutQuery: Hashable, Sendable {

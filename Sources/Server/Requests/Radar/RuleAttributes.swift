@@ -1,6 +1,6 @@
 public import Payments
 public import Primitives
-import Risk
+package import Risk
 public import Rules
 
 /// The attributes of rules: Radar's names where the meaning is Radar's, and every feature of the
@@ -150,10 +150,25 @@ public struct ScreenedPayment: RuleFacts {
     let method: PaymentMethodSnapshot
     let presence: ConfirmationContext
     let features: FeatureVector
-    var decision: RiskDecision
+    package var decision: RiskDecision
     let customerEmail: String?
     /// Nil until the issuer has approved, unless the card has no code.
-    var check: VerificationCodeCheck?
+    package var check: VerificationCodeCheck?
+
+    package init(
+        terms: PaymentTerms, amount: Money, method: PaymentMethodSnapshot,
+        presence: ConfirmationContext, features: FeatureVector, decision: RiskDecision,
+        customerEmail: String?, check: VerificationCodeCheck?
+    ) {
+        self.terms = terms
+        self.amount = amount
+        self.method = method
+        self.presence = presence
+        self.features = features
+        self.decision = decision
+        self.customerEmail = customerEmail
+        self.check = check
+    }
 
     /// The first of the charge, the card and the customer, as in Radar.
     fileprivate var email: String? {
@@ -189,14 +204,14 @@ extension Condition {
     /// Whether it needs a risk model.
     public var readsRisk: Bool { reads("risk_level") || reads("risk_score") }
 
-    func reads(_ name: String) -> Bool {
+    package func reads(_ name: String) -> Bool {
         RuleAttributes().attribute(named: name).map { reads($0) } ?? false
     }
 }
 
 extension Instrument {
     /// The result of the check where it does not depend on the issuer.
-    var certainCheck: VerificationCodeCheck? { hasVerificationCode ? nil : .absent }
+    package var certainCheck: VerificationCodeCheck? { hasVerificationCode ? nil : .absent }
 }
 
 extension VerificationCodeCheck {

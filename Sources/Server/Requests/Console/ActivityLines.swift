@@ -1,4 +1,4 @@
-import Environment
+package import Environment
 package import Payments
 package import Primitives
 
@@ -43,7 +43,7 @@ package struct DeliveryAttempt: Hashable, Sendable {
     package private(set) var status: Int64?
     package private(set) var failure: String?
 
-    init(
+    package init(
         of event: MerchantEvent, to endpoint: EndpointID, number: Int, _ answer: WebhookAnswer,
         at time: Timestamp, after duration: Duration
     ) {

@@ -1,0 +1,42 @@
+public import Payments
+public import Primitives
+
+/// The shards as the API sees them. Callers run on the node's loop.
+public protocol MerchantGateway: Sendable {
+    /// The version that all nodes can read. Requests leave out facts of newer versions. Loop only.
+    var clusterVersion: ClusterVersion { get }
+    /// Civil time, as the cluster's nodes agree on it; nil where they do not. Loop only.
+    var agreedTime: Timestamp? { get }
+    func perform(_ request: MerchantRequest) async -> CommandReply
+    func answer(
+        _ query: MerchantQuery, by asker: MerchantAsker, deadline: MonotonicInstant
+    ) async -> QueryReply
+    /// Whether a risk model scores the merchant's payments; nil without an answer in time.
+    func hasModel(for merchant: MerchantID, deadline: MonotonicInstant) async -> Bool?
+}
+
+extension MerchantGateway {
+    public var agreedTime: Timestamp? { nil }
+
+    public func hasModel(for _: MerchantID, deadline _: MonotonicInstant) async -> Bool? { nil }
+}
+
+/// The merchant on whose behalf a query is made.
+public struct MerchantAsker: Hashable, Sendable {
+    public let merchant: MerchantID
+    public let isLive: Bool
+    /// As that of a `MerchantRequest`.
+    public let keyDigest: [UInt8]?
+
+    public init(merchant: MerchantID, isLive: Bool, keyDigest: [UInt8]? = nil) {
+        self.merchant = merchant
+        self.isLive = isLive
+        self.keyDigest = keyDigest
+    }
+}
+
+extension MerchantMode {
+    package init(_ asker: MerchantAsker) {
+        self.init(merchant: asker.merchant, isLive: asker.isLive)
+    }
+}
