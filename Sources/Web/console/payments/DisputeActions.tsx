@@ -30,7 +30,8 @@ async function upload(entries: Entries, key: string): Promise<Values> {
 export function Respond({ dispute, onDone }: Props): JSX.Element {
   const advice = adviceFor(dispute.reason);
   const lines = ["product_description", ...advice.fields];
-  const saved = (field: string): string => String(dispute.evidence[field] ?? "");
+  const evidence: Record<string, unknown> = dispute.evidence;
+  const saved = (field: string): string => String(evidence[field] ?? "");
   const labelled = (name: string) => ({ name, label: evidenceName(name), maxLength: TEXT_MAX });
 
   const run = async (entries: Entries, key: string): Promise<string> => {
