@@ -1,9 +1,35 @@
 /// A field of a binary form: a `BinaryCodable`, or a plain value.
 ///
-/// Plain values are not `BinaryCodable`, so that `write(0)` stays one byte.
+/// Codecs write with `fields` and read with `field`; the type gives the bytes:
+///
+///     UInt8, Bool          one byte
+///     Int, UInt64          a varint; so a tag below 128, as in `fields(3, amount)`, is one byte
+///     Int64                a zigzag varint
+///     String, Array        a count, and the bytes or elements
+///     Optional             a flag and, when there is one, the value
+///
+/// A value that is read into an optional, but was written without a flag, has to name its type:
+/// `field(Route.self)`.
 public protocol BinaryField {
     func encode(to writer: inout ByteWriter)
     init(from reader: inout ByteReader) throws(DecodingError)
+
+    /// Writes a count and the values. Only bytes have their own, which copies them at once.
+    static func encodeAll(_ values: [Self], to writer: inout ByteWriter)
+    static func decodeAll(from reader: inout ByteReader) throws(DecodingError) -> [Self]
+}
+
+extension BinaryField {
+    @inlinable public static func encodeAll(_ values: [Self], to writer: inout ByteWriter) {
+        writer.writeVarint(UInt64(values.count))
+        for value in values { value.encode(to: &writer) }
+    }
+
+    @inlinable public static func decodeAll(from reader: inout ByteReader) throws(DecodingError)
+        -> [Self]
+    {
+        try reader.readArray { (reader) throws(DecodingError) in try Self(from: &reader) }
+    }
 }
 
 extension ByteWriter {
@@ -31,7 +57,9 @@ extension ByteWriter {
 }
 
 extension ByteReader {
-    @inlinable public mutating func field<Value: BinaryField>() throws(DecodingError) -> Value {
+    @inlinable public mutating func field<Value: BinaryField>(
+        _ type: Value.Type = Value.self
+    ) throws(DecodingError) -> Value {
         try Value(from: &self)
     }
 }
@@ -64,6 +92,21 @@ extension UInt64: BinaryField {
     }
 }
 
+extension UInt8: BinaryField {
+    public func encode(to writer: inout ByteWriter) { writer.write(self) }
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        self = try reader.readByte()
+    }
+
+    public static func encodeAll(_ values: [UInt8], to writer: inout ByteWriter) {
+        writer.write(values)
+    }
+
+    public static func decodeAll(from reader: inout ByteReader) throws(DecodingError) -> [UInt8] {
+        try reader.readBytes()
+    }
+}
+
 extension Bool: BinaryField {
     public func encode(to writer: inout ByteWriter) { writer.write(self) }
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -91,11 +134,11 @@ extension Optional: BinaryField where Wrapped: BinaryField {
 
 extension Array: BinaryField where Element: BinaryField {
     @inlinable public func encode(to writer: inout ByteWriter) {
-        writer.writeArray(self) { $1.encode(to: &$0) }
+        Element.encodeAll(self, to: &writer)
     }
 
     @inlinable public init(from reader: inout ByteReader) throws(DecodingError) {
-        self = try reader.readArray { (reader) throws(DecodingError) in try Element(from: &reader) }
+        self = try Element.decodeAll(from: &reader)
     }
 }
 
