@@ -115,6 +115,8 @@ let core = layer(
         room("Routing", ["Payments", "Primitives"]),
         room("Risk", ["Primitives"]),
         room("Rules"),
+        room("Connectors", ["Payments", "Primitives"]),
+        room("ISO8583Connector", ["Connectors", "ISO8583", "Payments", "Primitives"]),
     ])
 
 let system = layer(
@@ -164,9 +166,15 @@ let server = layer(
             "Requests",
             ["Environment", "Payments", "Primitives", "Risk", "Rules", "Telemetry", "Vault"]),
         room(
+            "Links",
+            [
+                "Cluster", "Connectors", "Environment", "Payments", "Primitives", "Resilience",
+                "Routing", "Telemetry", "Vault",
+            ]),
+        room(
             "Gateway",
             [
-                "Archive", "Clearing", "Cluster", "Environment", "ISO8583", "Payments",
+                "Archive", "Clearing", "Cluster", "Connectors", "Environment", "Links", "Payments",
                 "Primitives", "Requests", "Resilience", "Risk", "Routing", "Rules", "StateStore",
                 "Telemetry", "Vault", deque,
             ]),
@@ -180,11 +188,18 @@ let server = layer(
                 "Telemetry", "Vault", "WebAssets",
             ], excluding: ["openapi.yaml"]),
         room(
+            "ISO8583Link",
+            [
+                "Connectors", "Environment", "ISO8583", "ISO8583Connector", "Links", "Payments",
+                "Primitives", "Resilience",
+            ]),
+        room(
             "Node",
             [
-                "Archive", "Clearing", "Cluster", "Environment", "Gateway", "Journal", "Keyring",
-                "MerchantAPI", "Payments", "Primitives", "Raft", "Resilience", "Risk", "StateStore",
-                "Telemetry", "Topology", "Vault",
+                "Archive", "Clearing", "Cluster", "Environment", "Gateway", "ISO8583Connector",
+                "ISO8583Link", "Journal", "Keyring", "Links", "MerchantAPI", "Payments",
+                "Primitives", "Raft", "Resilience", "Risk", "StateStore", "Telemetry", "Topology",
+                "Vault",
             ]),
         room("Signing", ["Environment", "NodeTLS", "PeerWire", "Primitives", "Renewal"]),
         room(
@@ -342,8 +357,9 @@ let package = Package(
         tests(
             of: "Gateway",
             [
-                "CAllocations", "Cluster", "Environment", "ISO8583", "Node", "Payments",
-                "Primitives", "Resilience", "Risk", "Rules", "Simulator", "StateStore", "Vault",
+                "CAllocations", "Cluster", "Connectors", "Environment", "ISO8583", "Links", "Node",
+                "Payments", "Primitives", "Resilience", "Risk", "Rules", "Simulator", "StateStore",
+                "Vault",
             ]),
         tests(of: "MerchantAPI", ["Environment", "Gateway", "Payments", "Primitives"]),
         tests(

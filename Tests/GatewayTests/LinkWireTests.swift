@@ -1,6 +1,7 @@
+import Connectors
 import Foundation
-import Gateway
 import ISO8583
+import Links
 import Payments
 import Primitives
 import Resilience
@@ -24,13 +25,13 @@ import Testing
         payment: Samples.payment(3), request: .authorization(attempt: 2))
     private static let session = LinkSession(group: GroupID(65_536), term: 7, stream: 3)
 
-    private static func message() throws -> Message {
+    private static func message() throws -> [UInt8] {
         var message = Message(.authorizationRequest)
         message.set(.processingCode, text: "000000")
         try message.set(.amount, number: 1000, width: 12)
         message.trace = TraceNumber(17)
         message.set(.terminal, text: "00000000")
-        return message
+        return try Codec.encode(message, specification: .sunny1987)
     }
 
     private static func frame(_ kind: LinkOrderFrame.Kind) throws -> LinkAsk {
@@ -38,7 +39,7 @@ import Testing
             LinkOrderFrame(
                 term: 7, sendBy: MonotonicInstant(nanoseconds: 5_000_000_000),
                 fence: LinkFence(group: GroupID(1), term: 4), link: "acquirer", kind: kind,
-                message: try Codec.encode(try message(), specification: .sunny1987)))
+                message: try message()))
     }
 
     private static func asks() throws -> [(name: String, ask: LinkAsk)] {
@@ -86,7 +87,7 @@ import Testing
         }
         let clock = MonotonicInstant(nanoseconds: 4_000_000_000)
         let replies: [(String, LinkReply)] = [
-            ("answered", .answered(try message(), session: session)),
+            ("answered", .answered(LinkMessage(try message()), session: session)),
             ("refused", .notSent(.refused)), ("elsewhere", .notSent(.elsewhere)),
             ("tooEarly", .notSent(.tooEarly(.milliseconds(250)))),
             ("timedOut", .unanswered(.timedOut, session: session)),

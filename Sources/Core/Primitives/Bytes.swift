@@ -267,6 +267,15 @@ public struct ByteReader: Sendable {
         return elements
     }
 
+    /// Reads the byte that names a format's version, and throws unless it is `known`.
+    public mutating func readVersion(_ known: UInt8) throws(DecodingError) {
+        let start = offset
+        let version = try readByte()
+        guard version == known else {
+            throw .unsupportedVersion(found: UInt64(version), offset: start)
+        }
+    }
+
     /// Throws unless everything was consumed.
     public func finish() throws(DecodingError) {
         guard remainingCount == 0 else { throw .trailing(offset: offset) }

@@ -158,14 +158,6 @@ public struct LinkRegister: Hashable, Sendable {
 // MARK: - As bytes
 
 extension ByteReader {
-    fileprivate mutating func readVersion(_ known: UInt8) throws(DecodingError) {
-        let start = offset
-        let version = try readByte()
-        guard version == known else {
-            throw .unsupportedVersion(found: UInt64(version), offset: start)
-        }
-    }
-
     fileprivate mutating func readLinkStanding() throws(DecodingError) -> LinkStanding {
         let start = offset
         guard let standing = LinkStanding(rawValue: try readByte()) else {

@@ -1,2 +1,3 @@
-// Requests are the interface of this target: a caller of the gateway needs no second import.
+// Requests and links are the interface of this target: its callers need no further import.
+@_exported public import Links
 @_exported public import Requests

@@ -24,3 +24,20 @@ public enum GatewayNotice: Hashable, Sendable {
     case fileNotWritten(source: String, reason: String)
     case archiveFailed(reason: String)
 }
+
+extension GatewayNotice {
+    init(_ notice: LinkNotice) {
+        self =
+            switch notice {
+            case .up(let link, let region): .linkIsUp(link: link, region: region)
+            case .lost(let link, let region, let reason):
+                .linkIsLost(link: link, region: region, reason: reason)
+            case .cannotConnect(let link, let region, let reason):
+                .linkCannotConnect(link: link, region: region, reason: reason)
+            case .breakerMoved(let link, let state): .breakerMoved(link: link, to: state)
+            case .approvalsChanged(let link, let region, let segment, let isDegraded):
+                .approvalsChanged(
+                    link: link, region: region, segment: segment, isDegraded: isDegraded)
+            }
+    }
+}

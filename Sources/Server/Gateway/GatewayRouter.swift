@@ -1,7 +1,9 @@
 package import Archive
 package import Clearing
 package import Cluster
+import Connectors
 public import Environment
+package import Links
 public import Payments
 public import Primitives
 import Resilience
@@ -37,7 +39,8 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     ///   while it owns those of a region.
     package init(
         replicas: [Replica<GatewayMachine>], node: ClusterNode, region: String,
-        links: [LinkOptions], options: GatewayOptions, cards: any CardOpener,
+        links: [LinkOptions], connectors: ConnectorRegistry, options: GatewayOptions,
+        cards: any CardOpener,
         webhooks: WebhookParts?, exchange: ExchangeParts?, archive: ArchiveParts? = nil,
         loop: any NodeLoop, network: any Network, random: any RandomSource,
         metrics: GatewayMetrics, home: @escaping @Sendable (GroupID) -> String?,
@@ -47,14 +50,12 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
         self.loop = loop
         self.node = node
         let box = ShardBox()
-        let directory = LinkDirectory(loop: loop, ownRegion: region, home: home) {
-            LinkParts(
-                options: links, routing: options.routing, cards: cards, loop: loop,
-                network: network, random: random, metrics: metrics,
-                onOwned: onLinksOwned, onNotice: onNotice,
-                onLateApproval: { box.approvedLate($0) },
-                onUnmatchedApproval: { box.approvedLate($0) })
-        }
+        let parts = LinkParts(
+            options: links, connectors: connectors, routing: options.routing, cards: cards,
+            loop: loop, network: network, random: random, metrics: metrics.links,
+            onOwned: onLinksOwned, onNotice: { onNotice(GatewayNotice($0)) },
+            onLateApproval: { box.approvedLate($0) })
+        let directory = LinkDirectory(parts, ownRegion: region, home: home)
         self.links = directory
         shards = replicas.map { replica in
             MerchantShard(replica: replica, node: node, loop: loop, archive: archive) { term in
@@ -293,13 +294,14 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
 private final class ShardBox: @unchecked Sendable {
     var shards: [MerchantShard] = []
 
-    func approvedLate(_ subject: LinkSubject) {
-        let place = GatewayRouter.index(of: subject.payment.stem.slot, shards.count)
-        shards[place].approvedLate(.remembered(subject))
-    }
-
-    func approvedLate(_ approval: UnmatchedApproval) {
-        shards.first { $0.group.rawValue == approval.shard }?.approvedLate(.unmatched(approval))
+    func approvedLate(_ approval: LateApproval) {
+        let shard: MerchantShard? =
+            switch approval {
+            case .remembered(let subject):
+                shards[GatewayRouter.index(of: subject.payment.stem.slot, shards.count)]
+            case .unmatched(let unmatched): shards.first { $0.group.rawValue == unmatched.shard }
+            }
+        shard?.approvedLate(approval)
     }
 }
 

@@ -139,7 +139,8 @@ public actor Node: LoopActor {
         let activity = MerchantActivity()
         router = GatewayRouter(
             replicas: replicas, node: cluster, region: configuration.region,
-            links: configuration.links, options: configuration.gateway, cards: cards,
+            links: configuration.links, connectors: configuration.connectors,
+            options: configuration.gateway, cards: cards,
             webhooks: environment.webhooks.map {
                 WebhookParts(sender: $0, render: EventRendering.body, activity: activity)
             }, exchange: environment.exchange,

@@ -1,6 +1,7 @@
 public import Cluster
 public import Gateway
 public import Keyring
+public import Links
 public import MerchantAPI
 import Payments
 public import Primitives
@@ -15,6 +16,7 @@ public struct NodeConfiguration: Sendable {
     /// How many shards the data has: decided when the folder is made, and fixed since.
     public var shardCount: Int
     public var links: [LinkOptions]
+    package var connectors = ConnectorRegistry.builtIn
     public var merchants: [MerchantDirectory.Entry]
     public var gateway: GatewayOptions
     public var api: MerchantAPILimits

@@ -210,13 +210,3 @@ private enum Tag {
     /// The asker wants the leader's spans before the answer. From version 6 on.
     static let traced: UInt8 = 8
 }
-
-extension ByteReader {
-    package mutating func readVersion(_ known: UInt8) throws(DecodingError) {
-        let start = offset
-        let version = try readByte()
-        guard version == known else {
-            throw .unsupportedVersion(found: UInt64(version), offset: start)
-        }
-    }
-}

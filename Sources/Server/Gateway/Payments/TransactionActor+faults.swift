@@ -1,3 +1,4 @@
+import Connectors
 import Environment
 import Payments
 import Primitives
@@ -8,8 +9,8 @@ extension OrderedFault {
     /// The answer to a request that is not even sent; nil for one that is.
     func answer(to request: AcquirerRequest) -> PaymentCommand? {
         switch self {
-        case .bankDeclines: .answered(request, .declined(Decline(responseCode: "05")))
-        case .bankBroken: .answered(request, .declined(Decline(responseCode: "96")))
+        case .bankDeclines: .answered(request, .declined(.orderedRefusal))
+        case .bankBroken: .answered(request, .declined(.orderedMalfunction))
         default: nil
         }
     }
@@ -37,6 +38,7 @@ extension TransactionActor {
         orderedFault = nil
         await loop.sleep(for: .seconds(fault == .refundSlow ? 30 : 5))
         return fault == .refundFails
-            ? .effectRefused(number: effect.number, responseCode: "05") : nil
+            ? .effectRefused(
+                number: effect.number, responseCode: Decline.orderedRefusal.responseCode) : nil
     }
 }

@@ -1,6 +1,7 @@
 import Cluster
+import Connectors
 import Environment
-import ISO8583
+import Links
 import Payments
 import Primitives
 import Resilience
@@ -100,26 +101,23 @@ extension TransactionActor {
         of request: AcquirerRequest, of payment: Payment, sendBy: MonotonicInstant
     ) async -> PaymentCommand {
         let attempt = payment.attempts[request.attempt]
-        guard let links = shard.links, let method = await shard.method(attempt.method.id) else {
-            return .notSent(request)
-        }
-        let increment = payment.increment(of: request)
-        let built =
-            if let increment {
-                try? LinkMessages.increment(increment, of: attempt, in: payment)
-            } else {
-                try? LinkMessages.attempt(attempt, of: payment)
-            }
-        guard let message = built else { return .notSent(request) }
-        var code = increment == nil ? await shard.verificationCode(method.id) : nil
+        guard let links = shard.routing.links,
+            let method = await shard.replica.method(attempt.method.id),
+            let operation = LinkOperation(request, of: payment)
+        else { return .notSent(request) }
+        let connector = links.connector(of: attempt.trace.link)
+        guard let message = connector.message(for: operation) else { return .notSent(request) }
+        let isAttempt = operation.kind == .authorize
+        var code = isAttempt ? await shard.codes.code(of: method.id) : nil
         defer { code?.wipe() }
         let order = LinkOrder(
             link: attempt.trace.link, message: message, fence: shard.fence,
             kind: .request(
                 LinkOrder.Request(
                     subject: LinkSubject(payment: id, request: request), card: SealedCard(method),
-                    code: code, followsAuthorization: increment != nil)))
-        let isRouted = shard.options.routing != nil && increment == nil
+                    code: code, followsAuthorization: !isAttempt,
+                    paymentKind: isAttempt ? PaymentKind(attempt.capture, attempt.presence) : nil)))
+        let isRouted = shard.options.routing != nil && isAttempt
         let begun = loop.now
         if isRouted { links.onLoop { $0.began(attempt, of: payment) } }
         let reply = await send(order, over: links, sendBy: sendBy)
@@ -127,10 +125,12 @@ extension TransactionActor {
         if code != nil, fallbackDeadline != nil {
             keptCode = method.id
         } else if code != nil {
-            await shard.dropVerificationCode(method.id)
+            await shard.codes.drop(of: method.id)
         }
-        let result = outcome(
-            of: reply, request, payment, sendBy: sendBy, sentVerificationCode: code != nil)
+        let result = outcome(of: reply, to: request, sendBy: sendBy) { answer in
+            connector.read(answer, to: operation)
+                .command(for: request, operation, sentVerificationCode: code != nil)
+        }
         if isRouted {
             links.onLoop { $0.ended(attempt, of: payment, with: result, after: loop.now - begun) }
         }
@@ -138,8 +138,8 @@ extension TransactionActor {
     }
 
     private func outcome(
-        of reply: LinkReply, _ request: AcquirerRequest, _ payment: Payment,
-        sendBy: MonotonicInstant, sentVerificationCode: Bool
+        of reply: LinkReply, to request: AcquirerRequest, sendBy: MonotonicInstant,
+        reading read: (LinkMessage) -> PaymentCommand
     ) -> PaymentCommand {
         switch reply {
         case .notSent:
@@ -152,23 +152,14 @@ extension TransactionActor {
             return .unanswered(request, reason)
         case .answered(let answer, let session):
             written[request] = WrittenRequest(session: session, silentFrom: loop.now)
-            let reading = LinkMessages.read(
-                answer, to: request, of: payment, sentVerificationCode: sentVerificationCode)
-            switch reading {
-            case .approved(let approvalCode, let check):
-                return .answered(request, .approved(code: approvalCode, check))
-            case .declined(let decline):
-                return .answered(request, .declined(decline))
-            case .mismatched:
-                return .unanswered(request, .mismatchedAnswer)
-            }
+            return read(answer)
         }
     }
 
     private func runOutbox() async {
         // Unknown outcomes must resolve within a minute: the pauses stay far below it.
         var backoff = Backoff(base: .milliseconds(200), cap: shard.options.retryMax)!
-        while !shard.hasEnded, let payment = await shard.payment(id),
+        while !shard.hasEnded, let payment = await shard.replica.payment(id),
             let effect = payment.nextEffect
         {
             isReversing = effect.reversedRequest != nil
@@ -176,7 +167,7 @@ extension TransactionActor {
                 backoff.reset()
                 await advance(command)
             } else {
-                await loop.sleep(for: backoff.next(chance: await shard.randomBits()))
+                await loop.sleep(for: backoff.next(chance: shard.random.next()))
             }
         }
         (isOutboxRunning, isReversing) = (false, false)
@@ -186,37 +177,26 @@ extension TransactionActor {
     /// The acquirer's result of an effect; nil when the message has to be repeated.
     private func result(of effect: Effect, of payment: Payment) async -> PaymentCommand? {
         if case .refund = effect.kind, let command = await refusedRefund(effect) { return command }
-        guard let links = shard.links, links.isUp(effect.trace.link),
-            var message = try? LinkMessages.effect(effect, of: payment)
+        let (link, isRepeat) = (effect.trace.link, sentEffects.contains(effect.number))
+        guard let links = shard.routing.links, links.isUp(link),
+            let operation = LinkOperation(effect, of: payment, isRepeat: isRepeat),
+            let message = links.connector(of: link).message(for: operation)
         else { return nil }
-        let isRepeat = sentEffects.contains(effect.number)
-        if isRepeat, let repeated = message.repeated() { message = repeated }
         var card: SealedCard?
-        if links.options(of: effect.trace.link)?.wantsCardInAdvices == true {
-            let method = LinkMessages.attempt(of: effect, in: payment).method.id
-            guard let found = await shard.method(method) else { return nil }
-            // Without an erased card, the acquirer decides.
+        if links.options(of: link)?.wantsCardInAdvices == true {
+            guard let found = await shard.replica.method(operation.method.id) else { return nil }
+            // If the card was erased, the message goes without it, and the acquirer decides.
             if !found.sealedCard.isEmpty { card = SealedCard(found) }
         }
         let reply = await send(message, card, of: effect, over: links)
-        switch reply {
-        case .notSent:
-            return nil
-        case .unanswered:
-            sentEffects.insert(effect.number)
-            return nil
-        case .answered(let answer, _):
-            switch LinkMessages.read(answer, to: effect, isRepeat: isRepeat) {
-            case .acknowledged:
-                return .effectAcknowledged(
-                    number: effect.number, isDeferred: LinkMessages.isDeferred(answer))
-            case .refused(let code):
-                return .effectRefused(number: effect.number, responseCode: code)
-            case .repeatLater:
-                sentEffects.insert(effect.number)
-                return nil
-            }
+        if case .notSent = reply { return nil }
+        if case .answered(let answer, _) = reply,
+            let command = links.connector(of: link).read(answer, to: operation).command(for: effect)
+        {
+            return command
         }
+        sentEffects.insert(effect.number)
+        return nil
     }
 
     /// Sends an effect's message; a reversal only after the request that it reverses.
@@ -224,7 +204,7 @@ extension TransactionActor {
     /// In the session of that request it may go at once. Otherwise it waits until the request can
     /// certainly not be written any more, and for a quiet period.
     private func send(
-        _ message: Message, _ card: SealedCard?, of effect: Effect, over links: RegionLinks
+        _ message: LinkMessage, _ card: SealedCard?, of effect: Effect, over links: RegionLinks
     ) async -> LinkReply {
         let link = effect.trace.link
         guard let request = effect.reversedRequest else {
@@ -246,7 +226,7 @@ extension TransactionActor {
     }
 
     private func send(
-        _ message: Message, _ kind: LinkOrder.Kind, _ link: String, _ links: RegionLinks
+        _ message: LinkMessage, _ kind: LinkOrder.Kind, _ link: String, _ links: RegionLinks
     ) async -> LinkReply {
         let order = LinkOrder(link: link, message: message, fence: shard.fence, kind: kind)
         return await send(order, over: links, sendBy: loop.now + shard.options.sendWithin)
@@ -259,14 +239,15 @@ extension TransactionActor {
         let begun = loop.now
         let reply = await links.send(order, sendBy: sendBy) { [shard] in shard.mayAct }
         guard timeline != nil || shard.metrics.tracer != nil else { return reply }
-        let code: String? =
-            if case .answered(let answer, _) = reply { answer.responseCode?.description } else {
-                nil
-            }
-        let name = "acquirer \(order.message.type)"
+        let connector = links.connector(of: order.link)
+        var code: String?
+        if case .answered(let answer, _) = reply {
+            code = connector.summary(of: answer).responseCode
+        }
+        let name = "acquirer \(connector.name(of: order.message))"
         let attributes: Timeline.Attributes = [
             "sunny.link": order.link, "sunny.link.owner": links.ownerName,
-            "sunny.outcome": reply.outcome, "sunny.response_code": code ?? "",
+            "sunny.outcome": reply.outcome(by: connector), "sunny.response_code": code ?? "",
         ]
         if let timeline {
             timeline.add(name, from: begun, to: loop.now, attributes, isError: code == nil)

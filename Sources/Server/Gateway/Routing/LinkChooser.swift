@@ -1,5 +1,6 @@
 import Cluster
 import Environment
+import Links
 import Payments
 import Primitives
 import Routing
@@ -8,7 +9,7 @@ import Routing
 /// only.
 struct LinkChooser {
     private let host: ShardHost
-    private let directory: LinkDirectory
+    let directory: LinkDirectory
     private let hasPolicy: Bool
 
     init(_ host: ShardHost, directory: LinkDirectory, hasPolicy: Bool) {

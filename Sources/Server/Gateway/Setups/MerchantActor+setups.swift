@@ -1,6 +1,7 @@
 import Cluster
+import Connectors
 import Environment
-import ISO8583
+import Links
 import Payments
 import Primitives
 import Vault
@@ -252,9 +253,11 @@ extension MerchantActor {
         _ verification: Verification, of intent: SetupIntent
     ) async -> SetupCommand {
         let failure = SetupCommand.failed(number: verification.number)
+        let operation = LinkOperation(verification, of: intent.facts.merchant)
+        let link = verification.trace.link
         guard let links = shard.routing.links,
             let method = await shard.replica.method(verification.method.id),
-            let message = try? LinkMessages.verification(verification, of: intent)
+            let message = links.connector(of: link).message(for: operation)
         else { return failure }
         var code = await shard.codes.code(of: method.id)
         defer { code?.wipe() }
@@ -262,19 +265,20 @@ extension MerchantActor {
         let subject = LinkSubject(
             payment: PaymentID(stem: intent.facts.id.stem), request: .authorization(attempt: 0))
         let order = LinkOrder(
-            link: verification.trace.link, message: message, fence: shard.fence,
+            link: link, message: message, fence: shard.fence,
             kind: .request(
                 LinkOrder.Request(
                     subject: subject, card: SealedCard(method), code: code,
-                    followsAuthorization: false)))
+                    followsAuthorization: false, paymentKind: nil)))
         let reply = await links.send(order, sendBy: loop.now + shard.options.sendWithin) {
             [shard] in shard.mayAct
         }
-        guard case .answered(let answer, _) = reply, let response = answer.responseCode else {
-            return failure
-        }
+        guard case .answered(let answer, _) = reply,
+            let command = links.connector(of: link).read(answer, to: operation)
+                .command(for: verification)
+        else { return failure }
         if code != nil { await shard.codes.drop(of: method.id) }
-        return LinkMessages.read(response, to: verification)
+        return command
     }
 }
 

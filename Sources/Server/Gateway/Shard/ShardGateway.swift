@@ -1,6 +1,8 @@
 import Archive
 import Cluster
+import Connectors
 import Environment
+import Links
 import Payments
 import Primitives
 import StateStore
@@ -392,7 +394,8 @@ actor ShardGateway: LoopActor {
         guard case .attempt(let place)? = await replica.fetch(key),
             let payment = await replica.payment(place.payment),
             payment.attempts.indices.contains(place.number),
-            let request = approval.request(of: payment.attempts[place.number])
+            let request = routing.directory.connector(of: approval.link)
+                .request(answeredBy: approval, of: payment.attempts[place.number])
         else { return nil }
         return LinkSubject(payment: place.payment, request: request)
     }

@@ -1,4 +1,4 @@
-import Payments
+package import Connectors
 import Primitives
 
 // An approval that arrived after its attempt was given up, on the way from the link's node to the
@@ -6,13 +6,13 @@ import Primitives
 // requests (`MerchantWire.swift`):
 //
 //     notice   01 05 payment request
-//              01 06 link reference type terminal stan
+//              01 06 link shard reference is-charge series number
 //     answer   01 07
 //
 // The answer confirms that the shard has handled it; without one the notice is sent again.
 
 /// An approval that a link received too late.
-enum LateApproval: Hashable, Sendable {
+package enum LateApproval: Hashable, Sendable {
     /// Of an attempt that the link still knows.
     case remembered(LinkSubject)
     case unmatched(UnmatchedApproval)
@@ -26,9 +26,9 @@ enum LateApproval: Hashable, Sendable {
     private static let formatVersion: UInt8 = 1
 
     /// The answer of the shard's leader.
-    static let acknowledged: [UInt8] = [formatVersion, Tag.acknowledged]
+    package static let acknowledged: [UInt8] = [formatVersion, Tag.acknowledged]
 
-    func encoded() -> [UInt8] {
+    package func encoded() -> [UInt8] {
         var writer = ByteWriter()
         writer.write(Self.formatVersion)
         switch self {
@@ -43,7 +43,7 @@ enum LateApproval: Hashable, Sendable {
     }
 
     /// Nil for other messages.
-    init?(encoded bytes: [UInt8]) {
+    package init?(encoded bytes: [UInt8]) {
         var reader = ByteReader(bytes)
         do {
             try reader.readVersion(Self.formatVersion)

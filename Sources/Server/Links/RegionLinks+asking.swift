@@ -1,6 +1,6 @@
 package import Cluster
+import Connectors
 import Environment
-import ISO8583
 import Payments
 package import Primitives
 import Resilience
@@ -24,7 +24,7 @@ extension RegionLinks {
     ///
     /// - Parameter maySend: whether the sender still acts for its shard; checked before each
     ///   attempt.
-    func send(
+    package func send(
         _ order: LinkOrder, sendBy: MonotonicInstant, maySend: @Sendable () -> Bool
     ) async -> LinkReply {
         while loop.now < sendBy {
@@ -101,9 +101,7 @@ extension RegionLinks {
     private func frame(
         _ order: LinkOrder, sendBy: MonotonicInstant, to known: Known
     ) -> LinkOrderFrame? {
-        guard let message = try? Codec.encode(order.message, specification: .sunny1987) else {
-            return nil
-        }
+        let message = order.message.bytes
         let kind: LinkOrderFrame.Kind
         switch order.kind {
         case .advice(let original, let card):
@@ -278,9 +276,9 @@ extension LinkChangeOutcome {
 }
 
 /// The time in which messages can still be written after their decision.
-enum LinkTiming {
+package enum LinkTiming {
     /// A message is written within `sendWithin` of its decision, by the clock of the node that
     /// decided. One hundredth allows for a slower clock, another for the way from that clock to the
     /// owner's.
-    static func silence(_ sendWithin: Duration) -> Duration { sendWithin + sendWithin / 50 }
+    package static func silence(_ sendWithin: Duration) -> Duration { sendWithin + sendWithin / 50 }
 }

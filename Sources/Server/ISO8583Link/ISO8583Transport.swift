@@ -1,10 +1,13 @@
-import Environment
+package import Connectors
+package import Environment
 import ISO8583
+package import ISO8583Connector
+package import Links
 import Payments
-import Primitives
+package import Primitives
 import Resilience
 
-// A link to one acquirer.
+// A link to one acquirer that speaks ISO 8583 over TCP.
 //
 //   stopped ── start ──▶ connecting ── stream open ──▶ signingOn ── 0810 RC 00 ──▶ up
 //                            ▲                            │                        │
@@ -17,8 +20,8 @@ import Resilience
 // each write checks that with a fresh look at the clock.
 
 /// Owns a link's connection: only this actor writes to it.
-actor AcquirerLinkActor: LoopActor {
-    private enum State {
+package actor ISO8583Transport: LinkTransport {
+    private enum Phase {
         case stopped
         case connecting
         case signingOn(any ByteStream)
@@ -31,26 +34,22 @@ actor AcquirerLinkActor: LoopActor {
         let subject: LinkSubject?
     }
 
-    nonisolated let options: LinkOptions
-    nonisolated let loop: any NodeLoop
-    nonisolated var unownedExecutor: UnownedSerialExecutor {
+    package nonisolated let loop: any NodeLoop
+    package nonisolated var unownedExecutor: UnownedSerialExecutor {
         loop.asUnownedSerialExecutor()
     }
 
-    private let network: any Network
-    private let random: any RandomSource
-    private let metrics: GatewayMetrics
-    private let onNotice: @Sendable (GatewayNotice) -> Void
+    private let connector: ISO8583Connector
+    private let parts: TransportParts
+    private var options: LinkOptions { parts.options }
+    private var metrics: LinkMetrics { parts.metrics }
     /// The region's name, which the host gets as the station.
-    private let station: String
-    private let owner: LinkFence
-    /// Whether the owner may still write, by a fresh look at the clock.
-    private let mayWrite: @Sendable () -> Bool
-    private var state = State.stopped
+    private var station: String { parts.region }
+    private var phase = Phase.stopped
     /// The number of the present connection.
     private var sessionNumber: UInt64 = 0
     private var session: LinkSession {
-        LinkSession(group: owner.group, term: owner.term, stream: sessionNumber)
+        LinkSession(group: parts.owner.group, term: parts.owner.term, stream: sessionNumber)
     }
     /// The end of the last session, or the start of the owner's term: no earlier owner can write
     /// after that.
@@ -68,10 +67,8 @@ actor AcquirerLinkActor: LoopActor {
     private var echoTimer: (any LoopTimer)?
     private var retryTimer: (any LoopTimer)?
     private var backoff = Backoff(
-        base: .milliseconds(100), cap: AcquirerLinkActor.retryMax)!
+        base: .milliseconds(100), cap: ISO8583Transport.retryMax)!
     private var controlTrace: UInt32 = 0
-    private var onLateApproval: (@Sendable (LinkSubject) -> Void)?
-    private var onUnmatchedApproval: (@Sendable (UnmatchedApproval) -> Void)?
 
     /// The bytes that may wait for the socket: a few thousand messages. More are rejected, which is
     /// a definite answer.
@@ -82,39 +79,19 @@ actor AcquirerLinkActor: LoopActor {
     /// allows one session notices the end of the last one by then.
     private static let openingMax = Duration.seconds(10)
 
-    init(
-        options: LinkOptions, station: String, owner: LinkFence, loop: any NodeLoop,
-        network: any Network, random: any RandomSource, metrics: GatewayMetrics,
-        onNotice: @escaping @Sendable (GatewayNotice) -> Void,
-        mayWrite: @escaping @Sendable () -> Bool
-    ) {
-        self.options = options
-        self.station = station
-        self.owner = owner
-        self.loop = loop
-        self.network = network
-        self.random = random
-        self.metrics = metrics
-        self.onNotice = onNotice
-        self.mayWrite = mayWrite
-        begunAt = loop.now
+    package init(_ connector: ISO8583Connector, _ parts: TransportParts) {
+        self.connector = connector
+        self.parts = parts
+        loop = parts.loop
+        begunAt = parts.loop.now
         lastSessionEnd = begunAt
     }
 
-    func start(
-        onLateApproval: @escaping @Sendable (LinkSubject) -> Void,
-        onUnmatchedApproval: @escaping @Sendable (UnmatchedApproval) -> Void
-    ) {
-        self.onLateApproval = onLateApproval
-        self.onUnmatchedApproval = onUnmatchedApproval
-        connect()
-    }
+    package func start() { connect() }
 
-    /// Closes at once: data that was not written never will be, and messages in flight stay
-    /// unanswered.
-    func stop() {
+    package func stop() {
         let stream = currentStream
-        state = .stopped
+        phase = .stopped
         retryTimer?.cancel()
         echoTimer?.cancel()
         expiryTimer?.timer.cancel()
@@ -123,9 +100,8 @@ actor AcquirerLinkActor: LoopActor {
         endSession()
     }
 
-    /// The state of the session.
-    var sessionState: LinkStatus.Session {
-        switch state {
+    package var state: LinkStatus.Session {
+        switch phase {
         case .up: .up
         case .connecting, .signingOn, .waiting:
             isKnown || loop.now >= begunAt + Self.openingMax ? .down : .opening
@@ -133,35 +109,27 @@ actor AcquirerLinkActor: LoopActor {
         }
     }
 
-    /// Messages in flight.
-    var inFlightCount: Int { matcher.inFlightCount }
+    package var inFlightCount: Int { matcher.inFlightCount }
 
-    /// The time until an earlier message can no longer arrive after a new one; nil when it already
-    /// cannot, as within the same session.
-    ///
-    /// An earlier owner could write until this owner's term began.
-    func timeToWait(behind original: LinkOrder.ReversedRequest) -> Duration? {
-        if case .up = state, original.session == session { return nil }
+    /// Messages of one session arrive in order, so that a reversal may follow its request at once.
+    package func timeToWait(behind original: LinkOrder.ReversedRequest) -> Duration? {
+        if case .up = phase, original.session == session { return nil }
         let rest = max(.zero, lastSessionEnd + options.quietPeriod - loop.now)
         return rest == .zero && original.isQuiet ? nil : rest
     }
 
-    /// Writes `message` and waits for its answer, up to the link's timeout.
-    ///
-    /// - Parameters:
-    ///   - sendBy: checked right before the write: nothing is written after this time.
-    ///   - subject: notified of an approval after the timeout.
-    func request(
-        _ message: Message, subject: LinkSubject?, sendBy: MonotonicInstant
+    package func send(
+        _ message: LinkMessage, card: OpenCard?, subject: LinkSubject?, sendBy: MonotonicInstant
     ) async -> LinkReply {
-        guard case .up(let stream) = state else { return .notSent(.refused) }
-        let begun = loop.now
-        let reply = await send(message, subject: subject, sendBy: sendBy, over: stream)
-        metrics.concluded(reply, link: options.name, after: loop.now - begun)
-        return reply
+        guard case .up(let stream) = phase else { return .notSent(.refused) }
+        guard var message = connector.decode(message) else { return .notSent(.impossible) }
+        defer { if card != nil { message.wipe() } }
+        if let id = options.acquirerID { message.add(acquirerID: id) }
+        if let card { message.add(number: card.number, verificationCode: card.verificationCode) }
+        return await write(message, subject: subject, sendBy: sendBy, over: stream)
     }
 
-    private func send(
+    private func write(
         _ message: Message, subject: LinkSubject?, sendBy: MonotonicInstant,
         over stream: any ByteStream
     ) async -> LinkReply {
@@ -172,7 +140,7 @@ actor AcquirerLinkActor: LoopActor {
         defer { frame.wipe() }
         let now = loop.now
         guard now < sendBy else { return .notSent(.impossible) }
-        guard mayWrite() else { return .notSent(.elsewhere) }
+        guard parts.mayWrite() else { return .notSent(.elsewhere) }
         do {
             try matcher.register(message, token: token, deadline: now + options.answerTimeout)
         } catch {
@@ -189,7 +157,9 @@ actor AcquirerLinkActor: LoopActor {
     }
 
     private func frame(_ message: Message) -> Secret<[UInt8]>? {
-        guard var bytes = try? Codec.encode(message, specification: .sunny1987) else { return nil }
+        guard var bytes = try? Codec.encode(message, specification: connector.specification) else {
+            return nil
+        }
         defer { for index in bytes.indices { bytes[index] = 0 } }
         return (try? Frame.encode(bytes, .link)).map { Secret($0) }
     }
@@ -197,28 +167,29 @@ actor AcquirerLinkActor: LoopActor {
     // MARK: The session
 
     private func connect() {
-        state = .connecting
-        network.connect(to: options.address, timeout: options.connectTimeout) { [self] result in
+        phase = .connecting
+        parts.network.connect(to: options.address, timeout: options.connectTimeout) {
+            [self] result in
             onLoop { $0.connected(result) }
         }
     }
 
     private func connected(_ result: Result<any ByteStream, NetworkError>) {
-        guard case .connecting = state else {
+        guard case .connecting = phase else {
             if case .success(let stream) = result { stream.abort() }
             return
         }
         switch result {
         case .failure(let error):
             isKnown = true
-            onNotice(
-                .linkCannotConnect(link: options.name, region: station, reason: "\(error)"))
+            parts.onNotice(
+                .cannotConnect(link: options.name, region: station, reason: "\(error)"))
             retryLater()
         case .success(let stream):
             sessionNumber += 1
             endReason = nil
             decoder = FrameDecoder(.link)
-            state = .signingOn(stream)
+            phase = .signingOn(stream)
             stream.start(SessionHandler(link: self, session: sessionNumber))
             let session = sessionNumber
             Task { await self.signOn(stream, session: session) }
@@ -226,23 +197,21 @@ actor AcquirerLinkActor: LoopActor {
     }
 
     private func signOn(_ stream: any ByteStream, session: UInt64) async {
-        let reply = await send(
+        let reply = await write(
             control(.signOn), subject: nil, sendBy: loop.now + options.connectTimeout, over: stream)
-        guard session == sessionNumber, case .signingOn = state else { return }
-        guard case .answered(let answer, _) = reply, answer.responseCode?.isApproved == true else {
-            if case .answered(let answer, _) = reply {
-                let code = answer.responseCode.map { "\($0)" } ?? "none"
-                end(stream, "sign-on refused with response code \(code)")
-            } else {
-                end(stream, "no answer to the sign-on")
-            }
-            return
+        guard session == sessionNumber, case .signingOn = phase else { return }
+        guard case .answered(let answer, _) = reply else {
+            return end(stream, "no answer to the sign-on")
         }
-        state = .up(stream)
+        let code = connector.decode(answer)?.responseCode
+        guard code?.isApproved == true else {
+            return end(stream, "sign-on refused with response code \(code?.description ?? "none")")
+        }
+        phase = .up(stream)
         isKnown = true
         backoff.reset()
         metrics.linkIsUp(options.name, station, true)
-        onNotice(.linkIsUp(link: options.name, region: station))
+        parts.onNotice(.up(link: options.name, region: station))
         scheduleEcho()
     }
 
@@ -256,15 +225,15 @@ actor AcquirerLinkActor: LoopActor {
         var message = Message.networkManagement(
             code, trace: TraceNumber(controlTrace)!, at: TransmissionTime(loop.wallTime))
         message.set(.terminal, text: "CONTROL ")
-        if code == .signOn { message.set(.privateData, text: StationElement.text(of: station)) }
+        if code == .signOn { message.add(station: station) }
         return message
     }
 
     private func retryLater() {
-        state = .waiting
-        retryTimer = loop.schedule(after: backoff.next(chance: random.next())) { [self] in
+        phase = .waiting
+        retryTimer = loop.schedule(after: backoff.next(chance: parts.random.next())) { [self] in
             onLoop { link in
-                if case .waiting = link.state { link.connect() }
+                if case .waiting = link.phase { link.connect() }
             }
         }
     }
@@ -273,17 +242,17 @@ actor AcquirerLinkActor: LoopActor {
         echoTimer?.cancel()
         echoTimer = loop.schedule(after: options.echoInterval) { [self] in
             onLoop { link in
-                guard case .up(let stream) = link.state else { return }
+                guard case .up(let stream) = link.phase else { return }
                 Task { await link.echo(stream, session: link.sessionNumber) }
             }
         }
     }
 
     private func echo(_ stream: any ByteStream, session: UInt64) async {
-        let reply = await send(
+        let reply = await write(
             control(.echoTest), subject: nil, sendBy: loop.now + options.connectTimeout,
             over: stream)
-        guard session == sessionNumber, case .up = state else { return }
+        guard session == sessionNumber, case .up = phase else { return }
         switch reply {
         case .answered, .notSent(.elsewhere): scheduleEcho()
         case .notSent(.refused), .notSent(.impossible), .notSent(.tooEarly), .unanswered:
@@ -309,8 +278,7 @@ actor AcquirerLinkActor: LoopActor {
             while let frame = try decoder.next() {
                 switch frame {
                 case .keepAlive: break
-                case .message(let bytes):
-                    received(try Codec.decode(bytes, specification: .sunny1987))
+                case .message(let bytes): try received(message: bytes)
                 }
             }
         } catch {
@@ -321,45 +289,40 @@ actor AcquirerLinkActor: LoopActor {
     }
 
     private var currentStream: (any ByteStream)? {
-        switch state {
+        switch phase {
         case .up(let stream), .signingOn(let stream): stream
         case .stopped, .connecting, .waiting: nil
         }
     }
 
-    private func received(_ message: Message) {
+    private func received(message bytes: ArraySlice<UInt8>) throws(MessageError) {
+        let message = try Codec.decode(bytes, specification: connector.specification)
         switch matcher.match(message, now: loop.now) {
         case .matched(let token):
-            resume(token, .answered(message, session: session))
+            resume(token, .answered(LinkMessage(Array(bytes)), session: session))
         case .late(let token):
             metrics.lateAnswer(link: options.name)
-            if let subject = token.subject, mayHoldMoney(message) { onLateApproval?(subject) }
+            guard let subject = token.subject, message.mayHoldMoney else { return }
+            parts.onLateApproval(.remembered(subject))
         case .duplicate:
             metrics.unmatchedAnswer(link: options.name)
         case .unknown:
             metrics.unmatchedAnswer(link: options.name)
-            guard mayHoldMoney(message),
-                let approval = UnmatchedApproval(message, link: options.name)
-            else { return }
-            onUnmatchedApproval?(approval)
+            guard let approval = UnmatchedApproval(message, link: options.name) else { return }
+            parts.onLateApproval(.unmatched(approval))
         }
-    }
-
-    private func mayHoldMoney(_ answer: Message) -> Bool {
-        guard let code = answer.responseCode else { return true }
-        return code.isApproved || code == .partialApproval
     }
 
     fileprivate func ended(_ end: StreamEnd, session: UInt64) {
         guard session == sessionNumber else { return }
-        switch state {
+        switch phase {
         case .stopped: return
         case .up:
-            onNotice(
-                .linkIsLost(link: options.name, region: station, reason: reason(of: end)))
+            parts.onNotice(
+                .lost(link: options.name, region: station, reason: reason(of: end)))
         case .connecting, .waiting, .signingOn:
-            onNotice(
-                .linkCannotConnect(link: options.name, region: station, reason: reason(of: end)))
+            parts.onNotice(
+                .cannotConnect(link: options.name, region: station, reason: reason(of: end)))
         }
         echoTimer?.cancel()
         endSession()
@@ -404,10 +367,10 @@ actor AcquirerLinkActor: LoopActor {
 
 /// Ties a connection to its session, so that a late callback of an old one has no effect.
 private final class SessionHandler: ByteStreamHandler {
-    private let link: AcquirerLinkActor
+    private let link: ISO8583Transport
     private let session: UInt64
 
-    init(link: AcquirerLinkActor, session: UInt64) {
+    init(link: ISO8583Transport, session: UInt64) {
         self.link = link
         self.session = session
     }

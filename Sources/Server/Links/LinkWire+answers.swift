@@ -1,4 +1,4 @@
-import ISO8583
+import Connectors
 import Payments
 public import Primitives
 import Resilience
@@ -19,9 +19,7 @@ extension LinkReply: BinaryCodable {
         case .answered(let message, let session):
             writer.write(Tag.answered)
             writer.write(session)
-            // This specification has just decoded it. An answer that does not fit counts as
-            // unreadable, as at the owner.
-            writer.write((try? Codec.encode(message, specification: .sunny1987)) ?? [])
+            writer.write(message.bytes)
         // Only the owner's breaker needs the reason.
         case .notSent(.refused), .notSent(.impossible): writer.write(Tag.refused)
         case .notSent(.elsewhere): writer.write(Tag.elsewhere)
@@ -40,11 +38,7 @@ extension LinkReply: BinaryCodable {
         switch try reader.readByte() {
         case Tag.answered:
             let session: LinkSession = try reader.read()
-            let bytes = try reader.readSlice()
-            guard let message = try? Codec.decode(bytes, specification: .sunny1987) else {
-                throw .invalid(what: "message", offset: start)
-            }
-            self = .answered(message, session: session)
+            self = .answered(LinkMessage(try reader.readBytes()), session: session)
         case Tag.refused: self = .notSent(.refused)
         case Tag.elsewhere: self = .notSent(.elsewhere)
         case Tag.tooEarly: self = .notSent(.tooEarly(.nanoseconds(try reader.readSigned())))

@@ -1,38 +1,41 @@
 import Cluster
-import Environment
-import ISO8583
+import Connectors
+package import Environment
 import Payments
 import Primitives
 import Resilience
-import Routing
 import Vault
 
 // Owns a region's links for one term of the link shard: created when this node starts to serve the
 // term, and ended with it. It has the only session to each acquirer and the breaker of each link,
 // for all nodes of the region.
 //
-//   order ─▶ fence, drained?, breaker ─▶ card opened ─▶ link: in time? still the owner? ─▶ socket
+//   order ─▶ fence, drained?, breaker ─▶ card opened ─▶ transport: in time? still the owner?
 //
 // The last check reads the clock again: a leader whose lease has expired may have a successor, and
 // writes nothing.
 
 /// Writes the messages of the region's shards.
-actor LinkOwner: LoopActor {
+package actor LinkOwner: LoopActor {
     struct Link: Sendable {
-        let actor: AcquirerLinkActor
+        let name: String
+        let isLive: Bool
+        let connector: any Connector
+        let transport: any LinkTransport
         let breaker: BreakerActor
-        var name: String { actor.options.name }
     }
 
     nonisolated let term: Term
     nonisolated let group: GroupID
     nonisolated let region: String
-    nonisolated let loop: any NodeLoop
-    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+    package nonisolated let loop: any NodeLoop
+    package nonisolated var unownedExecutor: UnownedSerialExecutor {
+        loop.asUnownedSerialExecutor()
+    }
 
     private nonisolated let links: [Link]
     private let cards: any CardOpener
-    private let metrics: GatewayMetrics
+    private let metrics: LinkMetrics
     private let sealing: OwnerSealing
     private let lease: LinkLease
     /// Whether each kind of attempt has a breaker: with a policy, once all nodes read its state.
@@ -71,11 +74,16 @@ actor LinkOwner: LoopActor {
         }
         let fence = LinkFence(group: host.group, term: term)
         links = parts.options.map { options in
-            Link(
-                actor: AcquirerLinkActor(
-                    options: options, station: region, owner: fence, loop: parts.loop,
+            let entry = parts.connectors[options.connector]
+            let transport = entry.makeTransport(
+                TransportParts(
+                    options: options, region: region, owner: fence, loop: parts.loop,
                     network: parts.network, random: parts.random, metrics: parts.metrics,
-                    onNotice: parts.onNotice, mayWrite: { lease.isHeld }),
+                    mayWrite: { lease.isHeld }, onNotice: parts.onNotice,
+                    onLateApproval: parts.onLateApproval))
+            return Link(
+                name: options.name, isLive: options.isLive, connector: entry.connector,
+                transport: transport,
                 breaker: BreakerActor(
                     link: options.name, loop: parts.loop, random: parts.random,
                     metrics: parts.metrics, onNotice: parts.onNotice))
@@ -85,16 +93,12 @@ actor LinkOwner: LoopActor {
     // MARK: The term
 
     /// Connects the links.
-    func begin(_ register: LinkRegister, _ parts: LinkParts) async {
+    func begin(_ register: LinkRegister) async {
         take(register)
         hasBegun = true
         metrics.ownsLinks(of: region, true)
-        parts.onOwned(region, term)
-        for link in links where !isOver {
-            await link.actor.start(
-                onLateApproval: parts.onLateApproval,
-                onUnmatchedApproval: parts.onUnmatchedApproval)
-        }
+        onOwned(region, term)
+        for link in links where !isOver { await link.transport.start() }
     }
 
     /// Ends the term: nothing more is written, and messages in flight stay unanswered.
@@ -107,13 +111,13 @@ actor LinkOwner: LoopActor {
                 owner.metrics.ownsLinks(of: owner.region, false)
                 owner.onOwned(owner.region, nil)
             }
-            for link in owner.links { link.actor.onLoop { $0.stop() } }
+            for link in owner.links { link.transport.stopOnLoop() }
         }
     }
 
     /// Messages in flight, on all links. Loop only.
     nonisolated var inFlightCount: Int {
-        links.reduce(0) { sum, link in sum + link.actor.onLoop { $0.inFlightCount } }
+        links.reduce(0) { sum, link in sum + link.transport.inFlightCountOnLoop }
     }
 
     // MARK: Operators' decisions
@@ -141,11 +145,11 @@ actor LinkOwner: LoopActor {
         links.map { link in
             let record = register[link.name]
             return LinkStatus(
-                name: link.name, isLive: link.actor.options.isLive,
-                session: link.actor.onLoop { $0.sessionState },
+                name: link.name, isLive: link.isLive,
+                session: link.transport.stateOnLoop,
                 breaker: link.breaker.onLoop { $0.stateName },
                 mayAdmit: link.breaker.onLoop { $0.mayAdmit }, standing: record.standing,
-                epoch: record.epoch, inFlightCount: link.actor.onLoop { $0.inFlightCount },
+                epoch: record.epoch, inFlightCount: link.transport.inFlightCountOnLoop,
                 shutKinds: link.breaker.onLoop { $0.shutKinds })
         }
     }
@@ -160,9 +164,7 @@ actor LinkOwner: LoopActor {
     /// Writes the message of a node that sealed a code for this owner.
     func send(_ frame: LinkOrderFrame) async -> LinkReply {
         guard frame.term == term else { return .notSent(.elsewhere) }
-        guard let message = try? Codec.decode(frame.message, specification: .sunny1987) else {
-            return .notSent(.refused)
-        }
+        let message = LinkMessage(frame.message)
         var code: Secret<[UInt8]>?
         defer { code?.wipe() }
         let kind: LinkOrder.Kind
@@ -174,10 +176,14 @@ actor LinkOwner: LoopActor {
                 code = sealing.open(sealedCode, for: frame.message)
                 guard code != nil else { return .notSent(.refused) }
             }
+            // The frame has no field for the kind of a payment.
+            let link = links.first { $0.name == frame.link }
+            let needsKind = watchesKinds() && !followsAuthorization
             kind = .request(
                 LinkOrder.Request(
                     subject: subject, card: card, code: code,
-                    followsAuthorization: followsAuthorization))
+                    followsAuthorization: followsAuthorization,
+                    paymentKind: needsKind ? link?.connector.kind(of: message) : nil))
         }
         let order = LinkOrder(link: frame.link, message: message, fence: frame.fence, kind: kind)
         return await send(order, sendBy: frame.sendBy)
@@ -197,7 +203,7 @@ actor LinkOwner: LoopActor {
             noteIfEmpty(link.name)
             return reply
         case .advice(let original, let card):
-            if let original, let rest = await link.actor.timeToWait(behind: original) {
+            if let original, let rest = await link.transport.timeToWait(behind: original) {
                 return .notSent(.tooEarly(rest))
             }
             return await write(
@@ -215,42 +221,41 @@ actor LinkOwner: LoopActor {
     }
 
     private func ask(
-        _ request: LinkOrder.Request, _ bare: Message, _ link: Link, sendBy: MonotonicInstant
+        _ request: LinkOrder.Request, _ message: LinkMessage, _ link: Link,
+        sendBy: MonotonicInstant
     ) async -> LinkReply {
-        // The links of a new owner are signed on in a moment, and the attempt has begun.
-        while await link.actor.sessionState == .opening, !isOver, loop.now < sendBy {
+        // The links of a new owner connect in a moment, and the attempt has begun.
+        while link.transport.stateOnLoop == .opening, !isOver, loop.now < sendBy {
             await loop.sleep(for: RegionLinks.pause)
         }
         let takesAttempts = register[link.name].standing == .open
         guard takesAttempts || request.followsAuthorization,
-            await link.actor.sessionState == .up
+            link.transport.stateOnLoop == .up
         else { return .notSent(.refused) }
-        let isAttempt = watchesKinds() && !request.followsAuthorization
-        let permit = await link.breaker.admit(isAttempt ? LinkMessages.kind(of: bare) : nil)
+        let permit = await link.breaker.admit(watchesKinds() ? request.paymentKind : nil)
         guard permit.isAllowed else { return .notSent(.refused) }
         let reply = await write(
-            bare, request.card, code: request.code, subject: request.subject, link, sendBy: sendBy)
+            message, request.card, code: request.code, subject: request.subject, link,
+            sendBy: sendBy)
         await link.breaker.record(permit, reply)
         return reply
     }
 
-    /// Adds the fields that only the owner has, and writes the message.
+    /// Opens the card, and gives it with the message to the transport.
     private func write(
-        _ bare: Message, _ card: SealedCard?, code: Secret<[UInt8]>?, subject: LinkSubject?,
+        _ message: LinkMessage, _ card: SealedCard?, code: Secret<[UInt8]>?, subject: LinkSubject?,
         _ link: Link, sendBy: MonotonicInstant
     ) async -> LinkReply {
-        var message = bare
-        if let id = link.actor.options.acquirerID {
-            LinkMessages.put(acquirerID: id, into: &message)
-        }
-        guard let card else {
-            return await link.actor.request(message, subject: subject, sendBy: sendBy)
-        }
-        guard var number = cards.open(card) else { return .notSent(.impossible) }
-        LinkMessages.put(number: number, verificationCode: code, into: &message)
-        number.wipe()
-        defer { message.wipe() }
-        return await link.actor.request(message, subject: subject, sendBy: sendBy)
+        var number = card.flatMap { cards.open($0) }
+        defer { number?.wipe() }
+        guard card == nil || number != nil else { return .notSent(.impossible) }
+        guard link.transport.stateOnLoop == .up else { return .notSent(.refused) }
+        let begun = loop.now
+        let reply = await link.transport.send(
+            message, card: number.map { OpenCard(number: $0, verificationCode: code) },
+            subject: subject, sendBy: sendBy)
+        metrics.concluded(reply, by: link.connector, link: link.name, after: loop.now - begun)
+        return reply
     }
 }
 
@@ -271,21 +276,4 @@ final class LinkLease: @unchecked Sendable {
     var isHeld: Bool { !isOver && host.servingTerm == term && host.holdsLeaseAssumingMaxDrift }
 
     func end() { isOver = true }
-}
-
-/// The parts that link owners are built from.
-struct LinkParts: Sendable {
-    /// In order of preference.
-    let options: [LinkOptions]
-    let routing: RoutingSettings?
-    let cards: any CardOpener
-    let loop: any NodeLoop
-    let network: any Network
-    let random: any RandomSource
-    let metrics: GatewayMetrics
-    /// Notified when this node starts to own the links, with the term, and when it stops.
-    let onOwned: @Sendable (_ region: String, _ term: Term?) -> Void
-    let onNotice: @Sendable (GatewayNotice) -> Void
-    let onLateApproval: @Sendable (LinkSubject) -> Void
-    let onUnmatchedApproval: @Sendable (UnmatchedApproval) -> Void
 }

@@ -1,4 +1,3 @@
-import ISO8583
 import Payments
 public import Primitives
 package import Resilience
@@ -13,9 +12,9 @@ package import Resilience
 //              01 0c term clock reply
 //              01 0d outcome
 //
-// A message has the link's form, but without card number and verification code: the vault seals the
-// number, and the owner's key the code (`OwnerSealing`), bound to the message's bytes. So no frame
-// between nodes has plain card data.
+// A message has its connector's form, without card number and verification code: the vault seals
+// the number, and the owner's key the code (`OwnerSealing`), bound to the message's bytes. So no
+// frame between nodes has plain card data.
 //
 // `send-by` is an instant of the owner's clock. The asker knows an earlier reading of that clock,
 // and adds the time since, less a hundredth. The instant is therefore never later than intended,
@@ -69,7 +68,6 @@ package enum LinkAsk: Hashable, Sendable {
         }
         try reader.finish()
     }
-
 }
 
 /// An order as it travels to the owner.
@@ -87,7 +85,7 @@ package struct LinkOrderFrame: Hashable, Sendable {
     let fence: LinkFence
     let link: String
     let kind: Kind
-    /// In the form of the link.
+    /// In the form of the link's connector.
     let message: [UInt8]
 
     package init(
@@ -193,9 +191,7 @@ extension LinkRefusal {
 
 extension LinkSession: BinaryCodable {
     package func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(UInt64(group.rawValue))
-        writer.writeVarint(term)
-        writer.writeVarint(stream)
+        writer.fields(UInt64(group.rawValue), term, stream)
     }
 
     package init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
@@ -207,8 +203,7 @@ extension LinkSession: BinaryCodable {
 
 extension LinkFence: BinaryCodable {
     package func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(UInt64(group.rawValue))
-        writer.writeVarint(term)
+        writer.fields(UInt64(group.rawValue), term)
     }
 
     package init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
@@ -219,8 +214,7 @@ extension LinkFence: BinaryCodable {
 
 extension LinkSubject: BinaryCodable {
     package func encode(to writer: inout ByteWriter) {
-        writer.write(payment)
-        writer.write(request)
+        writer.fields(payment, request)
     }
 
     package init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
@@ -231,8 +225,7 @@ extension LinkSubject: BinaryCodable {
 
 extension SealedCard: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(method)
-        writer.write(merchant)
+        writer.fields(method, merchant)
         writer.write(bytes)
     }
 
@@ -245,8 +238,7 @@ extension SealedCard: BinaryCodable {
 
 extension LinkOrder.ReversedRequest: BinaryCodable {
     package func encode(to writer: inout ByteWriter) {
-        writer.writeOptional(session)
-        writer.write(isQuiet)
+        writer.fields(session, isQuiet)
     }
 
     package init(from reader: inout ByteReader) throws(Primitives.DecodingError) {

@@ -1,6 +1,7 @@
 package import Cluster
+package import Connectors
 package import Environment
-import Primitives
+package import Primitives
 package import Resilience
 
 /// The links of all regions, as one node reaches them. Those of a region come with its link shard.
@@ -14,7 +15,7 @@ package actor LinkDirectory: LoopActor {
     /// The home region of a shard.
     private let home: @Sendable (GroupID) -> String?
     private var regions: [RegionLinks] = []
-    private nonisolated let makeParts: PartsMaker
+    private nonisolated let parts: LinkParts
     private var isStopped = false
     /// The last time that a link was usable.
     private var usableAt: MonotonicInstant?
@@ -24,16 +25,17 @@ package actor LinkDirectory: LoopActor {
     /// The same for operators' queries.
     private static let lookPatience = Duration.seconds(3)
 
-    typealias PartsMaker = @Sendable () -> LinkParts
-
-    init(
-        loop: any NodeLoop, ownRegion: String, home: @escaping @Sendable (GroupID) -> String?,
-        makeParts: @escaping PartsMaker
+    package init(
+        _ parts: LinkParts, ownRegion: String, home: @escaping @Sendable (GroupID) -> String?
     ) {
-        self.loop = loop
+        self.parts = parts
+        loop = parts.loop
         self.ownRegion = ownRegion
         self.home = home
-        self.makeParts = makeParts
+    }
+
+    package nonisolated func connector(of link: String) -> any Connector {
+        parts.connector(of: link)
     }
 
     /// Adds a region's links; once for each.
@@ -42,19 +44,19 @@ package actor LinkDirectory: LoopActor {
     ) async {
         precondition(!regions.contains { $0.region == region }, "\(region) is there already")
         let links = RegionLinks(
-            region: region, replica: replica, node: node, parts: makeParts())
+            region: region, replica: replica, node: node, parts: parts)
         regions.append(links)
         await links.start()
     }
 
-    func stop() async {
+    package func stop() async {
         isStopped = true
         for links in regions { await links.stop() }
     }
 
     /// The links for a shard's payments: those of its home region, or of this node's region without
     /// one. Nil before they exist. Loop only.
-    nonisolated func links(of shard: GroupID) -> RegionLinks? {
+    package nonisolated func links(of shard: GroupID) -> RegionLinks? {
         onLoop { directory in
             let home = directory.home(shard)
             return directory.regions.first { $0.region == home }
@@ -64,7 +66,7 @@ package actor LinkDirectory: LoopActor {
 
     /// Whether this node owns the links of a shard: those of its home, or else of its leader's
     /// region. Where neither is known, every owner does. Loop only.
-    nonisolated func ownsLinks(of shard: GroupID, leaderRegion: String?) -> Bool {
+    package nonisolated func ownsLinks(of shard: GroupID, leaderRegion: String?) -> Bool {
         onLoop { directory in
             let name = directory.home(shard) ?? leaderRegion
             let named = directory.regions.filter { $0.region == name }
@@ -78,7 +80,8 @@ package actor LinkDirectory: LoopActor {
     /// could a moment ago: during a change of owner the links have none. Loop only.
     ///
     /// - Parameter shards: with the region of each leader, where it is known.
-    nonisolated func gaps(of shards: [(group: GroupID, leaderRegion: String?)]) -> [LinkGap] {
+    package nonisolated func gaps(of shards: [(group: GroupID, leaderRegion: String?)]) -> [LinkGap]
+    {
         onLoop { $0.currentGaps(of: shards) }
     }
 

@@ -13,13 +13,13 @@ actor BreakerActor: LoopActor {
 
     private let link: String
     private let random: any RandomSource
-    private let metrics: GatewayMetrics
-    private let onNotice: @Sendable (GatewayNotice) -> Void
+    private let metrics: LinkMetrics
+    private let onNotice: @Sendable (LinkNotice) -> Void
     private var breakers: BreakerFamily<PaymentKind>
 
     init(
-        link: String, loop: any NodeLoop, random: any RandomSource, metrics: GatewayMetrics,
-        onNotice: @escaping @Sendable (GatewayNotice) -> Void
+        link: String, loop: any NodeLoop, random: any RandomSource, metrics: LinkMetrics,
+        onNotice: @escaping @Sendable (LinkNotice) -> Void
     ) {
         self.link = link
         self.loop = loop

@@ -7,18 +7,20 @@ public struct LinkOptions: Sendable {
     public let address: SocketAddress
     /// Live or test mode: keys of one mode never reach a link of the other.
     public let isLive: Bool
+    /// The name under which its connector is registered; nil for the first one.
+    public var connector: String?
     /// The time for an answer.
     public var answerTimeout: Duration = .seconds(10)
-    /// The time after the end of a session in which its messages may still reach the host.
+    /// The time after the end of a session in which its messages may still reach the processor.
     public var quietPeriod: Duration = .seconds(1)
     public var connectTimeout: Duration = .seconds(5)
     /// The interval of echo tests on an idle link.
     public var echoInterval: Duration = .seconds(20)
     /// The units in which the acquirer counts amounts.
     public var currencies = AcquirerCurrencies.standard
-    /// The acquirer's number in DE 32, and in the DE 90 of later messages: up to 11 digits.
+    /// The acquirer's own number, where it wants that in each message: up to 11 digits.
     public var acquirerID: UInt64?
-    /// Whether advices and reversals also have the card number, in DE 2.
+    /// Whether advices and reversals also have the card number.
     public var wantsCardInAdvices = false
 
     /// The largest `acquirerID`.

@@ -1,6 +1,6 @@
 import Environment
-import Payments
-import Primitives
+package import Payments
+package import Primitives
 import Resilience
 import Routing
 
@@ -10,7 +10,7 @@ extension RegionLinks {
     /// The link for an attempt by the node's policy; nil when no permitted link can take it.
     ///
     /// - Parameter tried: the links that the same request has asked.
-    func route(
+    package func route(
         _ payment: Payment, _ method: PaymentMethodSnapshot, _ kind: PaymentKind,
         tried: [String] = []
     ) -> (link: String, route: Route)? {
@@ -40,7 +40,9 @@ extension RegionLinks {
     }
 
     /// The link for the verification of a card.
-    func route(_ method: PaymentMethodSnapshot, of merchant: MerchantID, isLive: Bool) -> String? {
+    package func route(_ method: PaymentMethodSnapshot, of merchant: MerchantID, isLive: Bool)
+        -> String?
+    {
         standings(isLive: isLive, nil).flatMap {
             routing?.router.link(toVerify: method, of: merchant, among: $0)
         }
@@ -56,7 +58,7 @@ extension RegionLinks {
     }
 
     /// The route of a fallback from the payment's last attempt; nil when there is to be none.
-    func fallback(of payment: Payment, at now: Timestamp) -> (link: String, route: Route)? {
+    package func fallback(of payment: Payment, at now: Timestamp) -> (link: String, route: Route)? {
         guard let policy = parts.routing?.policy(of: payment.id), let cause = payment.fallbackCause,
             let last = payment.attempts.last
         else { return nil }
@@ -86,14 +88,14 @@ extension RegionLinks {
         return Segment(RoutingRequest(payment, attempt.method, kind, jurisdiction: ""))
     }
 
-    func began(_ attempt: Attempt, of payment: Payment) {
+    package func began(_ attempt: Attempt, of payment: Payment) {
         guard !attempt.start.isFallback else { return }
         let segment = segment(attempt, of: payment)
         routing?.router.began(segment, link: attempt.trace.link, at: loop.now)
         routing?.budget.recordCall(at: loop.now)
     }
 
-    func ended(
+    package func ended(
         _ attempt: Attempt, of payment: Payment, with result: PaymentCommand, after time: Duration
     ) {
         let outcome: Router.Outcome

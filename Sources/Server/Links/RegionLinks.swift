@@ -1,6 +1,6 @@
-import Cluster
+package import Cluster
+package import Connectors
 package import Environment
-import ISO8583
 package import Primitives
 import Resilience
 import Routing
@@ -43,7 +43,7 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
     }
 
     /// The term that this node serves, or starts to.
-    var serving = ServedTerm<LinkOwner>()
+    package var serving = ServedTerm<LinkOwner>()
     /// A transfer of the leadership is about to start: nothing new is written.
     private(set) var isMoving = false
     var known: Known?
@@ -61,7 +61,7 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
     private var isStopped = false
 
     /// The pause between two attempts.
-    static let pause = Duration.milliseconds(25)
+    package static let pause = Duration.milliseconds(25)
     /// The pause between two reports.
     private static let refreshInterval = Duration.seconds(1)
     /// The age at which a report expires: two lost ones, and a little more.
@@ -118,7 +118,7 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
         }
         let register = await replica.fetch(LinkMachine.key(in: group))?.document ?? LinkRegister()
         guard serving.server === owner else { return }
-        await owner.begin(register, parts)
+        await owner.begin(register)
         serving.begin(owner)
     }
 
@@ -196,24 +196,24 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
     }
 
     /// The link for a new attempt, as far as this node knows. Loop only.
-    nonisolated func choice(isLive: Bool) -> LinkChoice {
+    package nonisolated func choice(isLive: Bool) -> LinkChoice {
         statuses.map { LinkChoice($0, isLive: isLive) } ?? .unknown
     }
 
     /// The name of the links' owner; empty while it is unknown. Loop only.
-    nonisolated var ownerName: String { owner.flatMap { node.members[$0]?.name } ?? "" }
+    package nonisolated var ownerName: String { owner.flatMap { node.members[$0]?.name } ?? "" }
 
     private nonisolated var owner: MemberID? {
         onLoop { $0.serving.server == nil ? $0.known?.owner : node.seat.member }
     }
 
     /// False while the owner reports that its vault is unavailable. Loop only.
-    nonisolated var canOpenCards: Bool {
+    package nonisolated var canOpenCards: Bool {
         owner.flatMap { node.unfitness(of: $0) } != .vaultIsUnavailable
     }
 
-    /// Whether the link is signed on, as far as this node knows. Loop only.
-    nonisolated func isUp(_ link: String) -> Bool {
+    /// Whether the link takes messages, as far as this node knows. Loop only.
+    package nonisolated func isUp(_ link: String) -> Bool {
         statuses?.contains { $0.name == link && $0.session == .up } ?? false
     }
 
@@ -221,7 +221,7 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
     /// deadline.
     ///
     /// - Parameter isWanted: false once no caller waits any more.
-    func untilUsable(
+    package func untilUsable(
         isLive: Bool, deadline: MonotonicInstant, while isWanted: @Sendable () -> Bool
     ) async -> Bool {
         while loop.now < deadline, !isStopped, isWanted() {
@@ -237,12 +237,16 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
     }
 
     /// The settings of a link in this node's file.
-    nonisolated func options(of link: String) -> LinkOptions? {
+    package nonisolated func options(of link: String) -> LinkOptions? {
         parts.options.first { $0.name == link }
     }
 
+    package nonisolated func connector(of link: String) -> any Connector {
+        parts.connector(of: link)
+    }
+
     /// The time in which a written message may still arrive.
-    nonisolated func quietPeriod(of link: String) -> Duration {
+    package nonisolated func quietPeriod(of link: String) -> Duration {
         options(of: link)?.quietPeriod ?? .zero
     }
 

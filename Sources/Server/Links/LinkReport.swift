@@ -6,7 +6,7 @@ public import Resilience
 public struct LinkStatus: Hashable, Sendable {
     /// Whether messages can be written.
     public enum Session: UInt8, Hashable, Sendable, CaseIterable {
-        /// The owner is new, and has not signed on yet.
+        /// The owner is new, and has not connected yet.
         case opening = 0
         case up
         /// The link is retried.

@@ -1,35 +1,37 @@
-import Environment
+package import Environment
 
 /// The object that serves a group's present term on this node, and the callers that wait for its
 /// start.
-struct ServedTerm<Server: AnyObject & Sendable> {
-    private(set) var server: Server?
+package struct ServedTerm<Server: AnyObject & Sendable> {
+    package private(set) var server: Server?
     /// Whether it has taken over the open work of earlier terms.
-    private(set) var hasBegun = false
+    package private(set) var hasBegun = false
     private var waiters: [Resumption<Void>] = []
 
-    mutating func start(_ server: Server) {
+    package init() {}
+
+    package mutating func start(_ server: Server) {
         self.server = server
         hasBegun = false
     }
 
     /// The server has taken over. Ignored when another one has started meanwhile.
-    mutating func begin(_ server: Server) {
+    package mutating func begin(_ server: Server) {
         guard self.server === server else { return }
         hasBegun = true
         wake()
     }
 
-    mutating func end() {
+    package mutating func end() {
         server = nil
         hasBegun = false
         wake()
     }
 
-    mutating func wait(_ resumption: Resumption<Void>) { waiters.append(resumption) }
+    package mutating func wait(_ resumption: Resumption<Void>) { waiters.append(resumption) }
 
     /// Lets all waiting callers look again.
-    mutating func wake() {
+    package mutating func wake() {
         let waiting = waiters
         waiters.removeAll()
         for waiter in waiting { waiter.resume() }
@@ -37,14 +39,14 @@ struct ServedTerm<Server: AnyObject & Sendable> {
 }
 
 /// An actor that serves the terms of a group on this node.
-protocol TermServing: LoopActor {
+package protocol TermServing: LoopActor {
     associatedtype Server: AnyObject & Sendable
     var serving: ServedTerm<Server> { get set }
 }
 
 extension TermServing {
     /// The server of the present term, once it has taken over open work; nil without one.
-    func current() async -> Server? {
+    package func current() async -> Server? {
         while let server = serving.server {
             if serving.hasBegun { return server }
             await loop.suspend { serving.wait($0) }

@@ -1,0 +1,97 @@
+package import Connectors
+import Primitives
+import Resilience
+package import Telemetry
+
+/// The metrics of links, as their owner, their transports and their senders count them.
+package struct LinkMetrics: Sendable {
+    private let messages: MetricRegistry.Counter
+    private let lateAnswers: MetricRegistry.Counter
+    private let unmatchedAnswers: MetricRegistry.Counter
+    private let violations: MetricRegistry.Counter
+    private let linkUp: MetricRegistry.Gauge
+    private let linkOwner: MetricRegistry.Gauge
+    private let linkAsks: MetricRegistry.Counter
+    private let breaker: MetricRegistry.Counter
+    private let answers: MetricRegistry.Counter
+    private let answerTime: MetricRegistry.Histogram
+
+    package init(_ registry: MetricRegistry) {
+        answers = registry.counter(
+            "sunny_link_outcomes_total", "Messages about payments, by their outcome.",
+            labels: "link", "outcome")
+        answerTime = registry.histogram(
+            "sunny_link_answer_seconds", "From such a message to its answer or its timeout.",
+            labels: "link")
+        messages = registry.counter(
+            "sunny_link_messages_sent_total", "Messages written to an acquirer.", labels: "link")
+        lateAnswers = registry.counter(
+            "sunny_link_late_answers_total", "Answers that came after the link's time.",
+            labels: "link")
+        unmatchedAnswers = registry.counter(
+            "sunny_link_unmatched_answers_total", "Answers to nothing that was asked.",
+            labels: "link")
+        violations = registry.counter(
+            "sunny_link_protocol_violations_total", "Sessions ended for bytes that are no message.",
+            labels: "link")
+        linkUp = registry.gauge(
+            "sunny_link_up", "1 while this node has the link signed on.", labels: "link", "region")
+        linkOwner = registry.gauge(
+            "sunny_link_owner", "1 while this node owns the region's links.", labels: "region")
+        linkAsks = registry.counter(
+            "sunny_link_asks_total",
+            "Messages that a link's owner on another node was asked to write.",
+            labels: "region", "outcome")
+        breaker = registry.counter(
+            "sunny_breaker_transitions_total", "Changes of a circuit breaker's state.",
+            labels: "link", "to")
+    }
+
+    // MARK: Transports
+
+    package func messageSent(link: String) { messages.add(1, link) }
+    package func lateAnswer(link: String) { lateAnswers.add(1, link) }
+    package func unmatchedAnswer(link: String) { unmatchedAnswers.add(1, link) }
+    package func protocolViolation(link: String) { violations.add(1, link) }
+
+    package func linkIsUp(_ link: String, _ region: String, _ isUp: Bool) {
+        linkUp.set(isUp ? 1 : 0, link, region)
+        // A rate needs the zero before the first count.
+        for outcome in LinkReply.outcomes { answers.add(0, link, outcome) }
+        breaker.add(0, link, "open")
+    }
+
+    // MARK: Owners and senders
+
+    func concluded(
+        _ reply: LinkReply, by connector: any Connector, link: String, after time: Duration
+    ) {
+        answers.add(1, link, reply.outcome(by: connector))
+        if case .notSent = reply { return }
+        answerTime.observe(microseconds: time.wholeNanoseconds / 1000, link)
+    }
+
+    func ownsLinks(of region: String, _ owns: Bool) { linkOwner.set(owns ? 1 : 0, region) }
+
+    func linkAsked(_ region: String, _ outcome: StaticString) {
+        linkAsks.add(1, region, "\(outcome)")
+    }
+
+    func breakerMoved(link: String, _ transition: CircuitBreaker.Transition) {
+        breaker.add(1, link, "\(transition.to)")
+    }
+}
+
+extension LinkReply {
+    fileprivate static let outcomes = ["approved", "declined", "unanswered", "not_sent"]
+
+    /// The label in metrics and traces.
+    package func outcome(by connector: any Connector) -> String {
+        switch self {
+        case .answered(let answer, _):
+            connector.summary(of: answer).isApproval ? "approved" : "declined"
+        case .unanswered: "unanswered"
+        case .notSent: "not_sent"
+        }
+    }
+}

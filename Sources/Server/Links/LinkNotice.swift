@@ -1,0 +1,14 @@
+public import Resilience
+
+/// Events of a link that operators should know of.
+public enum LinkNotice: Hashable, Sendable {
+    /// The link takes messages.
+    case up(link: String, region: String)
+    /// Its connection has ended.
+    case lost(link: String, region: String, reason: String)
+    /// The processor cannot be reached, or rejects the connection; the link is retried.
+    case cannotConnect(link: String, region: String, reason: String)
+    case breakerMoved(link: String, to: CircuitBreaker.StateName)
+    /// The link declines more than usual, or has stopped to; without a segment, in all of them.
+    case approvalsChanged(link: String, region: String, segment: String?, isDegraded: Bool)
+}

@@ -1,0 +1,46 @@
+import Connectors
+package import Environment
+package import Primitives
+package import Routing
+
+/// The parts that a node's links are built from.
+package struct LinkParts: Sendable {
+    /// In order of preference.
+    let options: [LinkOptions]
+    let connectors: ConnectorRegistry
+    let routing: RoutingSettings?
+    let cards: any CardOpener
+    let loop: any NodeLoop
+    let network: any Network
+    let random: any RandomSource
+    let metrics: LinkMetrics
+    /// Notified when this node starts to own the links, with the term, and when it stops.
+    let onOwned: @Sendable (_ region: String, _ term: Term?) -> Void
+    let onNotice: @Sendable (LinkNotice) -> Void
+    let onLateApproval: @Sendable (LateApproval) -> Void
+
+    package init(
+        options: [LinkOptions], connectors: ConnectorRegistry, routing: RoutingSettings?,
+        cards: any CardOpener, loop: any NodeLoop, network: any Network, random: any RandomSource,
+        metrics: LinkMetrics, onOwned: @escaping @Sendable (String, Term?) -> Void,
+        onNotice: @escaping @Sendable (LinkNotice) -> Void,
+        onLateApproval: @escaping @Sendable (LateApproval) -> Void
+    ) {
+        self.options = options
+        self.connectors = connectors
+        self.routing = routing
+        self.cards = cards
+        self.loop = loop
+        self.network = network
+        self.random = random
+        self.metrics = metrics
+        self.onOwned = onOwned
+        self.onNotice = onNotice
+        self.onLateApproval = onLateApproval
+    }
+
+    /// A link that only its owner's file names has the first connector.
+    func connector(of link: String) -> any Connector {
+        connectors[options.first { $0.name == link }?.connector].connector
+    }
+}

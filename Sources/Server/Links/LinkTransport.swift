@@ -1,0 +1,66 @@
+package import Connectors
+package import Environment
+package import Primitives
+
+/// Carries the messages of one link to its processor, for one term of the link's owner.
+///
+/// Money is safe while a transport keeps four rules:
+///
+/// - It writes a message at most once.
+/// - It checks `sendBy` and `TransportParts.mayWrite` right before the write, with no `await`
+///   between.
+/// - It replies `notSent` only if no byte was written and none will be; in doubt, `unanswered`.
+/// - It replies within the link's `answerTimeout` of the write.
+package protocol LinkTransport: LoopActor {
+    /// Connects, and reconnects until `stop`.
+    func start()
+
+    /// Closes at once: nothing more is written, and messages in flight stay unanswered.
+    func stop()
+
+    var state: LinkStatus.Session { get }
+
+    /// The number of written messages that wait for their answers.
+    var inFlightCount: Int { get }
+
+    /// The time until `original` can no longer arrive after a new message; nil when it already
+    /// cannot. An earlier owner could write until this transport was made.
+    func timeToWait(behind original: LinkOrder.ReversedRequest) -> Duration?
+
+    /// Adds the card to a message, writes it, and waits for the answer. Called while `state` is
+    /// `up`.
+    ///
+    /// - Parameter subject: to be reported if an approval arrives after the timeout.
+    func send(
+        _ message: LinkMessage, card: OpenCard?, subject: LinkSubject?, sendBy: MonotonicInstant
+    ) async -> LinkReply
+}
+
+/// For callbacks of the loop, which cannot await.
+extension LinkTransport {
+    nonisolated var stateOnLoop: LinkStatus.Session { onLoop { $0.state } }
+    nonisolated var inFlightCountOnLoop: Int { onLoop { $0.inFlightCount } }
+    nonisolated func stopOnLoop() { onLoop { $0.stop() } }
+}
+
+/// Plain card data for one write. The link's owner wipes it; a transport wipes its own copies.
+package struct OpenCard: Sendable {
+    package let number: Secret<[UInt8]>
+    package let verificationCode: Secret<[UInt8]>?
+}
+
+/// The parts that a link's owner gives to a transport.
+package struct TransportParts: Sendable {
+    package let options: LinkOptions
+    package let region: String
+    /// The owner's group and term, which begin each `LinkSession`.
+    package let owner: LinkFence
+    package let loop: any NodeLoop
+    package let network: any Network
+    package let random: any RandomSource
+    package let metrics: LinkMetrics
+    /// Whether the owner may still write, by a fresh look at the clock.
+    package let mayWrite: @Sendable () -> Bool
+    package let onNotice: @Sendable (LinkNotice) -> Void
+    package let onLateApproval: @Sendable (LateApproval) -> Void
+}

@@ -1,0 +1,12 @@
+import ISO8583Connector
+import ISO8583Link
+package import Links
+
+extension ConnectorRegistry {
+    /// The connectors of this program: one line for each.
+    package static var builtIn: ConnectorRegistry {
+        var connectors = ConnectorRegistry()
+        connectors.register("iso8583", ISO8583Connector(), over: ISO8583Transport.init)
+        return connectors
+    }
+}
