@@ -184,7 +184,7 @@ let server = layer(
         room(
             "MerchantAPI",
             [
-                "CDocuments", "Environment", "Gateway", "Payments", "Primitives", "Risk", "Rules",
+                "CDocuments", "Environment", "Payments", "Primitives", "Requests", "Risk", "Rules",
                 "Telemetry", "Vault", "WebAssets",
             ], excluding: ["openapi.yaml"]),
         room(
@@ -194,20 +194,26 @@ let server = layer(
                 "Primitives", "Resilience",
             ]),
         room(
+            "MerchantConsole",
+            [
+                "Environment", "MerchantAPI", "Payments", "Primitives", "Requests", "Vault",
+                "WebAssets",
+            ]),
+        room(
             "Node",
             [
                 "Archive", "Clearing", "Cluster", "Environment", "Gateway", "ISO8583Connector",
-                "ISO8583Link", "Journal", "Keyring", "Links", "MerchantAPI", "Payments",
-                "Primitives", "Raft", "Resilience", "Risk", "StateStore", "Telemetry", "Topology",
-                "Vault",
+                "ISO8583Link", "Journal", "Keyring", "Links", "MerchantAPI", "MerchantConsole",
+                "Payments", "Primitives", "Raft", "Resilience", "Risk", "StateStore", "Telemetry",
+                "Topology", "Vault",
             ]),
         room("Signing", ["Environment", "NodeTLS", "PeerWire", "Primitives", "Renewal"]),
         room(
             "Ingress",
             [
-                "Environment", "MerchantAPI", "Primitives", "Telemetry", "Vault", httpTypes,
-                hummingbird, hummingbirdCore, hummingbirdHTTP2, logging, nio, nioHTTP1, nioSSL,
-                lifecycle,
+                "Environment", "MerchantAPI", "MerchantConsole", "Primitives", "Telemetry", "Vault",
+                httpTypes, hummingbird, hummingbirdCore, hummingbirdHTTP2, logging, nio, nioHTTP1,
+                nioSSL, lifecycle,
             ]),
         room("Webhooks", ["Environment", "Primitives", nio, nioHTTP1, nioPosix, nioSSL]),
         room(
@@ -227,8 +233,9 @@ let server = layer(
             "AdminPages",
             [
                 "Archive", "Clearing", "Cluster", "Environment", "Gateway", "Keyring",
-                "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives", "Renewal", "Resilience",
-                "Risk", "Routing", "Settings", "Telemetry", "Topology", "Vault",
+                "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Payments", "Primitives",
+                "Renewal", "Resilience", "Risk", "Routing", "Settings", "Telemetry", "Topology",
+                "Vault",
             ]),
     ])
 
@@ -361,7 +368,7 @@ let package = Package(
                 "Payments", "Primitives", "Resilience", "Risk", "Rules", "Simulator", "StateStore",
                 "Vault",
             ]),
-        tests(of: "MerchantAPI", ["Environment", "Gateway", "Payments", "Primitives"]),
+        tests(of: "MerchantAPI", ["Environment", "Payments", "Primitives", "Requests"]),
         tests(
             of: "Ingress",
             [
@@ -385,6 +392,7 @@ let package = Package(
         tests(of: "Chaos", ["Primitives", "Settings"]),
         tests(
             of: "Reconciliation", ["Acquirer", "AdminPages", "ISO8583", "Payments", "Primitives"]),
+        tests(of: "MerchantConsole", ["Payments", "Primitives", "Requests"]),
         .testTarget(name: "TidyTests", swiftSettings: strict),
     ]
 )

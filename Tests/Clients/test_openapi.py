@@ -20,7 +20,7 @@ from support.demo import Demo, run
 from support.hooks import HookServer, hook_server
 from support.waiting import eventually
 
-ENDPOINTS = Path(__file__).parents[2] / "Sources/Server/MerchantAPI/HTTP/Endpoints.swift"
+MERCHANT_API = Path(__file__).parents[2] / "Sources/Server/MerchantAPI"
 
 # Generated requests in all: about 28 a second on two busy cores.
 CASE_COUNT = int(os.environ.get("SUNNY_OPENAPI_CASES", "3000"))
@@ -59,7 +59,8 @@ def test_the_document_is_served_without_a_key(own_demo: Demo) -> None:
 
 
 def test_every_endpoint_is_documented() -> None:
-    table = re.findall(r'"([A-Z]+)",\s*"(/[^"]*)"', ENDPOINTS.read_text())
+    text = "".join(file.read_text() for file in MERCHANT_API.glob("*/*Routes.swift"))
+    table = re.findall(r'"([A-Z]+)",\s*"(/[^"]*)"', text)
     endpoints = {f"{method} {path.replace(':id', '{id}')}" for method, path in table}
     assert len(endpoints) == len(table) > 50
     assert documented_routes() == endpoints

@@ -1,6 +1,6 @@
-import Gateway
 import MerchantAPI
 import Payments
+import Requests
 import Testing
 
 /// Addresses without an id: SDKs insert any value that they are given.

@@ -1,6 +1,6 @@
-import Gateway
 import MerchantAPI
 import Payments
+import Requests
 import Testing
 
 struct CardNumberScreenTests {

@@ -1,7 +1,7 @@
-import Gateway
 import MerchantAPI
 import Payments
 import Primitives
+import Requests
 import Testing
 
 struct CardTests {

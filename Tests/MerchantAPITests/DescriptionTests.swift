@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 /// The text of `openapi.yaml`, which the program embeds. The client tests compare its routes with
-/// `Endpoints.swift`, and its schemas with answers.
+/// the features' lists, and its schemas with answers.
 struct DescriptionTests {
     private static let file = URL(filePath: #filePath).deletingLastPathComponent()
         .appending(path: "../../Sources/Server/MerchantAPI/openapi.yaml")

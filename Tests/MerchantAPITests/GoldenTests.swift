@@ -1,6 +1,6 @@
-import Gateway
 import MerchantAPI
 import Payments
+import Requests
 import Testing
 
 /// One of each object, byte for byte: a change of these texts is a change of the API.

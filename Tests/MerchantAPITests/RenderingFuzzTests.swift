@@ -1,8 +1,8 @@
 import Foundation
-import Gateway
 import MerchantAPI
 import Payments
 import Primitives
+import Requests
 import Testing
 
 /// A payment comes from another node as bytes. Whatever can be read of them can be shown: no

@@ -1,6 +1,6 @@
-import Gateway
 import Payments
 import Primitives
+import Requests
 
 /// Objects that tests are about, made by the payment machine itself.
 enum Samples {

@@ -1,8 +1,8 @@
 import Environment
-import Gateway
 import MerchantAPI
 import Payments
 import Primitives
+import Requests
 import Synchronization
 
 /// A loop without a thread: the enqueuing thread runs what is queued, one piece at a time.
@@ -66,13 +66,19 @@ final class ScriptedGateway: MerchantGateway {
     private struct State {
         var requests: [MerchantRequest] = []
         var queries: [MerchantQuery] = []
+        var unisolatedCount = 0
         var commandReply = CommandReply.failure(.unavailable)
         var queryReply = QueryReply.failure(.unavailable)
     }
 
     private let state = Mutex(State())
 
-    let clusterVersion = SupportedVersions.current.newest
+    let clusterVersion: ClusterVersion
+
+    init(version: ClusterVersion = .newest) { clusterVersion = version }
+
+    /// Queries that came from outside any actor, and so from outside the loop.
+    var unisolatedCount: Int { state.withLock { $0.unisolatedCount } }
     var requests: [MerchantRequest] { state.withLock { $0.requests } }
     var queries: [MerchantQuery] { state.withLock { $0.queries } }
 
@@ -89,8 +95,10 @@ final class ScriptedGateway: MerchantGateway {
     func answer(
         _ query: MerchantQuery, by asker: MerchantAsker, deadline: MonotonicInstant
     ) async -> QueryReply {
-        state.withLock {
+        let isolation: (any Actor)? = #isolation
+        return state.withLock {
             $0.queries.append(query)
+            if isolation == nil { $0.unisolatedCount += 1 }
             // Requested along with a payment, to expand it.
             if case .paymentMethod = query, $0.queries.count > 1 {
                 return .paymentMethod(Samples.method)
@@ -156,11 +164,15 @@ struct TestWorld {
     static let liveKey = "sk_live_9aB38GpKxiVCzqisS0ycq6eb"
 
     let loop = TestLoop()
-    let gateway = ScriptedGateway()
+    let gateway: ScriptedGateway
     let tokenizer = TestTokenizer()
     let service: MerchantService
 
-    init(limits: MerchantAPILimits = MerchantAPILimits()) {
+    init(
+        limits: MerchantAPILimits = MerchantAPILimits(), version: ClusterVersion = .newest,
+        checks: RequestChecks = RequestChecks()
+    ) {
+        gateway = ScriptedGateway(version: version)
         let directory = MerchantDirectory(
             [(Self.testKey, false), (Self.liveKey, true)].map { key, isLive in
                 MerchantDirectory.Entry(
@@ -169,7 +181,7 @@ struct TestWorld {
             })
         service = MerchantService(
             loop: loop, gateway: gateway, tokenizer: tokenizer, directory: directory,
-            random: TestRandom(), limits: limits)
+            random: TestRandom(), limits: limits, checks: checks)
     }
 
     func send(

@@ -1,7 +1,7 @@
-import Gateway
 import MerchantAPI
 import Payments
 import Primitives
+import Requests
 import Testing
 
 /// Every way in which a new payment's parameters can be wrong.

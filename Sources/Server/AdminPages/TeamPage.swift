@@ -1,4 +1,5 @@
 import MerchantAPI
+import MerchantConsole
 package import Node
 import Payments
 import Primitives

@@ -1,6 +1,7 @@
 import HTTPTypes
 import Hummingbird
 package import MerchantAPI
+package import MerchantConsole
 import NIOCore
 package import Primitives
 package import Telemetry

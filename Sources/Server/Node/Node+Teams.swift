@@ -1,6 +1,6 @@
 import Cluster
 import Gateway
-import MerchantAPI
+import MerchantConsole
 package import Payments
 import Primitives
 

@@ -1,8 +1,8 @@
-import Payments
+package import Payments
 import Primitives
 
 /// The authenticated merchant, and its mode.
-struct Caller: Sendable {
+package struct Caller: Sendable {
     let merchant: MerchantID
     let isLive: Bool
     /// Where the merchant's cards stay.
@@ -15,6 +15,15 @@ struct Caller: Sendable {
     /// The key as it may be shown.
     let shownKey: String
     let limits: TrafficLimits
+
+    package init(
+        merchant: MerchantID, isLive: Bool, jurisdiction: String, name: String, keyDigest: [UInt8]?,
+        access: KeyAccess, shownKey: String, limits: TrafficLimits
+    ) {
+        (self.merchant, self.isLive, self.jurisdiction) = (merchant, isLive, jurisdiction)
+        (self.name, self.keyDigest, self.access) = (name, keyDigest, access)
+        (self.shownKey, self.limits) = (shownKey, limits)
+    }
 }
 
 /// The key of a request.

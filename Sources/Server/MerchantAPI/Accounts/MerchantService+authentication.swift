@@ -1,24 +1,23 @@
 import Environment
-import Gateway
 import Payments
 import Primitives
+import Requests
 
-// Whose a request is. The node's own file knows some keys; others name their account, whose shard
-// vouches for them.
+// Finds the caller of a request. The node's own file knows some keys; others name their
+// account, whose shard vouches for them.
 
 extension MerchantService {
-    func caller(
-        of request: APIRequest, until deadline: MonotonicInstant
-    ) async throws(APIError) -> Caller {
-        if let member = request.member { return member }
-        let caller = try await keyHolder(of: request, until: deadline)
-        request.onAuthentication()
-        return caller
+    /// Runs the checks of callers.
+    func caller(of request: APIRequest) async throws(APIError) -> Caller {
+        for check in checks.ofCallers {
+            guard let caller = try await check.run(self, request) else { continue }
+            request.onAuthentication()
+            return caller
+        }
+        throw .unknownKey("")
     }
 
-    private func keyHolder(
-        of request: APIRequest, until deadline: MonotonicInstant
-    ) async throws(APIError) -> Caller {
+    func keyHolder(of request: APIRequest) async throws(APIError) -> Caller {
         let key = try Authentication.key(authorization: request.header("authorization")) {
             tokenizer.sha256(of: $0)
         }
@@ -34,7 +33,7 @@ extension MerchantService {
         guard gateway.clusterVersion.supports(.accounts) else { throw .beingUpdated }
         let reply = await gateway.answer(
             .key(key.digest), by: MerchantAsker(merchant: merchant, isLive: false),
-            deadline: deadline)
+            deadline: request.receivedAt + limits.deadline)
         switch reply {
         case .key(let found?):
             let caller = Caller(
@@ -58,18 +57,6 @@ extension MerchantService {
             ? error : .tooManyWrongKeys
     }
 
-    /// Checks a restricted key against the endpoint.
-    func authorize(_ caller: Caller, for endpoint: Endpoint) throws(APIError) {
-        let resource = endpoint.resource
-        let isWriting = endpoint.method != "GET"
-        guard !caller.access.allows(resource, writing: isWriting) else { return }
-        throw APIError(
-            status: 403, kind: .invalidRequest,
-            message: "The provided key '\(caller.shownKey)' does not have the required permissions "
-                + "for this endpoint on account '\(caller.merchant)'. It would need to "
-                + "\(isWriting ? "write" : "read") \(resource.name).")
-    }
-
     /// The error for a failure that the shard has reported.
     func error(_ failure: GatewayFailure, of caller: Caller, key: String?) -> APIError {
         guard failure == .keyEnded else { return APIError(failure, key: key) }
@@ -79,6 +66,18 @@ extension MerchantService {
 }
 
 extension Caller {
+    /// Checks a restricted key against the route.
+    func authorize(_ route: APIRoute) throws(APIError) {
+        let resource = route.key
+        let isWriting = route.method != "GET"
+        guard !access.allows(resource, writing: isWriting) else { return }
+        throw APIError(
+            status: 403, kind: .invalidRequest,
+            message: "The provided key '\(shownKey)' does not have the required permissions "
+                + "for this endpoint on account '\(merchant)'. It would need to "
+                + "\(isWriting ? "write" : "read") \(resource.name).")
+    }
+
     /// The digest of the key for the account's shard, which older clusters do not ask for.
     func asker(in version: ClusterVersion) -> MerchantAsker {
         MerchantAsker(

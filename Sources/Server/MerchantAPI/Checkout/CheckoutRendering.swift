@@ -1,6 +1,6 @@
-import Gateway
 import Payments
 import Primitives
+import Requests
 
 extension JSONWriter {
     mutating func checkout(_ record: CheckoutRecord, _ expansion: Expansion) {
@@ -269,5 +269,28 @@ extension CheckoutRecord {
     func lineID(_ prefix: String, _ place: Int) -> String {
         let stem = if case .session(let session) = self { session.intent } else { stem }
         return prefix + stem.text + Base36.text(UInt64(place), width: 2)
+    }
+}
+
+extension CheckoutRecord: APIObject {
+    var shownID: String? {
+        switch self {
+        case .session(let session): session.id.text(isLive: owner.isLive)
+        case .link(let link): link.id.description
+        }
+    }
+
+    var references: [(String, Reference?)] {
+        guard case .session(let session) = self else { return [] }
+        return [
+            ("customer", session.terms.customer.map { .customer($0) }),
+            ("payment_intent", session.payment.map { .payment($0) }),
+            ("payment_link", session.link.map { .link($0) }),
+            ("setup_intent", session.setup.map { .setup($0) }),
+        ]
+    }
+
+    func write(to writer: inout JSONWriter, _ expansion: Expansion) {
+        writer.checkout(self, expansion)
     }
 }

@@ -1,6 +1,6 @@
-import Gateway
 import Payments
 import Primitives
+import Requests
 import WebAssets
 
 /// The HTML of the payment page. It never has a card, and all text of merchants and customers is

@@ -1,7 +1,7 @@
 import Environment
-import Gateway
 import Payments
 import Primitives
+import Requests
 import Risk
 
 // The page on which customers pay.

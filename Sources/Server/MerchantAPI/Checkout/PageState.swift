@@ -1,6 +1,6 @@
-import Gateway
 import Payments
 import Primitives
+import Requests
 
 /// The step that the payment page shows of a session or a link.
 enum PageState {

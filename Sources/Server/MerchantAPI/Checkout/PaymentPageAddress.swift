@@ -1,6 +1,6 @@
-import Gateway
 import Payments
 import Primitives
+import Requests
 
 /// `/pay/acct_…/cs_test_…` for a session, `/pay/acct_…/plink_…` for a link, and
 /// `/pay/acct_…/test_plink_…` for one of test mode. Any node finds the shard by the account.

@@ -1,18 +1,15 @@
 import Payments
 import Primitives
 
-/// The facts of an `account`.
-struct ShownAccount: Sendable {
-    let id: MerchantID
-    let name: String
-    /// Nil for an account of a configuration file.
-    var created: Timestamp?
-    var plan: PayoutPlan?
-}
+extension Customer: APIObject {
+    var shownID: String? { id.description }
 
-extension ShownAccount {
-    init(_ account: Account, plan: PayoutPlan? = nil) {
-        self.init(id: account.id, name: account.settings.name, created: account.created, plan: plan)
+    var references: [(String, Reference?)] {
+        [("default_payment_method", details?.defaultMethod.map { .method($0) })]
+    }
+
+    func write(to writer: inout JSONWriter, _ expansion: Expansion) {
+        writer.customer(self, expansion)
     }
 }
 
@@ -55,6 +52,10 @@ extension JSONWriter {
         null("test_clock")
     }
 
+    mutating func customer(_ id: CustomerID?, _ expansion: Expansion) {
+        reference("customer", id?.description, stem: id?.stem, expansion["customer"])
+    }
+
     /// The recipient of goods; null without one.
     mutating func shipping(_ shipping: BillingDetails?) {
         guard let shipping else { return null("shipping") }
@@ -76,57 +77,5 @@ extension JSONWriter {
         object(name) { writer in
             for (name, text) in parts { writer.member(name, text) }
         }
-    }
-
-    /// What is left of a deleted object.
-    mutating func deleted(_ id: String, _ kind: String) {
-        member("id", id)
-        member("object", kind)
-        member("deleted", true)
-    }
-
-    /// The members of an `account`, as far as a merchant's own program needs it.
-    mutating func account(_ account: ShownAccount) {
-        let (id, name, plan) = (account.id, account.name, account.plan)
-        member("id", id.description)
-        member("object", "account")
-        object("business_profile") { writer in
-            writer.null("mcc")
-            writer.member("name", name.isEmpty ? nil : name)
-            writer.null("url")
-        }
-        member("charges_enabled", true)
-        member("created", account.created?.seconds)
-        member("details_submitted", true)
-        emptyList("external_accounts", url: "/v1/accounts/\(id)/external_accounts")
-        object("metadata") { _ in }
-        member("payouts_enabled", plan?.accounts.isEmpty == false)
-        object("settings") { writer in
-            writer.object("branding") { writer in
-                for name in ["icon", "logo", "primary_color", "secondary_color"] {
-                    writer.null(name)
-                }
-            }
-            writer.object("card_payments") { $0.null("statement_descriptor_prefix") }
-            writer.object("dashboard") { writer in
-                writer.member("display_name", name.isEmpty ? nil : name)
-                writer.member("timezone", "Etc/UTC")
-            }
-            if let schedule = plan?.schedule {
-                writer.object("payouts") { writer in
-                    writer.member("debit_negative_balances", false)
-                    writer.object("schedule") { writer in
-                        writer.member("delay_days", 1)
-                        writer.member("interval", schedule.rawValue)
-                        if schedule == .monthly { writer.member("monthly_anchor", 1) }
-                        if schedule == .weekly { writer.member("weekly_anchor", "monday") }
-                    }
-                }
-            }
-            writer.object("payments") { writer in
-                writer.member("statement_descriptor", StatementText.make(name: name))
-            }
-        }
-        member("type", "standard")
     }
 }

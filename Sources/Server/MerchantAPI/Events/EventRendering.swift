@@ -10,32 +10,9 @@ public enum EventRendering {
 }
 
 extension JSONWriter {
-    /// The members of a `webhook_endpoint`.
-    ///
-    /// - Parameter showsSecret: only for the answer that follows its making.
-    mutating func endpoint(_ endpoint: WebhookEndpoint, showsSecret: Bool) {
-        guard !endpoint.isDeleted else {
-            return deleted(endpoint.id.description, "webhook_endpoint")
-        }
-        member("id", endpoint.id.description)
-        member("object", "webhook_endpoint")
-        member("api_version", endpoint.apiVersion)
-        null("application")
-        member("created", endpoint.created.seconds)
-        member("description", endpoint.description)
-        array("enabled_events") { writer in
-            for name in endpoint.events { writer.element(name) }
-        }
-        member("livemode", endpoint.isLive)
-        metadata(endpoint.metadata)
-        if showsSecret { member("secret", endpoint.secrets.first?.text) }
-        member("status", endpoint.isEnabled ? "enabled" : "disabled")
-        member("url", endpoint.url)
-    }
-
     /// The members of an `event`. A change of what they say needs a format of its own, as events
     /// are sent again after an upgrade.
-    mutating func event(_ event: MerchantEvent) {
+    package mutating func event(_ event: MerchantEvent) {
         member("id", event.id.description)
         member("object", "event")
         member("api_version", RequestHeaders.defaultVersion)
@@ -102,30 +79,11 @@ extension JSONWriter {
             self.record(showsEarlier ? earlier ?? record : record)
         }
     }
-
-    /// The members of any object that is stored whole.
-    mutating func record(_ record: MerchantRecord, _ expansion: Expansion = .none) {
-        switch record {
-        case .account(let account): self.account(ShownAccount(account))
-        case .customer(let customer): self.customer(customer, expansion)
-        case .method(let method): paymentMethod(method, expansion)
-        case .endpoint(let endpoint): self.endpoint(endpoint, showsSecret: false)
-        case .setupIntent(let intent): setup(intent, expansion)
-        case .money(.payout(let payout)): self.payout(payout, expansion)
-        case .money(.file(let file)): self.file(file)
-        case .money(.balance(let balance)): self.balance(balance)
-        case .checkout(let record): checkout(record, expansion)
-        // No event shows it.
-        case .rules: break
-        // Merchants have none.
-        case .auditLine, .teamMember, .money(.plan): break
-        }
-    }
 }
 
 extension MerchantEvent {
     /// Whether callers of the version see it in lists.
-    func isTold(in version: APIVersion) -> Bool {
+    package func isTold(in version: APIVersion) -> Bool {
         guard case .payment(let payment, _, _) = subject else { return true }
         return version.tells(type, of: payment)
     }

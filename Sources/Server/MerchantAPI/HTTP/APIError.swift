@@ -46,8 +46,16 @@ package struct APIError: Error, Sendable {
         self.location = location
     }
 
+    /// A feature of the next version, while some node still runs an older release.
+    package static let beingUpdated = APIError(
+        status: 503, kind: .apiError,
+        message: "This is available once all nodes of this gateway have been updated. Nothing was "
+            + "done; please try again later.", shouldRetry: true)
+
     /// 400: the request is not one that can be served.
-    static func invalid(_ message: String, code: String? = nil, param: String? = nil) -> APIError {
+    package static func invalid(_ message: String, code: String? = nil, param: String? = nil)
+        -> APIError
+    {
         APIError(status: 400, kind: .invalidRequest, code: code, message: message, param: param)
     }
 
@@ -60,19 +68,20 @@ package struct APIError: Error, Sendable {
             message: message, param: param)
     }
 
-    static func missing(_ name: String) -> APIError {
+    package static func missing(_ name: String) -> APIError {
         invalid("Missing required param: \(name).", code: "parameter_missing", param: name)
     }
 
     /// An object that is not there. `status` is 404 where the address names it, 400 where a
     /// parameter does.
-    static func noSuch(_ kind: String, _ id: String, param: String, status: Int) -> APIError {
+    package static func noSuch(_ kind: String, _ id: String, param: String, status: Int) -> APIError
+    {
         APIError(
             status: status, kind: .invalidRequest, code: "resource_missing",
             message: "No such \(kind): '\(shown(id))'", param: param)
     }
 
-    static func cardNumber(in place: String, param: String?) -> APIError {
+    package static func cardNumber(in place: String, param: String?) -> APIError {
         invalid(
             "\(place) contains what looks like a card number. Card numbers are only accepted in "
                 + "the `number` of a card; remove it and try again.", param: param)

@@ -21,9 +21,9 @@ public struct APIRequest: Sendable, CustomStringConvertible, CustomReflectable {
     /// Scheme and authority under which the caller reached this node; nil where they are unclear.
     public let origin: String?
     /// Tells the ingress that the request has a valid key or session.
-    let onAuthentication: @Sendable () -> Void
+    package let onAuthentication: @Sendable () -> Void
     /// The team member whose session the console has checked; nil for a request with a key.
-    var member: Caller?
+    package var member: Caller?
 
     public init(
         method: String, path: String, query: String = "",
@@ -43,7 +43,7 @@ public struct APIRequest: Sendable, CustomStringConvertible, CustomReflectable {
     }
 
     /// The first header of that lower-case name.
-    func header(_ name: String) -> String? {
+    package func header(_ name: String) -> String? {
         headers.first { $0.name == name }?.value
     }
 
@@ -51,6 +51,43 @@ public struct APIRequest: Sendable, CustomStringConvertible, CustomReflectable {
     var shownMethod: String {
         let isWord = method.utf8.allSatisfy { (0x41...0x5A).contains($0) }
         return isWord && method.utf8.count <= 16 ? method : "?"
+    }
+
+    /// Decodes the query, and the body of a POST, which is gone then.
+    package func parameters() throws(APIError) -> Parameters {
+        guard method == "POST" else {
+            guard body.isEmpty else {
+                throw .invalid(
+                    "The parameters of a \(shownMethod) request belong in the "
+                        + "query, and its body must be empty.")
+            }
+            return try FormDecoder.decode(query.utf8)
+        }
+        let type = header("content-type").map { type in
+            type.prefix { $0 != ";" }.lowercased().filter { $0 != " " && $0 != "\t" }
+        }
+        guard body.isEmpty || type == nil || type == "application/x-www-form-urlencoded"
+        else {
+            throw .invalid(
+                "Invalid request (check that your POST content type is "
+                    + "application/x-www-form-urlencoded). This API takes form-encoded bodies, as "
+                    + "in `amount=1099&currency=usd&metadata[order]=6735`; JSON is not accepted.")
+        }
+        defer { body.wipe() }
+        let sent = try body.read { (bytes) throws(APIError) in
+            try FormDecoder.decode(bytes)
+        }
+        guard !query.isEmpty else { return sent }
+        let addressed = try FormDecoder.decode(query.utf8)
+        if let entry = addressed.entries.first(where: { $0.isCardData }) {
+            addressed.wipeSecrets()
+            sent.wipeSecrets()
+            throw .invalid(
+                "Card data belongs in the body of a request, and never into its URL, which "
+                    + "proxies and servers write into their logs.",
+                param: APIError.shown(entry.name))
+        }
+        return try Parameters(addressed.entries + sent.entries)
     }
 
     public var description: String { "an API request of \(body.count) bytes" }

@@ -1,6 +1,6 @@
-import Gateway
 import Payments
 import Primitives
+import Requests
 
 /// Bounds callers at this node: by their keys, and by the addresses that they come from.
 struct CallerLimits: Sendable {

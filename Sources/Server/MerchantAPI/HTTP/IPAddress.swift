@@ -1,4 +1,4 @@
-import Gateway
+import Requests
 
 /// The address of a client or a proxy.
 public struct IPAddress: Hashable, Sendable, CustomStringConvertible {

@@ -71,7 +71,7 @@ package struct JSONWriter {
 
     /// A value that another writer has written, whose further lines move `indentation` blanks to
     /// the right.
-    mutating func member(_ name: String, written value: [UInt8], indentation: Int) {
+    package mutating func member(_ name: String, written value: [UInt8], indentation: Int) {
         startMember(name)
         let blanks = [UInt8](repeating: UInt8(ascii: " "), count: indentation)
         for byte in value {

@@ -3,7 +3,7 @@ import Primitives
 
 // A merchant's cards stay in its jurisdiction, so that a request with a card number has to reach a
 // node there. Only the body shows whether it has one; so the route decides: nodes elsewhere answer
-// those that may carry a card with 421, on the head alone (`Endpoint.mayCarryCard`).
+// those that may carry a card with 421, on the head alone (`APIRoute.mayCarryCard`).
 
 /// Where the nodes of a jurisdiction are. Loop only.
 public protocol JurisdictionGuide: Sendable {
@@ -24,11 +24,11 @@ extension MerchantService {
     /// - Parameter head: the request without its body.
     public func misdirection(of head: APIRequest) async -> APIResponse? {
         if let answer = misdirection(ofPaymentPage: head) { return answer }
-        guard let route = try? route(of: head), route.endpoint.mayCarryCard,
-            let caller = try? await caller(of: head, until: head.receivedAt + limits.deadline),
+        guard let route = try? RouteMatch(head)?.route, route.mayCarryCard,
+            let caller = try? await caller(of: head),
             let error = misdirection(of: route, by: caller, path: head.path)
         else { return nil }
-        return response(error, toHead: head, route.endpoint.template)
+        return response(error, toHead: head, route.template)
     }
 
     func response(_ error: APIError, toHead head: APIRequest, _ template: String) -> APIResponse {
@@ -39,13 +39,9 @@ extension MerchantService {
         return exchange.response(Answer(error))
     }
 
-    func route(of request: APIRequest) throws(APIError) -> Route? {
-        Route(method: request.method, segments: try RequestPath.segments(request.path))
-    }
-
     /// Why this node must not read the body of a request.
-    func misdirection(of route: Route, by caller: Caller, path: String) -> APIError? {
-        guard let guide, route.endpoint.mayCarryCard, caller.jurisdiction != guide.jurisdiction
+    func misdirection(of route: APIRoute, by caller: Caller, path: String) -> APIError? {
+        guard let guide, route.mayCarryCard, caller.jurisdiction != guide.jurisdiction
         else {
             return nil
         }

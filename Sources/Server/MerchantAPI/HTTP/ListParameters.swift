@@ -1,9 +1,10 @@
-import Gateway
 import Payments
+import Primitives
+import Requests
 
 extension Parameters {
     /// `limit`, 1 to 100; ten when it was not sent.
-    mutating func limit() throws(APIError) -> Int {
+    package mutating func limit() throws(APIError) -> Int {
         let limit = try integer("limit") ?? 10
         guard (1...100).contains(limit) else {
             throw .invalid(
@@ -45,8 +46,34 @@ extension Parameters {
             createdFrom: from, createdThrough: through)
     }
 
+    mutating func objectPage(
+        _ kind: ObjectPage.Kind, _ name: String, _ prefix: String
+    ) throws(APIError) -> ObjectPage {
+        let limit = try limit()
+        let (after, before) = try cursor(name) { text in
+            text.hasPrefix(prefix) ? IdentifierStem(text.dropFirst(prefix.count)) : nil
+        }
+        let (from, through) = try creationRange()
+        return ObjectPage(
+            kind: kind, limit: limit,
+            cursor: after.map { .after($0) } ?? before.map { .before($0) },
+            createdFrom: from, createdThrough: through)
+    }
+
+    mutating func partPage(
+        _ kind: PartPage.Kind, _ name: String, _ prefix: String
+    ) throws(APIError) -> PartPage {
+        let limit = try limit()
+        let (after, before) = try cursor(name) { PartID(prefix: prefix, $0) }
+        let (from, through) = try creationRange()
+        return PartPage(
+            kind: kind, limit: limit,
+            cursor: after.map { .after($0) } ?? before.map { .before($0) },
+            createdFrom: from, createdThrough: through)
+    }
+
     /// `created=t`, or its bounds `created[gt|gte|lt|lte]`, in seconds since the Unix epoch.
-    mutating func creationRange(_ name: String = "created") throws(APIError) -> (
+    package mutating func creationRange(_ name: String = "created") throws(APIError) -> (
         from: Int64?, through: Int64?
     ) {
         guard !has(name) else {
@@ -63,5 +90,33 @@ extension Parameters {
             try integer("\(name)[lt]").map(previous), try integer("\(name)[lte]"),
         ].compactMap { $0 }
         return (lower.max(), upper.min())
+    }
+}
+
+extension Array {
+    /// A page of a short list: behind a place, or before one.
+    func page(
+        _ limit: Int, after: Int?, before: Int?, where isWanted: (Element) -> Bool
+    ) -> (ArraySlice<Element>, hasMore: Bool) {
+        let side = before.map { self[..<$0] } ?? self[(after.map { $0 + 1 } ?? 0)...]
+        let candidates = side.filter(isWanted)
+        let page = before == nil ? candidates.prefix(limit) : candidates.suffix(limit)
+        return (page, page.count < candidates.count)
+    }
+}
+
+extension Timestamp {
+    /// Between two inclusive bounds in seconds; nil is an open end.
+    func isWithin(_ from: Int64?, _ through: Int64?) -> Bool {
+        seconds >= from ?? .min && seconds <= through ?? .max
+    }
+}
+
+extension APIError {
+    static func noSuchCursor(_ kind: String, isBefore: Bool) -> APIError {
+        APIError(
+            status: 400, kind: .invalidRequest, code: "resource_missing",
+            message: "No such \(kind) in this list.",
+            param: isBefore ? "ending_before" : "starting_after")
     }
 }

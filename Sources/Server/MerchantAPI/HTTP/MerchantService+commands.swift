@@ -1,18 +1,8 @@
 import Environment
-import Gateway
 import Payments
 import Primitives
+import Requests
 import Telemetry
-
-extension PaymentID {
-    /// The payment that an address names.
-    static func named(_ text: String) throws(APIError) -> PaymentID {
-        guard let id = PaymentID(text) else {
-            throw .noSuch("payment_intent", text, param: "intent", status: 404)
-        }
-        return id
-    }
-}
 
 extension MerchantService {
     /// Seals the card, sends the command to the merchant's shard and renders the outcome.
@@ -36,9 +26,10 @@ extension MerchantService {
         {
             throw .tooManyDeclines(limit)
         }
-        try await checkAddress(in: draft)
-        try await complete(
-            &draft, Asker(caller: subject.caller, deadline: exchange.deadline))
+        try await draft.checkEndpointAddress(by: webhooks)
+        let reader = MerchantReader(
+            service: self, caller: subject.caller, deadline: exchange.deadline)
+        try await reader.complete(&draft)
         let sealed = try await seal(draft.card, for: subject.caller)
         guard loop.now < exchange.deadline else { throw .unavailable }
         let claim: IdempotencyClaim
@@ -64,21 +55,16 @@ extension MerchantService {
         case .outcome(.refused(.noLinkAvailable, nil), nil):
             throw .noLink(isLive: subject.caller.isLive)
         case .outcome(.record(.rules(let book)), let replayOf):
-            var answer = await answer(
-                to: draft, showing: book,
-                Asker(caller: subject.caller, deadline: exchange.deadline))
+            var answer = await reader.answer(to: draft, showing: book)
             answer.replayOf = replayOf
             answer.outcome = .record(.rules(book))
             return answer
         case .outcome(let outcome, let replayOf):
             exchange.timeline?.payment = outcome.subject?.description
-            var expansion = try await bringMethods(
-                of: outcome.shownPayment.map { [$0] } ?? [], to: expansion, for: subject.caller,
-                until: exchange.deadline)
+            var expansion = try await reader.bringReferences(
+                of: outcome.shownPayment.map { [$0] } ?? [], to: expansion)
             if case .record(let record) = outcome {
-                expansion = try await bringReferences(
-                    of: [record], to: expansion,
-                    Asker(caller: subject.caller, deadline: exchange.deadline))
+                expansion = try await reader.bringReferences(of: [record], to: expansion)
             }
             var answer = draft.answer(outcome, expansion)
             answer.replayOf = replayOf
@@ -88,62 +74,6 @@ extension MerchantService {
                     of: subject.caller, from: exchange.request.remoteAddress, at: loop.now)
             }
             return answer
-        }
-    }
-
-    /// Refuses an endpoint at an address that messages may not be sent to.
-    private func checkAddress(in draft: CommandDraft) async throws(APIError) {
-        let url: String? =
-            switch draft {
-            case .object(.command(.createEndpoint(let endpoint))): endpoint.url
-            case .object(.command(.updateEndpoint(_, let update))): update.url
-            default: nil
-            }
-        guard let url, let obstacle = await webhooks?.obstacle(to: url) else { return }
-        throw .invalid("Invalid URL: \(obstacle)", code: "url_invalid", param: "url")
-    }
-
-    /// Finds the card of a customer that is charged, and the charge that is changed.
-    private func complete(
-        _ draft: inout CommandDraft, _ asker: Asker
-    ) async throws(APIError) {
-        switch draft {
-        case .createCharge(let terms, nil, let screening):
-            guard let customer = terms.details.customer else { return }
-            guard case .object(.customer(let found)?) = try await ask(.customer(customer), asker),
-                let details = found.details
-            else { throw .noSuch("customer", "\(customer)", param: "customer", status: 400) }
-            guard let method = details.defaultMethod else {
-                throw .card(
-                    "Cannot charge a customer that has no active card", code: "missing",
-                    param: "card")
-            }
-            draft = .createCharge(terms, .stored(method), screening)
-        case .updateCharge(let id, let update) where update.judgement.approvesReview:
-            _ = try await review(id, asker)
-        case .updateCharge(let id, _), .captureCharge(let id, _):
-            guard let payment = try await payment(id.payment, asker),
-                let charge = payment.charge(id.number)
-            else { throw .noSuch("charge", id.text(prefix: "ch_"), param: "id", status: 404) }
-            if case .updateCharge(_, let update) = draft, update.judgement.report != nil,
-                charge.hold == nil
-            {
-                throw .invalid(
-                    "Only a charge that was approved can be reported.", param: "fraud_details")
-            }
-            // The payment's other charge may be capturable.
-            if case .captureCharge = draft, charge.failure != nil {
-                throw .invalid(
-                    "Charge \(id.text(prefix: "ch_")) could not be captured because it has failed.")
-            }
-        case .updatePayment(let id, var update, let method, let price)
-        where price.amount != nil || price.currency != nil:
-            guard let old = try await payment(id, asker)?.terms.amount else { return }
-            update.amount = try CommandDraft.money(
-                price.amount ?? old.minorUnits, price.currency ?? old.currency.code,
-                in: gateway.clusterVersion)
-            draft = .updatePayment(id, update, method)
-        default: break
         }
     }
 
@@ -248,15 +178,6 @@ extension CommandDraft {
         }
     }
 
-    /// Whether its answer shows a new secret, this once.
-    private var makesSecret: Bool {
-        switch self {
-        case .object(.command(.createEndpoint)): true
-        case .object(.command(.updateEndpoint(_, let update))): update.secret != nil
-        default: false
-        }
-    }
-
     /// The charge that the command is about; nil for one about a payment.
     private func charge(of payment: Payment) -> Attempt? {
         switch self {
@@ -317,102 +238,6 @@ extension MethodDraft {
         case .card:
             guard let sealed else { preconditionFailure("a card that was not sealed") }
             return .new(sealed)
-        }
-    }
-}
-
-extension APIError {
-    /// The outcome is unknown at the deadline; a retry with the same key gets it.
-    static let unavailable = APIError(
-        status: 503, kind: .apiError,
-        message: "The outcome of this request is not known yet, or it could not be taken. Retry it "
-            + "with the same idempotency key.", shouldRetry: true)
-
-    /// No card can be sealed or opened now.
-    static let vaultUnavailable = APIError(
-        status: 503, kind: .apiError, code: "vault_unavailable",
-        message: "Cards cannot be processed at the moment. Retry this request with the same "
-            + "idempotency key.", shouldRetry: true)
-
-    /// The operator has configured no link for the key's mode, so that no retry helps.
-    static func noLink(isLive: Bool) -> APIError {
-        let mode = isLive ? "live" : "test"
-        return APIError(
-            status: 400, kind: .invalidRequest, code: isLive ? "testmode_charges_only" : nil,
-            message: "This gateway has no link to an acquirer in \(mode) mode, and so cannot "
-                + "charge or verify cards with a \(mode) key. Nothing was charged. Its operator "
-                + "has to add a link with `mode: \(mode)` to the nodes' configuration.",
-            shouldRetry: false)
-    }
-
-    /// Nothing was done.
-    static let overloaded = APIError(
-        status: 429, kind: .invalidRequest, code: "rate_limit",
-        message: "Too many requests are under way. Nothing was done; please try again.",
-        shouldRetry: true)
-
-    static func declined(_ payment: Payment, by request: AcquirerRequest) -> APIError {
-        // The members of the error come from the request; these are for one without a reason.
-        APIError(
-            status: 402, kind: .cardError, code: "card_declined",
-            declineCode: "generic_decline", message: "Your card was declined.", payment: payment,
-            request: request)
-    }
-
-    init(_ failure: GatewayFailure, key: String?) {
-        switch failure {
-        case .unavailable, .nothingStored:
-            self = .unavailable
-        case .overloaded:
-            self = .overloaded
-        case .keyInUse:
-            self.init(
-                status: 409, kind: .invalidRequest, code: "idempotency_key_in_use",
-                message: "There is currently another in-progress request using this Idempotent Key "
-                    + "(that probably means you submitted twice, and the other request is still "
-                    + "going through): \(key ?? ""). Please try again later.")
-        case .keyMismatch:
-            self.init(
-                status: 400, kind: .idempotencyError,
-                message: "Keys for idempotent requests can only be used with the same parameters "
-                    + "they were first used with. Try using a key other than '\(key ?? "")' if you "
-                    + "meant to execute a different request.")
-        case .keyEnded:
-            self = .endedKey("")
-        case .vaultUnavailable:
-            self = .vaultUnavailable
-        case .closed:
-            self.init(
-                status: 503, kind: .apiError,
-                message: "The gateway is being restored. Nothing was done; retry this request "
-                    + "later with the same idempotency key.", shouldRetry: true)
-        case .adopted(let id):
-            self.init(
-                status: 409, kind: .invalidRequest, code: "duplicate_of_adopted_payment",
-                message:
-                    "The gateway was restored and has lost some idempotency keys. This request "
-                    + "matches \(id), which the acquirer has processed. Nothing was "
-                    + "done: retrieve that payment.", shouldRetry: false)
-        case .cardBlocked:
-            self.init(
-                status: 429, kind: .invalidRequest, code: "card_decline_rate_limit_exceeded",
-                message: "This card was declined too often within the last hour. It was not tried "
-                    + "again, and nothing was charged.")
-        case .searchTooWide:
-            self.init(
-                status: 400, kind: .invalidRequest,
-                message: "None of the newest objects matches. Name a range of time with `created` "
-                    + "to look further. A search for a value reaches older objects once they are "
-                    + "indexed; try again in a minute.", param: "created")
-        case .lockTimeout:
-            self.init(
-                status: 429, kind: .invalidRequest, code: "lock_timeout",
-                message: "This object cannot be accessed right now because another API request is "
-                    + "currently accessing it. If you see this error intermittently, retry the "
-                    + "request. If you see this error frequently and are making multiple "
-                    + "concurrent requests to a single object, make your requests serially or at a "
-                    + "lower rate.",
-                shouldRetry: true)
         }
     }
 }

@@ -1,20 +1,21 @@
-public import Environment
-public import Gateway
+package import Environment
 import Payments
-public import Primitives
-public import Telemetry
+package import Primitives
+public import Requests
+package import Telemetry
 
 /// The merchants' API: takes requests, and answers each of them, whatever it holds.
 ///
 /// Lives on the node's loop like the shards that it calls. It keeps nothing between requests but
 /// its directory, its counters and merchants' request logs.
 public actor MerchantService {
-    let loop: any NodeLoop
-    let gateway: any MerchantGateway
-    let tokenizer: any CardTokenizer
-    let random: any RandomSource
-    let limits: MerchantAPILimits
-    let guide: (any JurisdictionGuide)?
+    package nonisolated let loop: any NodeLoop
+    package nonisolated let gateway: any MerchantGateway
+    package nonisolated let tokenizer: any CardTokenizer
+    package nonisolated let random: any RandomSource
+    package nonisolated let limits: MerchantAPILimits
+    let checks: RequestChecks
+    package nonisolated let guide: (any JurisdictionGuide)?
     /// Knows which addresses messages may be sent to.
     let webhooks: (any WebhookSender)?
     /// Whether some merchants' cards must not come to this node: readable from any thread, so that
@@ -39,13 +40,15 @@ public actor MerchantService {
         loop.asUnownedSerialExecutor()
     }
 
-    public init(
+    package init(
         loop: any NodeLoop, gateway: any MerchantGateway, tokenizer: any CardTokenizer,
         directory: MerchantDirectory, guide: (any JurisdictionGuide)? = nil,
         webhooks: (any WebhookSender)? = nil, random: any RandomSource,
         limits: MerchantAPILimits = MerchantAPILimits(), metrics: MetricRegistry = MetricRegistry(),
-        tracer: Tracer? = nil, activity: MerchantActivity = MerchantActivity()
+        tracer: Tracer? = nil, activity: MerchantActivity = MerchantActivity(),
+        checks: RequestChecks = RequestChecks()
     ) {
+        self.checks = checks
         self.activity = activity
         duration = metrics.histogram(
             "sunny_api_request_seconds", "From a request's head to the API's answer.",
@@ -70,8 +73,8 @@ public actor MerchantService {
         self.directory = directory
     }
 
-    func count(_ template: String?, status: Int) {
-        counters.count(route: template ?? Route.unrecognizedTemplate, status: status)
+    package func count(_ template: String?, status: Int) {
+        counters.count(route: template ?? APIRoute.unrecognizedTemplate, status: status)
     }
 
     /// Counts of answers, sorted by route and status class.
@@ -84,7 +87,7 @@ public actor MerchantService {
     }
 
     /// The same, with the API's answer; a page has none.
-    func answer(_ request: APIRequest) async -> (response: APIResponse, answer: Answer?) {
+    package func answer(_ request: APIRequest) async -> (response: APIResponse, answer: Answer?) {
         var exchange = Exchange(
             request: request, id: "req_" + Base62.random(14, from: random),
             deadline: request.receivedAt + limits.deadline)
@@ -119,7 +122,7 @@ public actor MerchantService {
     /// Ends a request in the metrics and in its trace.
     private func record(_ exchange: inout Exchange, status: Int) {
         let (route, now) = (
-            exchange.route?.endpoint.template ?? Route.unrecognizedTemplate, loop.now
+            exchange.match?.route.template ?? APIRoute.unrecognizedTemplate, loop.now
         )
         count(route, status: status)
         duration.observe(
@@ -130,7 +133,7 @@ public actor MerchantService {
         else { return }
         let merchant = exchange.merchant.map { "\($0)" } ?? ""
         if timeline.payment == nil {
-            timeline.payment = exchange.route.flatMap { PaymentID($0.id) }?.description
+            timeline.payment = exchange.match.flatMap { PaymentID($0.id) }?.description
         }
         timeline.end(
             route, at: now,
@@ -151,8 +154,8 @@ public actor MerchantService {
         try exchange.headers.read(request)
         let segments = try RequestPath.segments(request.path)
         // Known before the authentication, so that rejections are counted by route too.
-        exchange.route = Route(method: request.method, segments: segments)
-        let caller = try await caller(of: request, until: exchange.deadline)
+        exchange.match = RouteMatch(method: request.method, segments: segments)
+        let caller = try await caller(of: request)
         exchange.merchant = caller.merchant
         // The console's own reading would drown the shop's requests.
         if request.member == nil || request.method != "GET" {
@@ -160,170 +163,39 @@ public actor MerchantService {
         }
         exchange.timeline?.addWait(
             "receive and authenticate", from: request.receivedAt, to: loop.now)
-        guard let route = exchange.route else { throw RequestPath.unrecognized(request) }
-        try callerLimits.take(caller, at: loop.now)
-        try authorize(caller, for: route.endpoint)
-        try exchange.headers.check(caller)
-        try readFault(&exchange, caller)
-        if let error = misdirection(of: route, by: caller, path: request.path) { throw error }
-        guard route.endpoint.resource.version <= gateway.clusterVersion else { throw .beingUpdated }
+        guard let match = exchange.match else { throw RequestPath.unrecognized(request) }
+        for check in checks.ofRoutes { try check.run(self, caller, match.route, &exchange) }
+
         let subject = RequestFingerprint.Subject(
             caller: caller, method: request.method, segments: segments)
-        if case .upload = route.endpoint.handler { return try await upload(exchange, subject) }
-        var parameters = try exchange.parameters()
-        try parameters.refuseCardNumbers(key: exchange.headers.idempotencyKey)
-        var expansion = try Expansion.read(&parameters, root: route.endpoint.answer)
-        if expansion.reaches("account") {
-            expansion.objects.account = try await shownAccount(
-                Asker(caller: caller, deadline: exchange.deadline))
-        }
-        let context = ReadingContext(
-            isLive: caller.isLive, merchantName: caller.name,
-            now: gateway.agreedTime ?? loop.wallTime,
-            clusterVersion: gateway.clusterVersion, random: random, origin: request.origin)
-        switch route.endpoint.handler {
-        case .command(let read):
-            let draft = try read(route.id, &parameters, context)
-            parameters.wipeSecrets()
-            return try await send(draft, subject, parameters, expansion, exchange)
-        case .upload: preconditionFailure("an upload has no form")
+        switch match.route.handler {
+        case .upload: return try await upload(exchange, subject)
         case .query(let answer):
-            let asker = Asker(caller: caller, deadline: exchange.deadline)
-            return try await answer(self, route.id, &parameters, expansion, asker)
-        }
-    }
-}
-
-/// One request on its way through the service.
-struct Exchange: Sendable {
-    let request: APIRequest
-    /// `req_` and fourteen characters.
-    let id: String
-    let deadline: MonotonicInstant
-    var headers = RequestHeaders()
-    /// Nil until it is known, and when there is none.
-    var route: Route?
-    /// What was ordered to go wrong.
-    var fault: OrderedFault?
-    /// Nil until the caller is known.
-    var merchant: MerchantID?
-    /// The mode and the key for the merchant's request log; nil for a request that stays out of it.
-    var logged: (isLive: Bool, key: String)?
-    /// Nil while traces are off.
-    var timeline: Timeline?
-    var trace: TraceContext?
-
-    init(request: APIRequest, id: String, deadline: MonotonicInstant) {
-        self.request = request
-        self.id = id
-        self.deadline = deadline
-    }
-
-    /// Decodes the query, and the body of a POST, which is gone then.
-    func parameters() throws(APIError) -> Parameters {
-        guard request.method == "POST" else {
-            guard request.body.isEmpty else {
-                throw .invalid(
-                    "The parameters of a \(request.shownMethod) request belong in the "
-                        + "query, and its body must be empty.")
-            }
-            return try FormDecoder.decode(request.query.utf8)
-        }
-        let type = request.header("content-type").map { type in
-            type.prefix { $0 != ";" }.lowercased().filter { $0 != " " && $0 != "\t" }
-        }
-        guard request.body.isEmpty || type == nil || type == "application/x-www-form-urlencoded"
-        else {
-            throw .invalid(
-                "Invalid request (check that your POST content type is "
-                    + "application/x-www-form-urlencoded). This API takes form-encoded bodies, as "
-                    + "in `amount=1099&currency=usd&metadata[order]=6735`; JSON is not accepted.")
-        }
-        defer { request.body.wipe() }
-        let sent = try request.body.read { (bytes) throws(APIError) in
-            try FormDecoder.decode(bytes)
-        }
-        guard !request.query.isEmpty else { return sent }
-        let addressed = try FormDecoder.decode(request.query.utf8)
-        if let entry = addressed.entries.first(where: { $0.isCardData }) {
-            addressed.wipeSecrets()
-            sent.wipeSecrets()
-            throw .invalid(
-                "Card data belongs in the body of a request, and never into its URL, which "
-                    + "proxies and servers write into their logs.",
-                param: APIError.shown(entry.name))
-        }
-        return try Parameters(addressed.entries + sent.entries)
-    }
-
-    /// Adds the common headers.
-    func response(_ answer: Answer) -> APIResponse {
-        var list: [(name: String, value: String)] = [
-            ("Content-Type", answer.contentType),
-            ("Cache-Control", "no-cache, no-store"),
-            ("Request-Id", id),
-            ("Stripe-Version", headers.version),
-        ]
-        if let key = headers.idempotencyKey { list.append(("Idempotency-Key", key)) }
-        if let original = answer.replayOf {
-            list.append(("Idempotent-Replayed", "true"))
-            list.append(("Original-Request", original))
-        }
-        if let shouldRetry = answer.shouldRetry {
-            list.append(("Stripe-Should-Retry", shouldRetry ? "true" : "false"))
-        }
-        if let trace { list.append(("traceparent", trace.header)) }
-        if let location = answer.location { list.append(("Location", location)) }
-        return APIResponse(status: answer.status, headers: list, body: answer.body)
-    }
-}
-
-/// A status and a body, before the headers that every answer has.
-struct Answer: Sendable {
-    /// The version of the request that is being served, so that no route can leave it out.
-    @TaskLocal static var version = APIVersion.newest
-
-    var status: Int
-    var body: [UInt8]
-    var contentType = "application/json"
-    var shouldRetry: Bool?
-    /// The id of the request that was answered first, when this answer repeats its.
-    var replayOf: String?
-    /// Where the request should have gone.
-    var location: String?
-    var errorCode: String?
-    /// Of a command.
-    var outcome: Outcome?
-
-    /// 200 with an object.
-    init(_ body: (inout JSONWriter) -> Void) {
-        status = 200
-        self.body = JSONWriter.object(in: Self.version, body)
-    }
-
-    /// 200 with a page of a list.
-    init<Item>(
-        list items: [Item], url: String, hasMore: Bool, _ members: (inout JSONWriter, Item) -> Void
-    ) {
-        self.init { writer in
-            writer.list(url: url, hasMore: hasMore) { writer in
-                for item in items { writer.object { members(&$0, item) } }
-            }
+            var call = try await call(match, by: caller, exchange)
+            return try await answer(&call)
+        case .command(let read):
+            var call = try await call(match, by: caller, exchange)
+            let context = ReadingContext(
+                isLive: caller.isLive, merchantName: caller.name,
+                now: gateway.agreedTime ?? loop.wallTime,
+                clusterVersion: gateway.clusterVersion, random: random, origin: request.origin)
+            let draft = try read(call.id, &call.parameters, context)
+            call.parameters.wipeSecrets()
+            return try await send(draft, subject, call.parameters, call.expansion, exchange)
         }
     }
 
-    /// 200 with a merchant's bytes, which no browser is to show.
-    init(download bytes: [UInt8]) {
-        status = 200
-        body = bytes
-        contentType = "application/octet-stream"
-    }
-
-    init(_ error: APIError) {
-        status = error.status
-        errorCode = error.code
-        shouldRetry = error.shouldRetry
-        location = error.location
-        body = JSONWriter.object(in: Self.version) { $0.error(error) }
+    /// Decodes the form, and the expansions that it asks for.
+    private func call(
+        _ match: RouteMatch, by caller: Caller, _ exchange: Exchange
+    ) async throws(APIError) -> APICall {
+        let reader = MerchantReader(service: self, caller: caller, deadline: exchange.deadline)
+        var parameters = try exchange.request.parameters()
+        try parameters.refuseCardNumbers(key: exchange.headers.idempotencyKey)
+        var expansion = try Expansion.read(&parameters, root: match.route.answer)
+        if expansion.reaches("account") {
+            expansion.objects.account = try await reader.shownAccount()
+        }
+        return APICall(id: match.id, parameters: parameters, expansion: expansion, reader: reader)
     }
 }

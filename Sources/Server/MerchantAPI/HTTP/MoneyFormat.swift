@@ -1,8 +1,8 @@
-import Payments
+package import Payments
 
 extension Money {
     /// The amount for people, as in `$1,234.50`, `¥500` and `12.00 sek`.
-    var formatted: String {
+    package var formatted: String {
         let magnitude = String(minorUnits.magnitude)
         let exponent = currency.apiExponent
         let padded =

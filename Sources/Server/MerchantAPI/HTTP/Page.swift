@@ -1,8 +1,8 @@
 import CDocuments
 import Environment
-import Gateway
 import Payments
 import Primitives
+import Requests
 import WebAssets
 
 /// What the merchants' listener shows without a key, besides the API.
@@ -75,24 +75,24 @@ let apiDescription = [UInt8](
     UnsafeBufferPointer(start: sunny_openapi_start(), count: Int(sunny_openapi_size)))
 
 /// HTML with users' text in it.
-struct HTMLText: ExpressibleByStringInterpolation, Sendable {
-    let text: String
+package struct HTMLText: ExpressibleByStringInterpolation, Sendable {
+    package let text: String
 
-    init(stringLiteral value: String) { text = value }
-    init(stringInterpolation: StringInterpolation) { text = stringInterpolation.text }
+    package init(stringLiteral value: String) { text = value }
+    package init(stringInterpolation: StringInterpolation) { text = stringInterpolation.text }
 
     /// Keeps the literal parts, and escapes what is put in.
-    struct StringInterpolation: StringInterpolationProtocol {
+    package struct StringInterpolation: StringInterpolationProtocol {
         fileprivate var text = ""
 
-        init(literalCapacity: Int, interpolationCount: Int) {
+        package init(literalCapacity: Int, interpolationCount: Int) {
             text.reserveCapacity(literalCapacity + 16 * interpolationCount)
         }
 
-        mutating func appendLiteral(_ literal: String) { text += literal }
-        mutating func appendInterpolation(_ html: HTMLText) { text += html.text }
+        package mutating func appendLiteral(_ literal: String) { text += literal }
+        package mutating func appendInterpolation(_ html: HTMLText) { text += html.text }
 
-        mutating func appendInterpolation(_ value: String) {
+        package mutating func appendInterpolation(_ value: String) {
             for character in value.unicodeScalars {
                 switch character {
                 case "&": text += "&amp;"

@@ -4,7 +4,7 @@ import Primitives
 extension Parameters {
     /// A parameter's text; nil when it was not sent. Empty text is refused, as is text of more than
     /// `characterCountMax` characters.
-    mutating func text(
+    package mutating func text(
         _ name: String, characterCountMax: Int = 5000
     ) throws(APIError) -> String? {
         guard let value = try take(name) else { return nil }
@@ -18,14 +18,14 @@ extension Parameters {
     }
 
     /// A parameter's text where an empty one means that there is none.
-    mutating func clearableText(
+    package mutating func clearableText(
         _ name: String, characterCountMax: Int = 5000
     ) throws(APIError) -> String? {
         if let value = try take(name), value.isEmpty { return nil }
         return try text(name, characterCountMax: characterCountMax)
     }
 
-    mutating func required(_ name: String) throws(APIError) -> String {
+    package mutating func required(_ name: String) throws(APIError) -> String {
         guard let value = try text(name) else { throw .missing(name) }
         return value
     }
@@ -42,14 +42,14 @@ extension Parameters {
     }
 
     /// An integer from 1 upward.
-    mutating func positiveInteger(_ name: String) throws(APIError) -> Int64? {
+    package mutating func positiveInteger(_ name: String) throws(APIError) -> Int64? {
         guard let integer = try integer(name) else { return nil }
         guard integer >= 1 else { throw .notPositive(name) }
         return integer
     }
 
     /// `true` and `false`, also as older SDKs of Python and .NET write them.
-    mutating func boolean(_ name: String) throws(APIError) -> Bool? {
+    package mutating func boolean(_ name: String) throws(APIError) -> Bool? {
         switch try text(name) {
         case nil: return nil
         case "true", "True": return true
@@ -60,7 +60,7 @@ extension Parameters {
     }
 
     /// One of some words, with its value.
-    mutating func choice<Value>(
+    package mutating func choice<Value>(
         _ name: String, of choices: [(word: String, value: Value)]
     ) throws(APIError) -> Value? {
         guard let word = try text(name) else { return nil }

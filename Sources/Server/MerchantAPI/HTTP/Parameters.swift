@@ -80,7 +80,7 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
     package var customMirror: Mirror { Mirror(self, children: [:]) }
 
     /// The text of a parameter, which may be empty; nil when it was not sent.
-    mutating func take(_ name: String) throws(APIError) -> String? {
+    package mutating func take(_ name: String) throws(APIError) -> String? {
         guard let place = places[name] else {
             guard !hasGroup(name) else {
                 throw .invalid("Invalid value for \(name): it must be a single value.", param: name)
@@ -105,7 +105,7 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
     }
 
     /// True when the parameter itself was sent, with or without text.
-    func has(_ name: String) -> Bool { places[name] != nil }
+    package func has(_ name: String) -> Bool { places[name] != nil }
 
     /// True when something like `name[…]` was sent. A value in the place of the group is refused.
     mutating func group(_ name: String) throws(APIError) -> Bool {
@@ -150,7 +150,7 @@ package struct Parameters: Sendable, CustomStringConvertible, CustomReflectable 
 
     /// Rejects the first unread parameter. Those in `unsupported` exist in the public API, and are
     /// rejected as missing features, unless their values ask for nothing.
-    func finish(unsupported: [String] = []) throws(APIError) {
+    package func finish(unsupported: [String] = []) throws(APIError) {
         for (place, entry) in entries.enumerated() where !isRead[place] {
             let name = APIError.shown(entry.name)
             let root = entry.path[0]

@@ -1,6 +1,6 @@
-import Gateway
 import Payments
 import Primitives
+import Requests
 
 extension CommandDraft {
     /// The error for a rejected command. Depends only on the command as it was sent and the
@@ -152,8 +152,8 @@ extension CommandDraft {
 
     private func objectError(for refusal: ObjectRefusal) -> APIError {
         switch refusal {
-        case .account:
-            // Only operators' commands lead to it.
+        case .account, .team:
+            // Only the commands of operators and of the console lead to these.
             return .invalid("The account does not allow this operation.")
         case .noSuchCustomer(let id):
             let isNamed =
@@ -166,7 +166,6 @@ extension CommandDraft {
                 status: isNamed ? 404 : 400)
         case .noSuchEndpoint(let id):
             return .noSuch("webhook endpoint", id.description, param: "id", status: 404)
-        case .team(let refusal): return APIError(refusal)
         case .methodHasCustomer:
             return .invalid(
                 "The payment method you provided has already been attached to a customer.",

@@ -1,6 +1,6 @@
-import Gateway
 import Payments
 import Primitives
+import Requests
 
 /// The identity of a request under an idempotency key.
 ///

@@ -1,12 +1,12 @@
 import Payments
 
 /// The address of a request: checked and cut into segments.
-enum RequestPath {
+package enum RequestPath {
     /// The longest address of this API has about 60 bytes.
     private static let byteCountMax = 500
 
     /// Cut first and decoded then: an encoded slash belongs to an id (RFC 3986, section 2.2).
-    static func segments(_ path: String) throws(APIError) -> [String] {
+    package static func segments(_ path: String) throws(APIError) -> [String] {
         var malformed: APIError { .invalid("The request's path is malformed.") }
         guard path.utf8.count <= byteCountMax, path.utf8.first == UInt8(ascii: "/") else {
             throw malformed

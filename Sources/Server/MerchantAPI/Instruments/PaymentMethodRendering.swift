@@ -70,3 +70,49 @@ extension JSONWriter {
         null("wallet")
     }
 }
+
+extension JSONWriter {
+    /// The member `payment_method` of a payment or of one of its parts.
+    mutating func method(
+        _ method: PaymentMethodSnapshot?, of payment: Payment, _ expansion: Expansion
+    ) {
+        reference("payment_method", method?.id.description, expansion["payment_method"]) {
+            writer, expansion in
+            guard let method else { return }
+            if let whole = expansion.objects.records[method.id.stem] {
+                writer.record(whole, expansion)
+            } else {
+                writer.paymentMethod(method, of: payment)
+            }
+        }
+    }
+
+    mutating func billingDetails(_ billing: BillingDetails) {
+        object("billing_details") { writer in
+            writer.object("address") { writer in
+                writer.member("city", billing.city)
+                writer.member("country", billing.country)
+                writer.member("line1", billing.line1)
+                writer.member("line2", billing.line2)
+                writer.member("postal_code", billing.postalCode)
+                writer.member("state", billing.state)
+            }
+            writer.member("email", billing.email)
+            writer.member("name", billing.name)
+            writer.member("phone", billing.phone)
+            writer.null("tax_id")
+        }
+    }
+}
+
+extension PaymentMethod: APIObject {
+    var shownID: String? { id.description }
+
+    var references: [(String, Reference?)] {
+        [("customer", customer.map { .customer($0) })]
+    }
+
+    func write(to writer: inout JSONWriter, _ expansion: Expansion) {
+        writer.paymentMethod(self, expansion)
+    }
+}

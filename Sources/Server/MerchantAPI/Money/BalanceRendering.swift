@@ -1,4 +1,4 @@
-import Payments
+package import Payments
 import Primitives
 
 extension JSONWriter {
@@ -182,12 +182,28 @@ extension BalanceTransaction {
         }
     }
 
-    var sourceID: String {
+    package var sourceID: String {
         switch subject {
         case .charge(let attempt, let payment): payment.chargeID(attempt)
         case .refund(let refund, let payment): payment.refundID(refund)
         case .dispute(let dispute, let payment): payment.disputeID(dispute)
         case .payout(let payout): payout.id.description
         }
+    }
+}
+
+extension Balance: APIObject {
+    var shownID: String? { nil }
+
+    func write(to writer: inout JSONWriter, _ expansion: Expansion) {
+        writer.balance(self)
+    }
+}
+
+extension Payout: APIObject {
+    var shownID: String? { id.description }
+
+    func write(to writer: inout JSONWriter, _ expansion: Expansion) {
+        writer.payout(self, expansion)
     }
 }

@@ -103,3 +103,11 @@ extension JSONWriter {
 extension Payment {
     fileprivate var isRefundable: Bool { !hasOpenDispute && amountRefundable > 0 }
 }
+
+extension EvidenceFile: APIObject {
+    var shownID: String? { id.description }
+
+    func write(to writer: inout JSONWriter, _ expansion: Expansion) {
+        writer.file(self)
+    }
+}

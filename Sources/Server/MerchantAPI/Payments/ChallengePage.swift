@@ -1,7 +1,7 @@
 import Environment
-import Gateway
 import Payments
 import Primitives
+import Requests
 import WebAssets
 
 // The page of the test issuers, where a cardholder approves or refuses a payment (3-D Secure).

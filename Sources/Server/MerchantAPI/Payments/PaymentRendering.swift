@@ -1,4 +1,4 @@
-import Payments
+package import Payments
 import Primitives
 
 extension JSONWriter {
@@ -193,7 +193,7 @@ extension Payment {
     var clientSecretText: String { "\(id)_secret_\(clientSecret)" }
 
     /// The payment's amount, in minor units: the hold's, once it was incremented.
-    var shownAmount: Int64 {
+    package var shownAmount: Int64 {
         max(terms.amount.minorUnits, latestChargedAttempt?.shownAmount ?? 0)
     }
 

@@ -1,4 +1,4 @@
-import Payments
+package import Payments
 import Primitives
 
 extension JSONWriter {
@@ -53,7 +53,7 @@ extension JSONWriter {
 }
 
 extension Refund {
-    var statusWord: String {
+    package var statusWord: String {
         switch state {
         case .requested, .pending: "pending"
         case .succeeded: "succeeded"

@@ -1,6 +1,6 @@
-import Gateway
 import Payments
 import Primitives
+import Requests
 import Rules
 
 extension JSONWriter {

@@ -1,5 +1,5 @@
-import Gateway
 import Payments
+import Requests
 
 // The language of searches, as the public API documents it (docs.stripe.com/search):
 //

@@ -91,3 +91,18 @@ extension JSONWriter {
 extension SetupIntent {
     var clientSecretText: String { "\(facts.id)_secret_\(facts.clientSecret)" }
 }
+
+extension SetupIntent: APIObject {
+    var shownID: String? { facts.id.description }
+
+    var references: [(String, Reference?)] {
+        [
+            ("customer", facts.customer.map { .customer($0) }),
+            ("payment_method", method.map { .method($0.id) }),
+        ]
+    }
+
+    func write(to writer: inout JSONWriter, _ expansion: Expansion) {
+        writer.setup(self, expansion)
+    }
+}

@@ -1,0 +1,70 @@
+import Payments
+import Primitives
+import Requests
+
+enum AccountRoutes {
+    static let all: [APIRoute] = [
+        .query(
+            "GET", "/v1/account", .account, retrieve,
+            key: .account, team: .read, feature: nil),
+        .query(
+            "GET", "/v1/accounts", .list(.account), connectedAccounts,
+            key: .account, team: .read, feature: nil),
+        .query(
+            "GET", "/v1/accounts/:id", .account, retrieve,
+            key: .account, team: .read, feature: nil),
+        .query(
+            "GET", "/v1/accounts/:id/external_accounts", .list(.bankAccount), externalAccounts,
+            key: .account, team: .read, feature: nil),
+    ]
+
+    private static func retrieve(_ call: inout APICall) async throws(APIError) -> Answer {
+        try call.parameters.finish()
+        guard call.id.isEmpty || call.id == call.caller.merchant.description else {
+            throw .noSuch("account", call.id, param: "account", status: 404)
+        }
+        let account = try await call.reader.shownAccount()
+        return Answer { $0.account(account) }
+    }
+
+    /// Always empty: operators keep the bank accounts, and a payout shows its own.
+    private static func externalAccounts(_ call: inout APICall) async throws(APIError) -> Answer {
+        _ = try call.parameters.limit()
+        _ = try call.parameters.text("object")
+        _ = try await retrieve(&call)
+        let url = "/v1/accounts/\(call.id)/external_accounts"
+        return Answer { $0.list(url: url, hasMore: false) { _ in } }
+    }
+
+    /// Always empty. dj-stripe asks for it before every sync.
+    private static func connectedAccounts(_ call: inout APICall) async throws(APIError) -> Answer {
+        _ = try call.parameters.limit()
+        try call.parameters.finish()
+        return Answer { $0.list(url: "/v1/accounts", hasMore: false) { _ in } }
+    }
+}
+
+extension MerchantReader {
+    func shownAccount() async throws(APIError) -> ShownAccount {
+        var plan: PayoutPlan?
+        if clusterVersion.supports(.settlement),
+            case .plan(let found)? = try await record(.plan)
+        {
+            plan = found
+        }
+        if clusterVersion.supports(.accounts),
+            case .object(.account(let account)?) = try await ask(.account)
+        {
+            return ShownAccount(account, plan: plan)
+        }
+        return ShownAccount(id: caller.merchant, name: caller.name, plan: plan)
+    }
+}
+
+extension ExpandableObject {
+    static let account: Self = Self(
+        leaves: """
+            business_profile capabilities company controller external_accounts future_requirements
+            groups individual requirements settings tos_acceptance
+            """)
+}

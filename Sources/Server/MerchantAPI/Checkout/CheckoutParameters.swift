@@ -1,0 +1,358 @@
+import Payments
+import Primitives
+import Requests
+
+/// Reads commands about checkout sessions and payment links.
+enum CheckoutParameters {
+    private static let unsupportedOfBoth = [
+        "allow_promotion_codes", "automatic_tax", "billing_address_collection",
+        "consent_collection", "custom_fields", "custom_text", "invoice_creation",
+        "managed_payments", "name_collection", "optional_items", "payment_method_collection",
+        "payment_method_options", "phone_number_collection", "shipping_address_collection",
+        "shipping_options", "subscription_data", "tax_id_collection",
+        "payment_intent_data[application_fee_amount]", "payment_intent_data[on_behalf_of]",
+        "payment_intent_data[transfer_data][amount]",
+        "payment_intent_data[transfer_data][destination]", "payment_intent_data[transfer_group]",
+    ]
+
+    private static let unsupportedOfSessions =
+        unsupportedOfBoth + [
+            "adaptive_pricing", "after_expiration", "branding_settings", "customer_account",
+            "customer_update", "discounts", "excluded_payment_method_types",
+            "integration_identifier", "origin_context", "payment_method_configuration",
+            "payment_method_data", "permissions", "redirect_on_completion", "return_url",
+            "saved_payment_method_options", "setup_intent_data[on_behalf_of]", "wallet_options",
+        ]
+
+    private static let unsupportedOfLinks =
+        unsupportedOfBoth + [
+            "application_fee_amount", "application_fee_percent", "on_behalf_of", "restrictions",
+            "transfer_data",
+        ]
+
+    /// The values of `locale` in the public API. The page has English for some.
+    private static let locales = """
+        auto ar bg cs da de el en en-GB es es-419 et fi fil fr fr-CA he hi-IN hr hu id it ja ko lt \
+        lv ms mt nb nl pl pt pt-BR ro ru sk sl sv th tr vi zh zh-HK zh-TW
+        """.split(separator: " ").map { (String($0), String($0)) }
+
+    static func createSession(
+        _: String, _ parameters: inout Parameters, in context: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        let purpose: CheckoutTerms.Purpose
+        switch try parameters.required("mode") {
+        case "payment":
+            try parameters.refuse("setup_intent_data", inMode: "payment")
+            purpose = try parameters.order(in: context)
+        case "setup":
+            for name in ["line_items", "payment_intent_data", "submit_type"] {
+                try parameters.refuse(name, inMode: "setup")
+            }
+            purpose = try parameters.setup()
+        case "subscription":
+            throw .invalid(
+                "Subscriptions are not supported by this gateway. Keep the card with mode=setup, "
+                    + "and charge it with off_session=true.", param: "mode")
+        default: throw .invalid("Invalid mode: must be one of payment or setup", param: "mode")
+        }
+        var terms = try parameters.checkoutTerms(purpose, in: context)
+        terms.customer = try parameters.customerUpdate().applied(to: nil)
+        terms.email = try parameters.payerEmailAddress("customer_email")
+        for name in ["customer_email", "customer_creation"]
+        where terms.customer != nil && parameters.has(name) {
+            throw .invalid(
+                "You may only specify one of these parameters: customer, \(name).", param: name)
+        }
+        terms.reference = try parameters.clearableText(
+            "client_reference_id", characterCountMax: 200)
+        terms.locale = try parameters.choice("locale", of: locales)
+        terms.successURL = try parameters.pageAddress("success_url")
+        terms.cancelURL = try parameters.pageAddress("cancel_url")
+        // Older SDKs have the first word.
+        _ = try parameters.choice("ui_mode", of: [("hosted", true), ("hosted_page", true)])
+        try parameters.cardTypes("allowed_payment_method_types")
+        let expires = try parameters.sessionExpiry(now: context.now)
+        try parameters.finish(unsupported: unsupportedOfSessions)
+        return .object(.command(.checkout(.createSession(terms, expires: expires))))
+    }
+
+    static func expireSession(
+        _ text: String, _ parameters: inout Parameters, in context: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        try parameters.finish()
+        let id = try SessionID.named(text, isLive: context.isLive)
+        return .object(.command(.checkout(.expireSession(id))))
+    }
+
+    static func createLink(
+        _: String, _ parameters: inout Parameters, in context: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        var terms = try parameters.checkoutTerms(try parameters.order(in: context), in: context)
+        if try parameters.group("after_completion") {
+            let (type, url) = ("after_completion[type]", "after_completion[redirect][url]")
+            switch try parameters.choice(
+                type, of: [("hosted_confirmation", false), ("redirect", true)])
+            {
+            case nil: throw .missing(type)
+            case true?:
+                terms.successURL = try parameters.pageAddress(url)
+                if terms.successURL == nil { throw .missing(url) }
+            case false?:
+                terms.confirmation = try parameters.clearableText(
+                    "after_completion[hosted_confirmation][custom_message]", characterCountMax: 500)
+            }
+        }
+        let message = try parameters.clearableText("inactive_message", characterCountMax: 500)
+        try parameters.finish(unsupported: unsupportedOfLinks)
+        return .object(.command(.checkout(.createLink(terms, inactiveMessage: message))))
+    }
+
+    static func updateLink(
+        _ text: String, _ parameters: inout Parameters, in _: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        let id = try PaymentLinkID.named(text)
+        var update = PaymentLinkUpdate()
+        update.isActive = try parameters.boolean("active")
+        update.inactiveMessage = try parameters.textUpdate(
+            "inactive_message", characterCountMax: 500)
+        update.metadata = try parameters.metadataUpdate()
+        try parameters.finish(
+            unsupported: unsupportedOfLinks + [
+                "after_completion", "customer_creation", "line_items", "payment_intent_data",
+                "payment_method_types", "submit_type",
+            ])
+        return .object(.command(.checkout(.updateLink(id, update))))
+    }
+}
+
+extension CommandDraft {
+    func error(for refusal: CheckoutRefusal) -> APIError {
+        switch (refusal, self) {
+        case (.noSuchLink, .object(.command(.checkout(.updateLink(let id, _))))):
+            .noSuch("payment link", "\(id)", param: "payment_link", status: 404)
+        case (.noSuchSession, _), (.noSuchLink, _):
+            APIError(
+                status: 404, kind: .invalidRequest, code: "resource_missing",
+                message: "No such checkout.session.", param: "session")
+        case (.attemptUnderWay, _):
+            .invalid(
+                "The customer is paying this Checkout Session at this moment. Retrieve it in a few "
+                    + "seconds, and expire it if it is still open.")
+        case (.intentOfSession, _):
+            .invalid(
+                "This intent belongs to a Checkout Session: only its page confirms it, and its "
+                    + "amount, customer and payment method cannot be changed. To cancel it, expire "
+                    + "the session.")
+        case (.notOpen, _), (.linkInactive, _), (.formRepeated, _), (.cardsExhausted, _):
+            .invalid("Only Checkout Sessions with the status open can be expired.")
+        }
+    }
+}
+
+extension SessionID {
+    static func named(_ text: String, isLive: Bool) throws(APIError) -> SessionID {
+        guard let id = SessionID(text, isLive: isLive) else {
+            throw .noSuch("checkout.session", text, param: "session", status: 404)
+        }
+        return id
+    }
+}
+
+extension PaymentLinkID {
+    static func named(_ text: String) throws(APIError) -> PaymentLinkID {
+        guard let id = PaymentLinkID(text) else {
+            throw .noSuch("payment link", text, param: "payment_link", status: 404)
+        }
+        return id
+    }
+}
+
+extension Parameters {
+    /// The terms that sessions and links share.
+    fileprivate mutating func checkoutTerms(
+        _ purpose: CheckoutTerms.Purpose, in context: ReadingContext
+    ) throws(APIError) -> CheckoutTerms {
+        guard let origin = context.origin else {
+            throw .invalid("The request needs a Host header: the page's address is made of it.")
+        }
+        var terms = CheckoutTerms(purpose, origin: origin)
+        terms.metadata = try metadata()
+        terms.submit = try choice(
+            "submit_type", of: CheckoutTerms.Submit.allCases.map { ($0.rawValue, $0) })
+        terms.createsCustomer =
+            try choice("customer_creation", of: [("always", true), ("if_required", false)]) ?? false
+        try cardTypes("payment_method_types")
+        // The page's payments have no options of holds.
+        for option in ["incremental_authorization", "multicapture", "overcapture"] {
+            _ = try choice("payment_method_options[card][request_\(option)]", of: [("never", true)])
+        }
+        return terms
+    }
+
+    /// As a value or as a group.
+    private mutating func wasSent(_ name: String) throws(APIError) -> Bool {
+        has(name) ? true : try group(name)
+    }
+
+    fileprivate mutating func refuse(_ name: String, inMode mode: String) throws(APIError) {
+        guard try wasSent(name) else { return }
+        throw .invalid("You cannot pass \(name) in \(mode) mode.", param: name)
+    }
+
+    fileprivate mutating func cardTypes(_ name: String) throws(APIError) {
+        guard try takeArray(name).allSatisfy({ Instrument.Kind(name: $0) != nil }) else {
+            throw .invalid("This gateway takes cards only, so \(name) can hold card.", param: name)
+        }
+    }
+
+    /// An address that the page sends browsers to: never one that runs a script.
+    fileprivate mutating func pageAddress(_ name: String) throws(APIError) -> String? {
+        guard let address = try text(name, characterCountMax: 2048) else { return nil }
+        let scheme = ["https://", "http://"].first {
+            address.lowercased().utf8.starts(with: $0.utf8)
+        }
+        guard let scheme, let first = address.utf8.dropFirst(scheme.utf8.count).first,
+            !"/?#".utf8.contains(first),
+            !address.utf8.contains(where: { $0 <= 0x20 || $0 == 0x7F })
+        else {
+            throw .invalid(
+                "Not a valid URL: \(name) begins with https:// or http://, and has no blanks.",
+                code: "url_invalid", param: name)
+        }
+        return address
+    }
+
+    fileprivate mutating func sessionExpiry(now: Timestamp) throws(APIError) -> Timestamp? {
+        guard let seconds = try integer("expires_at") else { return nil }
+        // A minute allows for the merchant's clock, and for a retry.
+        let life = CheckoutSession.lifetimeSeconds
+        guard seconds >= now.seconds + life.lowerBound - 60,
+            seconds <= now.seconds + life.upperBound + 60
+        else {
+            throw .invalid(
+                "The expires_at timestamp must be from 30 minutes to 24 hours after the creation "
+                    + "of the Checkout Session.", param: "expires_at")
+        }
+        return Timestamp(milliseconds: seconds * 1000)
+    }
+
+    fileprivate mutating func setup() throws(APIError) -> CheckoutTerms.Purpose {
+        let code = try text("currency")
+        let currency = code.flatMap { Currency(code: $0) }
+        if let code, currency == nil {
+            throw .invalid("Invalid currency: \(APIError.shown(code))", param: "currency")
+        }
+        _ = try group("setup_intent_data")
+        return .setup(
+            description: try clearableText(
+                "setup_intent_data[description]", characterCountMax: 1000),
+            try metadata("setup_intent_data[metadata]"), currency)
+    }
+
+    /// `line_items` and `payment_intent_data`.
+    fileprivate mutating func order(
+        in context: ReadingContext
+    ) throws(APIError) -> CheckoutTerms.Purpose {
+        var items: [LineItem] = []
+        var code = try text("currency")?.lowercased()
+        var total: Int64 = 0
+        _ = try group("line_items")
+        while try group("line_items[\(items.count)]") {
+            guard items.count < LineItem.countMax else {
+                throw .invalid(
+                    "You can have up to \(LineItem.countMax) line items.", param: "line_items")
+            }
+            let place = "line_items[\(items.count)]"
+            let item = try lineItem(place)
+            let name = "\(place)[price_data][currency]"
+            let own = try required(name).lowercased()
+            guard own == code ?? own else {
+                throw .invalid("All line items must have the same currency.", param: name)
+            }
+            code = own
+            items.append(item)
+            // One more than can be charged, so that the sum cannot overflow.
+            total = min(total + item.amount, Money.chargeMaximum + 1)
+        }
+        guard let code, !items.isEmpty else { throw .missing("line_items") }
+        let amount: Money
+        do {
+            amount = try PaymentParameters.money(total, code, in: context.clusterVersion)
+        } catch var error {
+            error.param = "line_items"
+            throw error
+        }
+        if let place = items.firstIndex(where: { $0.unitAmount % amount.currency.amountStep != 0 })
+        {
+            throw .amountInexact(
+                step: amount.currency.amountStep, amount.currency,
+                param: "line_items[\(place)][price_data][unit_amount]")
+        }
+        return .payment(try paymentTerms(amount, in: context), items)
+    }
+
+    private mutating func lineItem(_ place: String) throws(APIError) -> LineItem {
+        let (price, product) = ("\(place)[price_data]", "\(place)[price_data][product_data]")
+        for name in ["\(place)[price]", "\(price)[product]"] where has(name) {
+            throw .invalid(
+                "Stored prices and products are not supported by this gateway. Send \(price) with "
+                    + "currency, unit_amount and product_data[name].", param: name)
+        }
+        for name in [
+            "\(place)[adjustable_quantity]", "\(place)[tax_rates]", "\(price)[recurring]",
+            "\(price)[tax_behavior]", "\(price)[unit_amount_decimal]", "\(product)[tax_code]",
+            "\(product)[tax_details]", "\(product)[unit_label]",
+        ] {
+            try reject(unsupported: name)
+        }
+        guard try group(price) else { throw .missing(price) }
+        let unitAmount = try bounded("\(price)[unit_amount]", 0...Money.chargeMaximum)
+        guard let name = try text("\(product)[name]", characterCountMax: 250) else {
+            throw .missing("\(product)[name]")
+        }
+        var item = LineItem(
+            name: name, unitAmount: unitAmount,
+            quantity: try bounded("\(place)[quantity]", 1...LineItem.quantityMax))
+        item.description = try clearableText("\(product)[description]", characterCountMax: 1000)
+        item.images = try takeArray("\(product)[images]")
+        guard item.images.count <= 8 else {
+            throw .invalid("A product can have up to 8 images.", param: "\(product)[images]")
+        }
+        item.productMetadata = try metadata("\(product)[metadata]")
+        item.metadata = try metadata("\(place)[metadata]")
+        return item
+    }
+
+    private mutating func bounded(
+        _ name: String, _ range: ClosedRange<Int64>
+    ) throws(APIError) -> Int64 {
+        guard let value = try integer(name) else { throw .missing(name) }
+        guard range.contains(value) else {
+            throw .invalid(
+                "This value must be from \(range.lowerBound) to \(range.upperBound).",
+                code: "parameter_invalid_integer", param: name)
+        }
+        return value
+    }
+
+    private mutating func paymentTerms(
+        _ amount: Money, in context: ReadingContext
+    ) throws(APIError) -> PaymentTerms {
+        func name(_ part: String) -> String { "payment_intent_data[\(part)]" }
+        _ = try group("payment_intent_data")
+        let capture = try captureMethod(name("capture_method"))
+        let suffix = try statementSuffix(name)
+        let usages = [FutureUsage.offSession, .onSession].map { ($0.word, $0) }
+        let details = TermsDetails(
+            capturesAsynchronously: capture?.isAsynchronous ?? false,
+            statementText: StatementText.make(name: context.merchantName, suffix: suffix),
+            shipping: try shippingUpdate(name("shipping")).applied(to: nil),
+            futureUsage: try choice(name("setup_future_usage"), of: usages))
+        return PaymentTerms(
+            amount: amount, capture: capture?.0 ?? .automatic,
+            description: try clearableText(name("description"), characterCountMax: 1000),
+            receiptEmail: try emailAddress(name("receipt_email")), statementDescriptor: nil,
+            statementDescriptorSuffix: suffix, metadata: try metadata(name("metadata")),
+            details: details)
+    }
+}

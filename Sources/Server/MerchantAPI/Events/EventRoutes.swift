@@ -1,0 +1,119 @@
+import Payments
+import Primitives
+import Requests
+
+enum EventRoutes {
+    static let all: [APIRoute] = [
+        .query(
+            "GET", "/v1/events", .plain, list,
+            key: .events, team: .read, feature: nil),
+        .query(
+            "GET", "/v1/events/:id", .plain, retrieve,
+            key: .events, team: .read, feature: nil),
+        .query(
+            "POST", "/v1/events/:id/retry", .plain, resend,
+            key: .events, team: .develop, feature: nil),
+    ]
+
+    private static func retrieve(_ call: inout APICall) async throws(APIError) -> Answer {
+        try call.parameters.finish()
+        let event = try await call.reader.event(call.id)
+        return Answer { $0.event(event) }
+    }
+
+    private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
+        let page = try call.parameters.eventPage(of: call.caller)
+        try call.parameters.finish(unsupported: ["delivery_success"])
+        let (events, hasMore) = try await call.reader.events(page, in: Answer.version)
+        return Answer(list: events, url: "/v1/events", hasMore: hasMore) { writer, event in
+            writer.event(event)
+        }
+    }
+
+    /// Sends an event to an endpoint once more, and answers with the event.
+    private static func resend(_ call: inout APICall) async throws(APIError) -> Answer {
+        let endpoint = try call.parameters.required("webhook_endpoint")
+        try call.parameters.finish()
+        let missing = APIError.noSuch(
+            "webhook endpoint", endpoint, param: "webhook_endpoint", status: 400)
+        guard let id = EndpointID(endpoint) else { throw missing }
+        let event = try await call.reader.event(call.id)
+        let reply = await call.reader.service.gateway.perform(
+            MerchantRequest(
+                merchant: call.caller.merchant, isLive: call.caller.isLive, requestID: "resend",
+                claim: .minted(from: call.reader.service.random),
+                command: .object(.resendEvent(event.id.number, to: id)),
+                deadline: call.reader.deadline,
+                keyDigest: call.caller.keyDigest))
+        switch reply {
+        case .failure(let failure):
+            throw await call.reader.service.error(failure, of: call.caller, key: nil)
+        case .outcome(.refused, _): throw missing
+        case .outcome: return Answer { $0.event(event) }
+        }
+    }
+}
+
+extension MerchantReader {
+    fileprivate func event(_ text: String) async throws(APIError) -> MerchantEvent {
+        let missing = APIError.noSuch("event", text, param: "id", status: 404)
+        guard let id = EventID(text), id.merchant == caller.merchant,
+            id.isLive == caller.isLive
+        else { throw missing }
+        guard case .events(let events, _) = try await ask(.event(id.number), requiring: .events),
+            events.first?.id == id,
+            let event = events.first
+        else { throw missing }
+        return event
+    }
+
+    /// A page without the events that the version does not have, filled up from the next ones.
+    fileprivate func events(
+        _ page: EventPage, in version: APIVersion
+    ) async throws(APIError) -> ([MerchantEvent], hasMore: Bool) {
+        let isBackwards = if case .before = page.cursor { true } else { false }
+        var (told, next) = ([MerchantEvent](), page)
+        while true {
+            guard
+                case .events(let found, let hasMore) = try await ask(
+                    .events(next), requiring: .events)
+            else { throw .unavailable }
+            let kept = found.filter { $0.isTold(in: version) }
+            told = isBackwards ? kept + told : told + kept
+            if told.count > page.limit {
+                return (
+                    Array(isBackwards ? told.suffix(page.limit) : told.prefix(page.limit)), true
+                )
+            }
+            guard hasMore, kept.count < found.count, told.count < page.limit,
+                let edge = (isBackwards ? found.first : found.last)?.id.number
+            else { return (told, hasMore) }
+            next = EventPage(
+                limit: 100, cursor: isBackwards ? .before(edge) : .after(edge), types: page.types,
+                createdFrom: page.createdFrom, createdThrough: page.createdThrough)
+        }
+    }
+}
+
+extension Parameters {
+    fileprivate mutating func eventPage(of caller: Caller) throws(APIError) -> EventPage {
+        let limit = try limit()
+        let (after, before) = try cursor("event") { text in
+            EventID(text).flatMap { id in
+                id.merchant == caller.merchant && id.isLive == caller.isLive ? id.number : nil
+            }
+        }
+        let (from, through) = try creationRange()
+        let type = try text("type", characterCountMax: 100)
+        let types = try takeArray("types")
+        guard type == nil || types.isEmpty else {
+            throw .invalid("You may only specify one of these parameters: type, types.")
+        }
+        guard types.count <= 20 else {
+            throw .invalid("You can filter by up to 20 types.", param: "types")
+        }
+        return EventPage(
+            limit: limit, cursor: after.map { .after($0) } ?? before.map { .before($0) },
+            types: type.map { [$0] } ?? types, createdFrom: from, createdThrough: through)
+    }
+}

@@ -1,0 +1,43 @@
+import Payments
+
+// Joins the feature folders: the only file of this target that a new resource changes.
+
+extension APIRoute {
+    /// A request takes the first route that matches, so `/search` comes before `/:id`.
+    package static let all: [APIRoute] = [
+        PaymentRoutes.all,
+        PaymentMethodRoutes.all,
+        ChargeRoutes.all,
+        TokenRoutes.all,
+        RefundRoutes.all,
+        SetupRoutes.all,
+        CustomerRoutes.all,
+        CheckoutRoutes.all,
+        EventRoutes.all,
+        WebhookRoutes.all,
+        BalanceRoutes.all,
+        PayoutRoutes.all,
+        DisputeRoutes.all,
+        RadarRoutes.all,
+        FileRoutes.all,
+        AccountRoutes.all,
+    ].flatMap { $0 }
+}
+
+extension MerchantRecord {
+    /// Nil for a record that no answer or event shows whole.
+    var apiObject: (any APIObject)? {
+        switch self {
+        case .account(let account): account
+        case .customer(let customer): customer
+        case .method(let method): method
+        case .endpoint(let endpoint): endpoint
+        case .setupIntent(let intent): intent
+        case .money(.payout(let payout)): payout
+        case .money(.file(let file)): file
+        case .money(.balance(let balance)): balance
+        case .checkout(let record): record
+        case .rules, .auditLine, .teamMember, .money(.plan): nil
+        }
+    }
+}

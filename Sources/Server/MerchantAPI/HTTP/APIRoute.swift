@@ -1,0 +1,126 @@
+package import Payments
+package import Primitives
+
+/// One route of the API. Each feature folder lists its own, and `Features.swift` joins them.
+package struct APIRoute: Sendable {
+    /// Reads the parameters of a command: gets the address's id, empty without one.
+    typealias Command =
+        @Sendable (String, inout Parameters, ReadingContext) throws(APIError) -> CommandDraft
+    /// Answers a query, on the node's loop.
+    typealias Query = @Sendable (inout APICall) async throws(APIError) -> Answer
+
+    enum Handler: Sendable {
+        case command(Command)
+        case query(Query)
+        case upload
+    }
+
+    package let method: String
+    /// The address, with `:id` in the place of an id.
+    package let address: String
+    /// The permission that a restricted key needs: to read for a GET, to write otherwise.
+    package let key: APIResource
+    /// The permission that a team member needs in the console.
+    package let team: TeamPermission
+    /// Checked before the parameters are read. Nil for a route that every version answers, if only
+    /// with an error: its command or query may still need a feature.
+    package let feature: ClusterFeature?
+    /// Whether a card number may be in the body, so that only a node of the merchant's jurisdiction
+    /// may read it.
+    package let mayCarryCard: Bool
+    /// The object in the answer, for the expansion of its members.
+    let answer: ExpandableObject
+    let handler: Handler
+    private let segments: [String]
+
+    private init(
+        _ method: String, _ address: String, _ answer: ExpandableObject, _ handler: Handler,
+        _ key: APIResource, _ team: TeamPermission, _ feature: ClusterFeature?, mayCarryCard: Bool
+    ) {
+        (self.method, self.address, self.answer, self.handler) = (method, address, answer, handler)
+        (self.key, self.team, self.feature, self.mayCarryCard) = (key, team, feature, mayCarryCard)
+        segments = address.dropFirst().split(separator: "/").map(String.init)
+    }
+
+    static func command(
+        _ method: String, _ address: String, _ answer: ExpandableObject, _ read: @escaping Command,
+        key: APIResource, team: TeamPermission, feature: ClusterFeature?, mayCarryCard: Bool = false
+    ) -> Self {
+        Self(
+            method, address, answer, .command(read), key, team, feature, mayCarryCard: mayCarryCard)
+    }
+
+    static func query(
+        _ method: String, _ address: String, _ answer: ExpandableObject, _ query: @escaping Query,
+        key: APIResource, team: TeamPermission, feature: ClusterFeature?
+    ) -> Self {
+        Self(method, address, answer, .query(query), key, team, feature, mayCarryCard: false)
+    }
+
+    /// A document may show a card.
+    static func upload(
+        _ method: String, _ address: String, key: APIResource, team: TeamPermission,
+        feature: ClusterFeature?
+    ) -> Self {
+        Self(method, address, .plain, .upload, key, team, feature, mayCarryCard: true)
+    }
+
+    /// The name of the route in metrics and logs, without ids.
+    package var template: String { "\(method) \(address)" }
+
+    /// The template of an address that no route has.
+    static let unrecognizedTemplate = "unrecognized"
+
+    /// The id in an address, empty without one; nil for another route's address.
+    fileprivate func id(in path: [String]) -> String? {
+        guard path.count == segments.count else { return nil }
+        var id = ""
+        for (found, expected) in zip(path, segments) {
+            if expected == ":id" { id = found } else if found != expected { return nil }
+        }
+        return id
+    }
+}
+
+/// The route of a request, and the id in its address.
+package struct RouteMatch: Sendable {
+    package let route: APIRoute
+    /// Empty without one.
+    let id: String
+
+    /// Nil for an unknown address.
+    ///
+    /// An empty segment stays in the place of an id, as SDKs append whatever id they get: a change
+    /// of a payment without an id would otherwise create a payment.
+    package init?(method: String, segments: [String]) {
+        guard !segments.contains("") else { return nil }
+        for route in APIRoute.all where route.method == method {
+            if let id = route.id(in: segments) {
+                (self.route, self.id) = (route, id)
+                return
+            }
+        }
+        return nil
+    }
+
+    init?(_ request: APIRequest) throws(APIError) {
+        self.init(method: request.method, segments: try RequestPath.segments(request.path))
+    }
+
+    /// The id in the address, if it has the form of one: it is a caller's text.
+    package var objectID: String? {
+        let isPlain = id.utf8.allSatisfy { $0 == UInt8(ascii: "_") || Base62.value(of: $0) != nil }
+        return isPlain && id.utf8.count <= 80 && id.contains("_") ? id : nil
+    }
+}
+
+/// A request that has passed the checks, as the handler of a query gets it.
+struct APICall {
+    /// The id in the address; empty without one.
+    let id: String
+    var parameters: Parameters
+    let expansion: Expansion
+    let reader: MerchantReader
+
+    var caller: Caller { reader.caller }
+}

@@ -1,0 +1,53 @@
+package import Payments
+import Primitives
+import Requests
+
+/// A status and a body, before the headers that every answer has.
+package struct Answer: Sendable {
+    /// The version of the request that is being served, so that no route can leave it out.
+    @TaskLocal static var version = APIVersion.newest
+
+    package var status: Int
+    package var body: [UInt8]
+    package var contentType = "application/json"
+    var shouldRetry: Bool?
+    /// The id of the request that was answered first, when this answer repeats its.
+    package var replayOf: String?
+    /// Where the request should have gone.
+    var location: String?
+    package var errorCode: String?
+    /// Of a command.
+    package var outcome: Outcome?
+
+    /// 200 with an object.
+    package init(_ body: (inout JSONWriter) -> Void) {
+        status = 200
+        self.body = JSONWriter.object(in: Self.version, body)
+    }
+
+    /// 200 with a page of a list.
+    init<Item>(
+        list items: [Item], url: String, hasMore: Bool, _ members: (inout JSONWriter, Item) -> Void
+    ) {
+        self.init { writer in
+            writer.list(url: url, hasMore: hasMore) { writer in
+                for item in items { writer.object { members(&$0, item) } }
+            }
+        }
+    }
+
+    /// 200 with a merchant's bytes, which no browser is to show.
+    package init(download bytes: [UInt8]) {
+        status = 200
+        body = bytes
+        contentType = "application/octet-stream"
+    }
+
+    package init(_ error: APIError) {
+        status = error.status
+        errorCode = error.code
+        shouldRetry = error.shouldRetry
+        location = error.location
+        body = JSONWriter.object(in: Self.version) { $0.error(error) }
+    }
+}

@@ -1,0 +1,51 @@
+import Payments
+import Primitives
+import Requests
+import Telemetry
+
+/// One request on its way through the service.
+package struct Exchange: Sendable {
+    let request: APIRequest
+    /// `req_` and fourteen characters.
+    let id: String
+    let deadline: MonotonicInstant
+    var headers = RequestHeaders()
+    /// Nil until it is known, and when there is none.
+    var match: RouteMatch?
+    /// What was ordered to go wrong.
+    var fault: OrderedFault?
+    /// Nil until the caller is known.
+    var merchant: MerchantID?
+    /// The mode and the key for the merchant's request log; nil for a request that stays out of it.
+    var logged: (isLive: Bool, key: String)?
+    /// Nil while traces are off.
+    var timeline: Timeline?
+    var trace: TraceContext?
+
+    init(request: APIRequest, id: String, deadline: MonotonicInstant) {
+        self.request = request
+        self.id = id
+        self.deadline = deadline
+    }
+
+    /// Adds the common headers.
+    func response(_ answer: Answer) -> APIResponse {
+        var list: [(name: String, value: String)] = [
+            ("Content-Type", answer.contentType),
+            ("Cache-Control", "no-cache, no-store"),
+            ("Request-Id", id),
+            ("Stripe-Version", headers.version),
+        ]
+        if let key = headers.idempotencyKey { list.append(("Idempotency-Key", key)) }
+        if let original = answer.replayOf {
+            list.append(("Idempotent-Replayed", "true"))
+            list.append(("Original-Request", original))
+        }
+        if let shouldRetry = answer.shouldRetry {
+            list.append(("Stripe-Should-Retry", shouldRetry ? "true" : "false"))
+        }
+        if let trace { list.append(("traceparent", trace.header)) }
+        if let location = answer.location { list.append(("Location", location)) }
+        return APIResponse(status: answer.status, headers: list, body: answer.body)
+    }
+}

@@ -1,0 +1,84 @@
+import Payments
+import Primitives
+import Requests
+
+/// Reads commands about payment methods and tokens.
+enum PaymentMethodParameters {
+    static func create(
+        _: String, _ parameters: inout Parameters, in context: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        // First, so that `customer` is named before an error about other missing parameters.
+        let card = try CardDraft(&parameters, below: "", in: context)
+        try parameters.finish(unsupported: [
+            "allow_redisplay", "card[networks]", "card[token]", "customer", "customer_account",
+            "payment_method", "radar_options",
+        ])
+        return .createPaymentMethod(card)
+    }
+
+    static func createToken(
+        _: String, _ parameters: inout Parameters, in context: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        let card = try CardDraft(ofToken: &parameters, in: context)
+        try parameters.finish(unsupported: [
+            "account", "bank_account", "card[currency]", "card[networks]", "customer",
+            "cvc_update", "person", "pii",
+        ])
+        return .createToken(card)
+    }
+
+    static func update(
+        _ text: String, _ parameters: inout Parameters, in context: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        let id = try PaymentMethodID.named(text)
+        var update = PaymentMethodUpdate()
+        if try parameters.group("billing_details") {
+            update.billing = try parameters.contactChanges { "billing_details[\($0)]" }
+        }
+        update.metadata = try parameters.metadataUpdate()
+        update.expiryMonth = try parameters.integer("card[exp_month]").map { Int($0) }
+        update.expiryYear = try parameters.integer("card[exp_year]").map { Int($0) }
+        if let month = update.expiryMonth, !(1...12).contains(month) {
+            throw .card(
+                "Your card's expiration month is invalid.", code: "invalid_expiry_month",
+                param: "exp_month")
+        }
+        if let year = update.expiryYear, !(CivilTime(context.now).year...2099).contains(year) {
+            throw .card(
+                "Your card's expiration year is invalid.", code: "invalid_expiry_year",
+                param: "exp_year")
+        }
+        try parameters.finish(unsupported: [
+            "allow_redisplay", "card[networks]", "link", "pay_by_bank", "us_bank_account",
+        ])
+        return .object(.command(.updateMethod(id, update)))
+    }
+
+    static func attach(
+        _ text: String, _ parameters: inout Parameters, in context: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        let method = try MethodDraft.method(text, in: context, status: 404)
+        let customer = try parameters.required("customer")
+        guard let id = CustomerID(customer) else {
+            throw .noSuch("customer", customer, param: "customer", status: 400)
+        }
+        try parameters.finish(unsupported: ["customer_account"])
+        return .object(.attachMethod(method, to: id))
+    }
+
+    static func detach(
+        _ text: String, _ parameters: inout Parameters, in _: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        try parameters.finish()
+        return .object(.command(.detachMethod(try PaymentMethodID.named(text))))
+    }
+}
+
+extension PaymentMethodID {
+    static func named(_ text: String) throws(APIError) -> PaymentMethodID {
+        guard let id = PaymentMethodID(text) else {
+            throw .noSuch("PaymentMethod", text, param: "payment_method", status: 404)
+        }
+        return id
+    }
+}

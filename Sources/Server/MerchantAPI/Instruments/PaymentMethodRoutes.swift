@@ -1,0 +1,92 @@
+import Payments
+import Primitives
+import Requests
+
+enum PaymentMethodRoutes {
+    static let all: [APIRoute] = [
+        .command(
+            "POST", "/v1/payment_methods", .paymentMethod, PaymentMethodParameters.create,
+            key: .paymentMethods, team: .develop, feature: nil, mayCarryCard: true),
+        .query(
+            "GET", "/v1/payment_methods/:id", .paymentMethod, retrieve,
+            key: .paymentMethods, team: .read, feature: nil),
+        .query(
+            "GET", "/v1/payment_methods", .list(.paymentMethod), list,
+            key: .paymentMethods, team: .read, feature: nil),
+        .command(
+            "POST", "/v1/payment_methods/:id", .paymentMethod, PaymentMethodParameters.update,
+            key: .paymentMethods, team: .develop, feature: nil),
+        .command(
+            "POST", "/v1/payment_methods/:id/attach", .paymentMethod,
+            PaymentMethodParameters.attach,
+            key: .paymentMethods, team: .develop, feature: nil),
+        .command(
+            "POST", "/v1/payment_methods/:id/detach", .paymentMethod,
+            PaymentMethodParameters.detach,
+            key: .paymentMethods, team: .customers, feature: nil),
+    ]
+
+    private static func retrieve(_ call: inout APICall) async throws(APIError) -> Answer {
+        try call.parameters.finish()
+        let missing = APIError.noSuch(
+            "PaymentMethod", call.id, param: "payment_method", status: 404)
+        guard let id = PaymentMethodID(call.id) else { throw missing }
+        guard case .paymentMethod(let method) = try await call.reader.ask(.paymentMethod(id))
+        else {
+            preconditionFailure("the gateway answered a question about \(id) with something else")
+        }
+        guard let method else { throw missing }
+        return try await call.reader.answer(showing: .method(method), call.expansion)
+    }
+
+    private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
+        let text = try call.parameters.required("customer")
+        guard let id = CustomerID(text) else {
+            throw .noSuch("customer", text, param: "customer", status: 400)
+        }
+        return try await call.reader.methods(
+            of: id, &call.parameters, url: "/v1/payment_methods", param: "customer", call.expansion)
+    }
+
+    static func listOfCustomer(_ call: inout APICall) async throws(APIError) -> Answer {
+        let id = try CustomerID.named(call.id)
+        return try await call.reader.methods(
+            of: id, &call.parameters, url: "/v1/customers/\(id)/payment_methods", param: "id",
+            call.expansion)
+    }
+}
+
+extension MerchantReader {
+    fileprivate func methods(
+        of customer: CustomerID, _ parameters: inout Parameters, url: String, param: String,
+        _ expansion: Expansion
+    ) async throws(APIError) -> Answer {
+        // Cards are the only type.
+        let type = try parameters.text("type")
+        let page = try parameters.objectPage(.methods(of: customer), "PaymentMethod", "pm_")
+        try parameters.finish(unsupported: ["allow_redisplay", "customer_account"])
+        guard
+            case .object(.customer(let found)?) = try await ask(
+                .customer(customer), requiring: .records),
+            found.details != nil
+        else {
+            throw .noSuch(
+                "customer", customer.description, param: param, status: param == "id" ? 404 : 400)
+        }
+        if let type {
+            switch Instrument.Kind(name: type) {
+            case .card?: break  // The only kind, so the list needs no filter.
+            case nil: return Answer { $0.list(url: url, hasMore: false) { _ in } }
+            }
+        }
+        return try await list(page, url: url, "PaymentMethod", expansion)
+    }
+}
+
+extension ExpandableObject {
+    static let paymentMethod: Self = Self(
+        members: ["customer": .customer],
+        leaves: """
+            billing_details card card_present link radar_options sepa_debit us_bank_account
+            """)
+}

@@ -1,0 +1,27 @@
+import Payments
+import Primitives
+import Requests
+
+enum TokenRoutes {
+    static let all: [APIRoute] = [
+        .command(
+            "POST", "/v1/tokens", .token, PaymentMethodParameters.createToken,
+            key: .tokens, team: .develop, feature: nil, mayCarryCard: true),
+        .query(
+            "GET", "/v1/tokens/:id", .token, retrieve,
+            key: .tokens, team: .read, feature: nil),
+    ]
+
+    private static func retrieve(_ call: inout APICall) async throws(APIError) -> Answer {
+        try call.parameters.finish()
+        guard let stem = IdentifierStem(prefix: "tok_", call.id),
+            case .paymentMethod(let method?) = try await call.reader.ask(
+                .paymentMethod(PaymentMethodID(stem: stem)))
+        else { throw .noSuch("token", call.id, param: "token", status: 404) }
+        return Answer { $0.token(method) }
+    }
+}
+
+extension ExpandableObject {
+    static let token: Self = Self(leaves: "bank_account card")
+}

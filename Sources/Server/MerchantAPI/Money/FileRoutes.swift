@@ -1,0 +1,65 @@
+import Payments
+import Primitives
+import Requests
+
+enum FileRoutes {
+    static let all: [APIRoute] = [
+        .upload(
+            "POST", "/v1/files",
+            key: .files, team: .disputes, feature: .settlement),
+        .query(
+            "GET", "/v1/files", .list(.file), list,
+            key: .files, team: .read, feature: .settlement),
+        .query(
+            "GET", "/v1/files/:id", .file, retrieve,
+            key: .files, team: .read, feature: .settlement),
+        .query(
+            "GET", "/v1/files/:id/contents", .plain, contents,
+            key: .files, team: .read, feature: .settlement),
+    ]
+
+    private static func retrieve(_ call: inout APICall) async throws(APIError) -> Answer {
+        try call.parameters.finish()
+        let file = try await call.reader.file(call.id)
+        return Answer { $0.file(file) }
+    }
+
+    private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
+        let page = try call.parameters.objectPage(.files, "file", "file_")
+        _ = try call.parameters.choice("purpose", of: [("dispute_evidence", true)])
+        try call.parameters.finish()
+        return try await call.reader.list(page, url: "/v1/files", "file")
+    }
+
+    private static func contents(_ call: inout APICall) async throws(APIError) -> Answer {
+        try call.parameters.finish()
+        let file = try await call.reader.file(call.id)
+        var bytes: [UInt8] = []
+        for piece in stride(from: 0, to: file.pieceCount, by: MoneyCommand.pieceCountMax) {
+            guard
+                case .contents(let part) = try await call.reader.ask(
+                    .money(.contents(file.id, piece: piece)))
+            else {
+                throw APIError(
+                    status: 404, kind: .invalidRequest, code: "resource_missing",
+                    message: "The file was removed, as no open dispute needed it.", param: "file")
+            }
+            bytes += part
+        }
+        return Answer(download: bytes)
+    }
+}
+
+extension MerchantReader {
+    /// A removed file is still shown, as its disputes name it.
+    fileprivate func file(_ text: String) async throws(APIError) -> EvidenceFile {
+        guard let id = FileID(text), case .file(let file)? = try await record(.file(id)),
+            file.state != .uploading
+        else { throw .noSuch("file", text, param: "file", status: 404) }
+        return file
+    }
+}
+
+extension ExpandableObject {
+    static let file: Self = Self(leaves: "links")
+}

@@ -1,0 +1,70 @@
+import Environment
+import Payments
+import Primitives
+import Requests
+import Vault
+
+// Files for disputes. One goes to its shard in pieces, each a command of its own; only the last
+// command has the caller's key, and makes the file visible.
+extension MerchantService {
+    /// The answer to an upload whose key allows none, before its body takes any memory.
+    public func refusal(ofUpload head: APIRequest) async -> APIResponse? {
+        do throws(APIError) {
+            let caller = try await caller(of: head)
+            if let match = try RouteMatch(head) { try caller.authorize(match.route) }
+            return nil
+        } catch {
+            return response(error, toHead: head, "POST /v1/files")
+        }
+    }
+
+    func upload(_ exchange: Exchange, _ subject: RequestFingerprint.Subject) async throws(APIError)
+        -> Answer
+    {
+        let upload = try Upload(
+            exchange.request.body.read { Array($0) },
+            contentType: exchange.request.header("content-type") ?? "")
+        var parameters = try Parameters(upload.fields)
+        try parameters.refuseCardNumbers(key: nil)
+        guard try parameters.choice("purpose", of: [("dispute_evidence", true)]) != nil else {
+            throw .missing("purpose")
+        }
+        try parameters.finish(unsupported: ["file_link_data"])
+        guard !CardNumber.appears(in: upload.name) else {
+            throw .cardNumber(in: "The name of the file", param: "file")
+        }
+        guard let format = upload.format else {
+            throw .invalid("Evidence has to be a PDF, JPEG or PNG file.", param: "file")
+        }
+        let file = try await step(
+            .beginFile(name: upload.name, format, byteCount: upload.bytes.count), subject.caller,
+            exchange)
+        let size = EvidenceFile.pieceByteCount
+        for piece in stride(from: 0, to: file.pieceCount, by: MoneyCommand.pieceCountMax) {
+            let bytes = upload.bytes.dropFirst(piece * size).prefix(
+                MoneyCommand.pieceCountMax * size)
+            _ = try await step(
+                .fillFile(file.id, piece: piece, Array(bytes)), subject.caller, exchange)
+        }
+        let content = Parameters.Entry(
+            path: ["file"], value: "\(sha256Digest(of: Array(upload.bytes)))")
+        return try await send(
+            .money(.finishFile(file.id)), subject, Parameters([content]), .none, exchange)
+    }
+
+    private func step(_ command: MoneyCommand, _ caller: Caller, _ exchange: Exchange)
+        async throws(APIError) -> EvidenceFile
+    {
+        let request = MerchantRequest(
+            merchant: caller.merchant, isLive: caller.isLive, requestID: exchange.id,
+            claim: .minted(from: random), command: .object(.money(command)),
+            deadline: exchange.deadline, keyDigest: caller.keyDigest)
+        switch await gateway.perform(request) {
+        case .outcome(.record(.money(.file(let file))), _): return file
+        case .outcome(.refused(let refusal, _), _):
+            throw CommandDraft.money(command).error(for: refusal, nil)
+        case .outcome: throw .unavailable
+        case .failure(let failure): throw error(failure, of: caller, key: nil)
+        }
+    }
+}

@@ -1,0 +1,71 @@
+import Payments
+import Primitives
+import Requests
+
+// The errors for refused commands about payouts, disputes and files.
+extension CommandDraft {
+    /// Nil for a refusal that other commands have too.
+    func moneyError(for refusal: Refusal) -> APIError? {
+        switch (refusal, self) {
+        case (.noSuchDispute, .answerDispute(let id, _)):
+            CaseKind.disputes.missing(id.text(prefix: "dp_"))
+        case (.unexpectedDisputeStatus(_, let status), _):
+            .invalid(
+                "This dispute has a status of \(status.name): it can only be answered or "
+                    + "closed while it needs a response.")
+        case (.evidenceTooLarge, _):
+            .invalid(
+                "The texts of the evidence have more than \(Dispute.evidenceByteCountMax) "
+                    + "bytes together. Upload a file instead.", param: "evidence")
+        case (.unexpectedPayoutStatus(let status), _):
+            .invalid(
+                "This payout has a status of \(status.name): only a pending one can be canceled.")
+        case (
+            .insufficientBalance(_, let payable),
+            .object(.command(.money(.createPayout(let amount, _, _))))
+        ):
+            .invalid(
+                "Insufficient funds for a payout of \(amount.formatted): "
+                    + Money(minorUnits: payable, currency: amount.currency).roundedDown.formatted
+                    + " can be paid out now. See /v1/balance.", code: "balance_insufficient",
+                param: "amount")
+        default: nil
+        }
+    }
+
+    func error(for refusal: MoneyRefusal) -> APIError {
+        switch refusal {
+        case .noSuchPayout:
+            let id =
+                switch self {
+                case .object(.command(.money(.cancelPayout(let id)))),
+                    .object(.command(.money(.updatePayout(let id, _)))):
+                    id.description
+                default: ""
+                }
+            return .noSuch("payout", id, param: "payout", status: 404)
+        case .noBank:
+            return .invalid(
+                "This gateway has no bank for payouts in this mode. Ask its operator.",
+                code: "payouts_not_allowed")
+        case .noBankAccount:
+            return .invalid(
+                "You have no bank account for this currency. Ask the gateway's operator.",
+                code: "payouts_not_allowed", param: "currency")
+        case .noSuchFile:
+            return .invalid(
+                "The evidence names a file that does not exist, or was removed after its "
+                    + "last dispute. Upload it again.", code: "resource_missing", param: "evidence")
+        case .fileIsBusy:
+            return .invalid(
+                "A file is evidence of \(EvidenceFile.paymentCountMax) open disputes. "
+                    + "Upload it again.", param: "evidence")
+        case .filesExhausted:
+            return .invalid(
+                "You can upload \(EvidenceFile.dailyCountMax) files a day. One file can be "
+                    + "evidence of many disputes.", param: "file")
+        case .evidenceOverdue:
+            return .invalid("The deadline for evidence has passed.", param: "evidence")
+        }
+    }
+}

@@ -1,0 +1,23 @@
+import Payments
+
+/// A stored record as merchants see it: in answers, lists, expansions and events.
+///
+/// Rendering depends only on its arguments, so that a record has the same bytes on every node.
+protocol APIObject {
+    /// The id for the request log and the audit log; nil for an object that no command returns.
+    var shownID: String? { get }
+    /// The objects that `expand` can show whole, each with the name of its member.
+    var references: [(String, Reference?)] { get }
+    /// Writes its members into an object that the caller has opened.
+    func write(to writer: inout JSONWriter, _ expansion: Expansion)
+}
+
+extension APIObject {
+    var references: [(String, Reference?)] { [] }
+}
+
+extension JSONWriter {
+    mutating func record(_ record: MerchantRecord, _ expansion: Expansion = .none) {
+        record.apiObject?.write(to: &self, expansion)
+    }
+}

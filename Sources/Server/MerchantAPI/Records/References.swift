@@ -1,0 +1,136 @@
+import Payments
+import Primitives
+import Requests
+
+// Objects keep the ids of others, and a payment a part of its payment method. An answer that shows
+// them whole needs to fetch them.
+
+/// An object that is stored apart from the one that refers to it.
+enum Reference: Hashable {
+    case payment(PaymentID)
+    case method(PaymentMethodID)
+    case customer(CustomerID)
+    case setup(SetupIntentID)
+    case link(PaymentLinkID)
+    case file(FileID)
+
+    var query: MerchantQuery {
+        switch self {
+        case .payment(let id): .payment(id)
+        case .method(let id): .paymentMethod(id)
+        case .customer(let id): .customer(id)
+        case .setup(let id): .setupIntent(id)
+        case .link(let id): .checkout(.record(.link(id)))
+        case .file(let id): .money(.file(id))
+        }
+    }
+}
+
+extension MerchantReader {
+    /// The expansion with the objects that it shows of these payments.
+    func bringReferences(
+        of payments: [Payment], to expansion: Expansion
+    ) async throws(APIError) -> Expansion {
+        guard !expansion.isEmpty else { return expansion }
+        return try await bring(payments.flatMap { expansion.references(of: $0) }, to: expansion)
+    }
+
+    /// The expansion with the objects that it shows of these records.
+    func bringReferences(
+        of records: [MerchantRecord], to expansion: Expansion
+    ) async throws(APIError) -> Expansion {
+        try await bring(records.flatMap { expansion.references(of: $0) }, to: expansion)
+    }
+
+    /// Fetches objects, then those that they refer to, as deep as a path can be.
+    private func bring(
+        _ first: [Reference], to expansion: Expansion
+    ) async throws(APIError) -> Expansion {
+        var (whole, wanted) = (expansion, first)
+        var asked: Set<Reference> = []
+        for _ in 0..<Expansion.depthMax {
+            let queries = wanted.filter { asked.insert($0).inserted }.map(\.query)
+            guard !queries.isEmpty else { break }
+            let replies = await ask(all: queries)
+            wanted = []
+            for reply in replies {
+                // Without an object the same request would read differently the next time.
+                guard let references = whole.take(reply) else { throw .unavailable }
+                wanted += references
+            }
+        }
+        return whole
+    }
+}
+
+extension Expansion {
+    /// Keeps the object of a reply, if it has one, and returns its references. Nil for a failure.
+    fileprivate mutating func take(_ reply: QueryReply) -> [Reference]? {
+        switch reply {
+        case .payment(let payment?):
+            objects.payments[payment.id] = payment
+            return references(of: payment)
+        case .paymentMethod(let method?): return take(.object(.method(method)))
+        case .object(let record?):
+            if let stem = record.expandedStem { objects.records[stem] = record }
+            return references(of: record)
+        case .payment(nil), .paymentMethod(nil), .object(nil): return []
+        default: return nil
+        }
+    }
+
+    fileprivate func references(of payment: Payment) -> [Reference] {
+        var members: [(String, Reference?)] = [
+            ("customer", payment.terms.details.customer.map { .customer($0) }),
+            ("payment_method", payment.method.map { .method($0.id) }),
+            ("payment_method", payment.capturedCharge.map { .method($0.method.id) }),
+        ]
+        for field in payment.disputes.flatMap(\.evidence) {
+            members.append((field.key, FileID(field.value).map { .file($0) }))
+        }
+        return expanded(members)
+    }
+
+    fileprivate func references(of record: MerchantRecord) -> [Reference] {
+        expanded(record.apiObject?.references ?? [])
+    }
+
+    private func expanded(_ members: [(String, Reference?)]) -> [Reference] {
+        members.compactMap { reaches($0.0) ? $0.1 : nil }
+    }
+}
+
+extension MerchantRecord {
+    /// Its key in `ExpandedObjects`; nil for kinds that nothing refers to.
+    fileprivate var expandedStem: IdentifierStem? {
+        switch self {
+        case .method(let method): method.id.stem
+        case .customer(let customer): customer.id.stem
+        case .setupIntent(let intent): intent.facts.id.stem
+        case .checkout(let record): record.stem
+        case .money(.file(let file)): file.id.stem
+        case .account, .endpoint, .auditLine, .teamMember, .money, .rules: nil
+        }
+    }
+}
+
+extension JSONWriter {
+    /// A reference: the id, or the whole object when it is to be expanded.
+    mutating func reference(
+        _ name: String, _ id: String?, _ expansion: Expansion?,
+        _ body: (inout JSONWriter, Expansion) -> Void
+    ) {
+        guard id != nil, let expansion else { return member(name, id) }
+        object(name) { body(&$0, expansion) }
+    }
+
+    /// A reference to a record: its id, or the whole record where that was brought.
+    mutating func reference(
+        _ name: String, _ id: String?, stem: IdentifierStem?, _ expansion: Expansion?
+    ) {
+        guard let expansion, let stem, let whole = expansion.objects.records[stem] else {
+            return member(name, id)
+        }
+        object(name) { $0.record(whole, expansion) }
+    }
+}

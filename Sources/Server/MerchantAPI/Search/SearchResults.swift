@@ -1,0 +1,145 @@
+import Payments
+import Primitives
+import Requests
+
+/// Answers the search routes of payments, charges and customers.
+enum SearchResults {
+    static func payments(_ call: inout APICall) async throws(APIError) -> Answer {
+        let page = try call.parameters.searchPage(.payments, "pi_")
+        guard case .payments(let payments, let hasMore) = try await call.reader.search(page)
+        else { throw .unavailable }
+        let whole = try await call.reader.bringReferences(of: payments, to: call.expansion)
+        let next = hasMore ? payments.last?.id.description : nil
+        let total = try await call.reader.totalCount(of: page, call.expansion)
+        return Answer { writer in
+            writer.searchResult(url: "/v1/payment_intents/search", next: next, total) { writer in
+                for payment in payments {
+                    writer.object { $0.payment(payment, whole["data"] ?? .none) }
+                }
+            }
+        }
+    }
+
+    static func charges(_ call: inout APICall) async throws(APIError) -> Answer {
+        let page = try call.parameters.searchPage(.charges, "ch_")
+        guard case .parts(let parts, let hasMore) = try await call.reader.search(page) else {
+            throw .unavailable
+        }
+        let whole = try await call.reader.bringReferences(
+            of: parts.map(\.payment), to: call.expansion)
+        let next = hasMore ? parts.last.map { $0.payment.chargeID($0.charge) } : nil
+        let total = try await call.reader.totalCount(of: page, call.expansion)
+        return Answer { writer in
+            writer.searchResult(url: "/v1/charges/search", next: next, total) { writer in
+                for part in parts {
+                    writer.object {
+                        $0.charge(part.charge, of: part.payment, whole["data"] ?? .none)
+                    }
+                }
+            }
+        }
+    }
+
+    static func customers(_ call: inout APICall) async throws(APIError) -> Answer {
+        let page = try call.parameters.searchPage(.customers, "cus_")
+        guard case .objects(let records, let hasMore) = try await call.reader.search(page)
+        else { throw .unavailable }
+        let whole = try await call.reader.bringReferences(of: records, to: call.expansion)
+        let next: String? =
+            if hasMore, case .customer(let last)? = records.last { last.id.description } else {
+                nil
+            }
+        let total = try await call.reader.totalCount(of: page, call.expansion)
+        return Answer { writer in
+            writer.searchResult(url: "/v1/customers/search", next: next, total) { writer in
+                for record in records {
+                    writer.object { $0.record(record, whole["data"] ?? .none) }
+                }
+            }
+        }
+    }
+}
+
+extension MerchantReader {
+    /// Stripe's count is accurate up to this number too.
+    private static let totalCountMax = 10_000
+
+    /// The matches on all pages; nil unless `total_count` is expanded.
+    fileprivate func totalCount(
+        of page: SearchPage, _ expansion: Expansion
+    ) async throws(APIError) -> Int? {
+        guard expansion["total_count"] != nil else { return nil }
+        var count = 0
+        var cursor: SearchPage.Cursor?
+        repeat {
+            let next = SearchPage(kind: page.kind, query: page.query, limit: 100, cursor: cursor)
+            let found: [SearchPage.Cursor]
+            let hasMore: Bool
+            switch try await search(next) {
+            case .payments(let payments, let more):
+                (found, hasMore) = (payments.map { .init(stem: $0.id.stem) }, more)
+            case .parts(let parts, let more):
+                found = parts.map { .init(stem: $0.payment.id.stem, number: $0.number) }
+                hasMore = more
+            case .objects(let records, let more):
+                found = records.compactMap {
+                    if case .customer(let one) = $0 { .init(stem: one.id.stem) } else { nil }
+                }
+                hasMore = more
+            default: throw .unavailable
+            }
+            count += found.count
+            cursor = hasMore ? found.last : nil
+        } while cursor != nil && count < Self.totalCountMax
+        return min(count, Self.totalCountMax)
+    }
+
+    fileprivate func search(
+        _ page: SearchPage
+    ) async throws(APIError) -> QueryReply {
+        guard clusterVersion.supports(.furtherSearchFields) || !page.query.usesFurtherFields
+        else {
+            throw .beingUpdated
+        }
+        let reply = try await ask(.search(page), requiring: .records)
+        if case .noSuchObject = reply {
+            throw .invalid("Invalid page: it is no longer there.", param: "page")
+        }
+        return reply
+    }
+}
+
+extension Parameters {
+    fileprivate mutating func searchPage(
+        _ kind: SearchPage.Kind, _ prefix: String
+    ) throws(APIError) -> SearchPage {
+        let query = try SearchText.read(try required("query"), kind)
+        let limit = try limit()
+        let cursor = try text("page").map { (text) throws(APIError) -> SearchPage.Cursor in
+            if kind == .charges, let part = PartID(prefix: prefix, text) {
+                return SearchPage.Cursor(stem: part.payment.stem, number: part.number)
+            }
+            guard kind != .charges, let stem = IdentifierStem(prefix: prefix, text) else {
+                throw .invalid(
+                    "Invalid page: pass the next_page of the page before.", param: "page")
+            }
+            return SearchPage.Cursor(stem: stem)
+        }
+        try finish()
+        return SearchPage(kind: kind, query: query, limit: limit, cursor: cursor)
+    }
+}
+
+extension JSONWriter {
+    /// - Parameter next: the last object's id if there are more.
+    fileprivate mutating func searchResult(
+        url: String, next: String?, _ totalCount: Int?, _ data: (inout JSONWriter) -> Void
+    ) {
+        member("object", "search_result")
+        array("data", data)
+        member("has_more", next != nil)
+        member("next_page", next)
+        if let totalCount { member("total_count", Int64(totalCount)) }
+        member("url", url)
+    }
+}

@@ -1,0 +1,152 @@
+import Payments
+import Primitives
+import Requests
+
+extension SetupIntentID {
+    static func named(_ text: String) throws(APIError) -> SetupIntentID {
+        guard let id = SetupIntentID(text) else {
+            throw .noSuch("setupintent", text, param: "intent", status: 404)
+        }
+        return id
+    }
+}
+
+/// Reads commands about setup intents.
+enum SetupParameters {
+    private static let unsupportedOfSetups = [
+        "allowed_payment_method_types", "attach_to_self", "automatic_payment_methods",
+        "confirmation_token", "customer_account",
+        "excluded_payment_method_types", "flow_directions", "mandate_data", "on_behalf_of",
+        "payment_method_configuration", "payment_method_data[allow_redisplay]",
+        "payment_method_data[radar_options]", "payment_method_options", "single_use",
+    ]
+
+    static func create(
+        _: String, _ parameters: inout Parameters, in context: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        let confirms = try parameters.boolean("confirm") ?? false
+        let update = try readSetupUpdate(&parameters)
+        let isForOffSession = try parameters.choice(
+            "usage", of: [("off_session", true), ("on_session", false)])
+        // Cards are the only method, whichever way it is chosen.
+        _ = try parameters.boolean("automatic_payment_methods[enabled]")
+        _ = try parameters.choice(
+            "automatic_payment_methods[allow_redirects]", of: [("always", true), ("never", false)])
+        if !confirms, parameters.has("return_url") {
+            throw .invalid(
+                "The parameter return_url can only be used with confirm=true.",
+                param: "return_url")
+        }
+        let presence = try PaymentParameters.readPresence(&parameters, in: context)
+        let method = try MethodDraft.read(&parameters, in: context)
+        try parameters.finish(unsupported: unsupportedOfSetups)
+        guard method != nil || !confirms else { throw .setupMethodMissing }
+        return .object(
+            .setUp(
+                .create(
+                    update, isForOffSession: isForOffSession ?? true, confirms ? presence : nil),
+                method))
+    }
+
+    static func update(
+        _ text: String, _ parameters: inout Parameters, in context: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        let id = try SetupIntentID.named(text)
+        let update = try readSetupUpdate(&parameters)
+        let method = try MethodDraft.read(&parameters, in: context)
+        try parameters.finish(unsupported: unsupportedOfSetups)
+        return .object(.setUp(.update(id, update), method))
+    }
+
+    private static func readSetupUpdate(
+        _ parameters: inout Parameters
+    ) throws(APIError) -> SetupUpdate {
+        var update = SetupUpdate()
+        update.customer = try parameters.customerUpdate()
+        update.description = try parameters.textUpdate("description", characterCountMax: 1000)
+        update.metadata = try parameters.metadataUpdate()
+        let types = try parameters.takeArray("payment_method_types")
+        guard types.allSatisfy({ Instrument.Kind(name: $0) != nil }) else {
+            throw .invalid(
+                "This gateway takes cards only, so payment_method_types can hold card.",
+                param: "payment_method_types")
+        }
+        return update
+    }
+
+    static func confirm(
+        _ text: String, _ parameters: inout Parameters, in context: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        let id = try SetupIntentID.named(text)
+        let method = try MethodDraft.read(&parameters, in: context)
+        let presence =
+            try PaymentParameters.readPresence(&parameters, in: context) ?? ConfirmationContext()
+        try parameters.finish(unsupported: unsupportedOfSetups + ["client_secret"])
+        return .object(.setUp(.confirm(id, presence), method))
+    }
+
+    static func cancel(
+        _ text: String, _ parameters: inout Parameters, in _: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        let id = try SetupIntentID.named(text)
+        let reason = try parameters.choice(
+            "cancellation_reason",
+            of: [CancellationReason.duplicate, .requestedByCustomer, .abandoned].map {
+                ($0.name, $0)
+            })
+        try parameters.finish()
+        return .object(.setUp(.cancel(id, reason), nil))
+    }
+}
+
+extension CommandDraft {
+    /// The error for a rejected command about a setup intent; nil for one that others have too.
+    func setupError(for refusal: Refusal) -> APIError? {
+        guard case .object(.setUp) = self else { return nil }
+        switch refusal {
+        case .unexpectedStatus(let operation, let status):
+            let verb =
+                switch operation {
+                case .cancel: "cancel"
+                case .update: "update"
+                default: "confirm"
+                }
+            return .setupState(
+                "You cannot \(verb) this SetupIntent because it has a status of \(status.word).")
+        case .methodMissing: return .setupMethodMissing
+        case .attemptsExhausted:
+            return .setupState(
+                "This SetupIntent was confirmed \(Verification.countMax) times, which is as often "
+                    + "as it may be tried. Create a new SetupIntent.")
+        case .object(.noSuchSetup(let id)):
+            return .noSuch("setupintent", id.description, param: "intent", status: 404)
+        default: return nil
+        }
+    }
+
+    /// The error for a card that its issuer has not accepted; nil for another outcome.
+    func setupError(_ intent: SetupIntent) -> APIError? {
+        guard case .object(.setUp(let action, _)) = self,
+            case .requiresPaymentMethod(.declined(let decline)?) = intent.status
+        else { return nil }
+        switch action {
+        case .create(_, _, .some), .confirm: break
+        case .create, .update, .authenticate, .cancel: return nil
+        }
+        var error = APIError.card(
+            decline.reason.message, code: decline.reason.code,
+            declineCode: decline.reason.hasDeclineCode ? decline.reason.declineCode : nil)
+        error.setup = intent
+        return error
+    }
+}
+
+extension APIError {
+    fileprivate static func setupState(_ message: String) -> APIError {
+        .invalid(message, code: "setup_intent_unexpected_state")
+    }
+
+    fileprivate static let setupMethodMissing = setupState(
+        "You cannot confirm this SetupIntent because it's missing a payment method. Update the "
+            + "SetupIntent with a payment method, or confirm it with one.")
+}

@@ -1,0 +1,146 @@
+import MerchantAPI
+import Payments
+import Primitives
+import Requests
+
+/// One request below /console/api.
+struct ConsoleCall: Sendable {
+    let request: APIRequest
+    /// Of the path below /console/api.
+    let segments: [String]
+    let isLive: Bool
+    let deadline: MonotonicInstant
+    /// Empty without one in the address.
+    var id = ""
+    var parameters = Parameters()
+
+    /// The route of the merchants' API that it names.
+    var apiRoute: RouteMatch? { RouteMatch(method: request.method, segments: segments) }
+
+    var address: String { request.remoteAddress ?? "" }
+
+    mutating func readParameters() throws(APIError) {
+        parameters = try request.parameters()
+    }
+
+    /// A name for people, which tables and logs can show.
+    mutating func label(_ name: String) throws(APIError) -> String {
+        guard let text = try parameters.text(name, characterCountMax: 100) else {
+            throw .missing(name)
+        }
+        guard text.isFitForLogs else {
+            throw .invalid("The \(name) must be one line of text.", param: name)
+        }
+        guard !CardNumber.appears(in: text) else {
+            throw .cardNumber(in: "The \(name)", param: name)
+        }
+        return text
+    }
+}
+
+extension String {
+    /// Whether it has nothing that moves a terminal's cursor, or turns the text around it.
+    var isFitForLogs: Bool {
+        unicodeScalars.allSatisfy { scalar in
+            switch scalar.properties.generalCategory {
+            case .control, .lineSeparator, .paragraphSeparator: false
+            default: !scalar.properties.isBidiControl
+            }
+        }
+    }
+}
+
+extension ConsoleService {
+    func ask(
+        _ query: MerchantQuery, of merchant: MerchantID, isLive: Bool = false, _ call: ConsoleCall
+    ) async throws(APIError) -> QueryReply {
+        let asker = MerchantAsker(merchant: merchant, isLive: isLive)
+        let reply = await gateway.answer(query, by: asker, deadline: call.deadline)
+        if case .failure(let failure) = reply { throw APIError(console: failure) }
+        return reply
+    }
+
+    func account(_ merchant: MerchantID, _ call: ConsoleCall) async throws(APIError) -> Account {
+        guard case .object(.account(let account)?) = try await ask(.account, of: merchant, call)
+        else { throw .signedOut }
+        return account
+    }
+
+    func member(
+        _ query: ConsoleQuery, of merchant: MerchantID, _ call: ConsoleCall
+    ) async throws(APIError) -> TeamMember? {
+        let reply = try await ask(.console(query), of: merchant, call)
+        return if case .object(.teamMember(let member)?) = reply { member } else { nil }
+    }
+
+    func perform(
+        _ command: ObjectCommand, of merchant: MerchantID, until deadline: MonotonicInstant
+    ) async throws(APIError) -> MerchantRecord {
+        let request = MerchantRequest(
+            merchant: merchant, isLive: false, requestID: "req_" + Base62.random(14, from: random),
+            claim: .minted(from: random), command: .object(command), deadline: deadline)
+        switch await gateway.perform(request) {
+        case .outcome(.record(let record), _): return record
+        case .outcome(.refused(.object(.team(let refusal)), _), _): throw APIError(refusal)
+        case .outcome(.refused(.object(.account(let refusal)), _), _): throw APIError(refusal)
+        case .outcome: throw .consoleUnavailable
+        case .failure(let failure): throw APIError(console: failure)
+        }
+    }
+
+    @discardableResult
+    func change(
+        _ command: TeamCommand, of merchant: MerchantID, _ call: ConsoleCall
+    ) async throws(APIError) -> TeamMember {
+        guard
+            case .teamMember(let member) = try await perform(
+                .team(command), of: merchant, until: call.deadline)
+        else { throw .consoleUnavailable }
+        return member
+    }
+}
+
+extension APIResponse {
+    static func console(_ answer: Answer, more: [(name: String, value: String)] = []) -> Self {
+        APIResponse(
+            status: answer.status,
+            headers: [("Content-Type", answer.contentType), ("Cache-Control", "no-store")] + more,
+            body: answer.body
+        ).notSniffed
+    }
+
+    static func console(_ members: (inout JSONWriter) -> Void) -> Self { .console(Answer(members)) }
+
+    /// A list, whole unless `more` adds `has_more`.
+    static func console<Item>(
+        list items: some Sequence<Item>, more: (inout JSONWriter) -> Void = { _ in },
+        _ members: (inout JSONWriter, Item) -> Void
+    ) -> Self {
+        .console { writer in
+            writer.objects("data", items, members)
+            more(&writer)
+        }
+    }
+
+    /// A browser takes it as the type that it says, and as no other.
+    var notSniffed: Self {
+        APIResponse(
+            status: status, headers: headers + [("X-Content-Type-Options", "nosniff")], body: body)
+    }
+}
+
+extension JSONWriter {
+    mutating func objects<Item>(
+        _ name: String, _ items: some Sequence<Item>, _ members: (inout JSONWriter, Item) -> Void
+    ) {
+        array(name) { writer in
+            for item in items { writer.object { members(&$0, item) } }
+        }
+    }
+
+    mutating func texts(_ name: String, _ texts: [String]) {
+        array(name) { writer in
+            for text in texts { writer.element(text) }
+        }
+    }
+}

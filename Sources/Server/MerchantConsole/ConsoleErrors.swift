@@ -1,0 +1,73 @@
+package import MerchantAPI
+package import Payments
+import Requests
+
+extension APIError {
+    static let signedOut = APIError(
+        status: 401, kind: .invalidRequest, code: "signed_out",
+        message: "Your session has ended. Please sign in.")
+
+    /// The same for every part that is wrong, so that it tells a guesser nothing.
+    static let wrongSignIn = APIError(
+        status: 401, kind: .invalidRequest, code: "sign_in_failed",
+        message: "That did not work. Check each entry; a code works once, so wait for the next.")
+
+    static let tooManySignIns = APIError(
+        status: 429, kind: .invalidRequest, code: "rate_limit",
+        message: "There were too many attempts. Try again later, or use a passkey.")
+
+    static let noSuchInvitation = APIError(
+        status: 404, kind: .invalidRequest, code: "resource_missing",
+        message: "This invitation was used, replaced or is older than a week. Ask for a new one.")
+
+    static let consoleRouteMissing = APIError(
+        status: 404, kind: .invalidRequest, message: "The console has no such address.")
+
+    static let consoleUnavailable = APIError(
+        status: 503, kind: .apiError,
+        message: "The gateway does not answer at the moment. Reload the page in a few seconds.")
+
+    static func forbidden(_ message: String, code: String? = nil) -> APIError {
+        APIError(status: 403, kind: .invalidRequest, code: code, message: message)
+    }
+
+    init(console failure: GatewayFailure) {
+        self = failure == .overloaded ? .overloaded : .consoleUnavailable
+    }
+
+    package init(_ refusal: TeamRefusal) {
+        func missing(_ message: String) -> APIError {
+            APIError(status: 404, kind: .invalidRequest, code: "resource_missing", message: message)
+        }
+        self =
+            switch refusal {
+            case .noSuchMember: missing("The team has no such member.")
+            case .noSuchPasskey: missing("You have no such passkey.")
+            case .emailIsTaken:
+                .invalid(
+                    "This address has joined the team already. To start it anew, remove it first.",
+                    param: "email")
+            case .teamIsFull:
+                .invalid("A team has up to \(TeamMember.countMax) members. Remove one first.")
+            case .notAllowed:
+                .forbidden("Only an owner makes, changes or removes an owner.", code: "role")
+            case .lastOwner: .invalid("A team needs an owner. Make another one first.")
+            case .wrongProof: .wrongSignIn
+            case .locked: .tooManySignIns
+            case .tooManyPasskeys:
+                .invalid("You can have up to \(TeamAccess.passkeyCountMax) passkeys.")
+            case .lastCredential:
+                .invalid("You need this passkey to sign in. Add another one, or a password, first.")
+            }
+    }
+
+    init(_ refusal: AccountRefusal) {
+        self =
+            switch refusal {
+            case .tooManyKeys:
+                .invalid("An account has up to \(Account.keyCountMax) keys. Revoke one first.")
+            case .keyHasEnded: .invalid("This key has ended already.")
+            case .exists, .missing, .noSuchKey, .keyIsTaken: .consoleUnavailable
+            }
+    }
+}

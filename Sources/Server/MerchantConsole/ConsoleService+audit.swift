@@ -1,0 +1,176 @@
+import Environment
+import MerchantAPI
+import Payments
+import Primitives
+import Requests
+
+// A change is logged before it is made, and its result afterwards, as an operator's is.
+
+/// Bounds each merchant's share of the audit log at this node: all merchants have one chain.
+struct AuditShares: Sendable {
+    private var recent = PeriodCounter<MerchantID>(period: .seconds(60))
+    private var waiting: [MerchantID: Int] = [:]
+
+    /// Far more than a team clicks; an export of 600,000 rows.
+    private static let countMax = 600
+    /// Others wait behind these.
+    private static let waitingCountMax = 8
+
+    mutating func enter(_ merchant: MerchantID, at now: MonotonicInstant) throws(APIError) {
+        guard recent.count(of: merchant, at: now) < Self.countMax,
+            waiting[merchant, default: 0] < Self.waitingCountMax
+        else {
+            throw APIError(
+                status: 429, kind: .invalidRequest, code: "rate_limit",
+                message: "Your team makes too many changes at once. Nothing was done: try again "
+                    + "in a minute. Programs use a key and the API.")
+        }
+        recent.add(merchant, at: now)
+        waiting[merchant, default: 0] += 1
+    }
+
+    mutating func leave(_ merchant: MerchantID) {
+        waiting[merchant] = waiting[merchant].flatMap { $0 > 1 ? $0 - 1 : nil }
+    }
+}
+
+extension ConsoleService {
+    /// A result is logged although the request's own deadline has passed.
+    private static let resultPatience = Duration.seconds(5)
+
+    /// Makes a change between its two lines. `body` returns what the log says of it.
+    func audited<Value: Sendable>(
+        _ member: TeamMember, _ name: String, _ object: String?, isLive: Bool? = nil,
+        _ call: ConsoleCall, _ body: () async throws(APIError) -> (Value, String)
+    ) async throws(APIError) -> Value {
+        let line = try await logRequest(member, name, object, isLive: isLive, call)
+        do throws(APIError) {
+            let (value, text) = try await body()
+            await logResult(of: line, isDone: true, text)
+            return value
+        } catch {
+            if error.status < 500 { await logResult(of: line, isDone: false, error.message) }
+            throw error
+        }
+    }
+
+    /// Logs something that has happened already, and is worth nothing until its answer is sent.
+    func log(
+        _ member: TeamMember, _ name: String, isLive: Bool? = nil, isDone: Bool = true,
+        _ text: String, _ call: ConsoleCall
+    ) async throws(APIError) {
+        let line = try await logRequest(member, name, nil, isLive: isLive, call)
+        await logResult(of: line, isDone: isDone, text)
+    }
+
+    /// Returns the number of the line.
+    func logRequest(
+        _ member: TeamMember, _ name: String, _ object: String?, isLive: Bool?, _ call: ConsoleCall
+    ) async throws(APIError) -> UInt64 {
+        try auditShares.enter(member.merchant, at: loop.now)
+        defer { auditShares.leave(member.merchant) }
+        let action = TeamAction(
+            by: member, from: call.address, name, object: object, isLive: isLive)
+        guard
+            case .auditLine(let line)? = try? await perform(
+                .log(.acted(action)), of: .operators, until: call.deadline)
+        else {
+            throw APIError(
+                status: 503, kind: .apiError,
+                message: "The audit log cannot be written at the moment, so nothing was done. "
+                    + "Try again in a few seconds.")
+        }
+        return line.number
+    }
+
+    func logResult(of line: UInt64, isDone: Bool, _ text: String) async {
+        _ = try? await perform(
+            .log(.concluded(request: line, isDone: isDone, text: text)), of: .operators,
+            until: loop.now + Self.resultPatience)
+    }
+
+    static func audit(
+        _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
+    ) async throws(APIError) -> APIResponse {
+        let limit = try call.parameters.limit()
+        let before = try call.parameters.positiveInteger("starting_after").map { UInt64($0) }
+        try call.parameters.finish()
+        let query = ConsoleQuery.changes(of: user.merchant, before: before, limit: limit)
+        guard
+            case .report(.changes(let changes, let hasMore)) = try await service.ask(
+                .console(query), of: .operators, call)
+        else { throw .consoleUnavailable }
+        return .console(
+            list: changes, more: { $0.member("has_more", hasMore) }, { $0.change($1) })
+    }
+}
+
+extension JSONWriter {
+    fileprivate mutating func change(_ change: AuditedChange) {
+        var (outcome, detail) = ("unknown", "")
+        if case .concluded(_, let isDone, let text)? = change.result?.entry {
+            (outcome, detail) = (isDone ? "done" : "failed", text)
+        }
+        member("id", Int64(clamping: change.request.number))
+        member("at", change.request.at.seconds)
+        member("outcome", outcome)
+        switch change.request.entry {
+        case .acted(let action):
+            // The result begins with the id of an object that the request has made.
+            let first = String(detail.prefix { $0 != ":" })
+            let made = first.contains("_") && !first.contains(" ") && first != detail ? first : nil
+            member("actor", action.email)
+            member("actor_kind", "member")
+            member("address", action.address)
+            member("action", action.name)
+            member("object", action.object ?? made)
+            if let isLive = action.isLive { member("livemode", isLive) } else { null("livemode") }
+            member("detail", String(detail.dropFirst(made.map { $0.count + 2 } ?? 0)))
+        case .requested(let request):
+            let target = (request.text.split(separator: "\n").last ?? "").prefix { $0 != "?" }
+            member("actor", request.name)
+            member("actor_kind", "operator")
+            null("address")
+            member("action", target.split(separator: "/").suffix(2).joined(separator: "."))
+            null("object")
+            null("livemode")
+            member("detail", detail)
+        case .concluded: break
+        }
+    }
+}
+
+extension APIRoute {
+    /// `refund.create` for `POST /v1/refunds`, `payout.cancel` for `POST /v1/payouts/:id/cancel`.
+    var actionName: String {
+        if address.hasSuffix("/refunds") { return "refund.create" }
+        let parts = address.split(separator: "/").dropFirst().split(
+            separator: ":id", omittingEmptySubsequences: false)
+        let object = parts[0].joined(separator: ".").dropLast()
+        guard parts.count > 1 else { return "\(object).create" }
+        return "\(object).\(parts[1].first ?? (method == "DELETE" ? "delete" : "update"))"
+    }
+}
+
+extension Answer {
+    /// The result of a command in the audit log: ids, amounts and codes, and no text of people.
+    var summary: String {
+        var words: String
+        switch outcome {
+        case _ where status != 200: words = errorCode ?? "status \(status)"
+        case .refund(let payment, let number)?:
+            let (refund, paid) = (payment.refunds[number], payment.terms.amount)
+            let amount = Money(minorUnits: refund.amount, currency: paid.currency)
+            words =
+                "refund \(payment.refundID(refund)) of \(amount.formatted), "
+                + "from the payment of \(paid.formatted)"
+        case .payment(let payment)?:
+            words = "\(payment.terms.amount.formatted), \(payment.status.name.word)"
+        case .record(.money(.payout(let payout)))?:
+            words = "\(payout.terms.amount.formatted), \(payout.status.name)"
+        default: words = "done"
+        }
+        if replayOf != nil { words += " (a repeated request: nothing new was done)" }
+        return outcome?.objectID.map { "\($0): \(words)" } ?? words
+    }
+}

@@ -1,0 +1,98 @@
+import MerchantAPI
+import Payments
+import Primitives
+import Requests
+import Vault
+
+extension ConsoleService {
+    static func keys(
+        _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
+    ) async throws(APIError) -> APIResponse {
+        try call.parameters.finish()
+        let keys = try await service.keys(of: user, call)
+        return .console(list: keys.reversed()) { [now = service.now] in $0.key($1, at: now) }
+    }
+
+    static func createKey(
+        _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
+    ) async throws(APIError) -> APIResponse {
+        let name = try call.label("name")
+        let prefix = "sk_\(call.isLive ? "live" : "test")_\(user.merchant.stem.text)"
+        // A form that is sent again gets its first key, although that is stored nowhere.
+        let derived = call.request.header("idempotency-key").flatMap {
+            SessionCookie(call)?.secret(for: "\(prefix)\n\($0)\n\(name)")
+        }
+        let secret = prefix + (derived ?? Base62.random(24, from: service.random))
+        let draft = APIKeyDraft(
+            digest: sha256Digest(of: Array(secret.utf8)), isLive: call.isLive, access: .all,
+            name: name, hint: String(secret.suffix(4)))
+        let key =
+            if let known = try await service.account(user.merchant, call).key(digest: draft.digest)
+            {
+                known
+            } else {
+                try await service.change(.addKey(draft), draft.digest, "create", user, call)
+            }
+        return .console { writer in
+            writer.object("key") { $0.key(key, at: service.now) }
+            writer.member("secret", secret)
+        }
+    }
+
+    static func revokeKey(
+        _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
+    ) async throws(APIError) -> APIResponse {
+        guard let old = try await service.keys(of: user, call).first(where: { $0.id == call.id })
+        else { throw .noSuch("key", call.id, param: "id", status: 404) }
+        let key = try await service.change(
+            .revokeKey(number: old.number), old.digest, "revoke", user, call)
+        return .console { $0.key(key, at: service.now) }
+    }
+
+    private func keys(of user: SignedIn, _ call: ConsoleCall) async throws(APIError) -> [APIKey] {
+        try await account(user.merchant, call).keys.filter { $0.isLive == call.isLive }
+    }
+
+    /// Returns the key of a digest after the command.
+    private func change(
+        _ command: AccountCommand, _ digest: [UInt8], _ verb: String, _ user: SignedIn,
+        _ call: ConsoleCall
+    ) async throws(APIError) -> APIKey {
+        try call.parameters.finish()
+        return try await audited(user.member, "key.\(verb)", nil, isLive: call.isLive, call) {
+            () throws(APIError) in
+            guard
+                case .account(let account) = try await perform(
+                    .account(command), of: user.merchant, until: call.deadline),
+                let key = account.key(digest: digest)
+            else { throw .consoleUnavailable }
+            return (key, "key \(key.number), \(key.shown)")
+        }
+    }
+}
+
+extension APIKey {
+    fileprivate var id: String { "\(number)" }
+
+    fileprivate var shown: String {
+        "\(access == .all ? "sk" : "rk")_\(isLive ? "live" : "test")_…\(hint)"
+    }
+}
+
+extension JSONWriter {
+    fileprivate mutating func key(_ key: APIKey, at now: Timestamp) {
+        member("id", key.id)
+        member("name", key.name)
+        member("shown", key.shown)
+        member("livemode", key.isLive)
+        switch key.access {
+        case .all: member("access", "all")
+        case .only(let grants):
+            let words = grants.map { "\($0.resource.name):\($0.allowsWriting ? "write" : "read")" }
+            member("access", words.joined(separator: ", "))
+        }
+        member("created", key.created.seconds)
+        member("expires", key.ends?.seconds)
+        member("status", key.isValid(at: now) ? "active" : "ended")
+    }
+}

@@ -1,0 +1,224 @@
+import MerchantAPI
+import Payments
+import Primitives
+import Testing
+
+@Suite("Routes, and the checks in front of them")
+struct RouteTests {
+    /// Each route with the permissions of keys and of team members, the first cluster version that
+    /// serves it, and whether its body may hold a card. A changed line changes who may do what.
+    private static let pinned = """
+        POST /v1/payment_intents                              payment_intents      develop   1 card
+        POST /v1/payment_intents/:id/confirm                  payment_intents      develop   1 card
+        POST /v1/payment_intents/:id/capture                  payment_intents      refund    1
+        POST /v1/payment_intents/:id/increment_authorization  payment_intents      develop   1
+        POST /v1/payment_intents/:id/cancel                   payment_intents      refund    1
+        POST /v1/payment_intents/:id                          payment_intents      develop   1 card
+        GET /v1/payment_intents                               payment_intents      read      1
+        GET /v1/payment_intents/search                        payment_intents      read      1
+        GET /v1/payment_intents/:id                           payment_intents      read      1
+        POST /v1/payment_methods                              payment_methods      develop   1 card
+        GET /v1/payment_methods/:id                           payment_methods      read      1
+        GET /v1/payment_methods                               payment_methods      read      1
+        POST /v1/payment_methods/:id                          payment_methods      develop   1
+        POST /v1/payment_methods/:id/attach                   payment_methods      develop   1
+        POST /v1/payment_methods/:id/detach                   payment_methods      customers 1
+        GET /v1/charges                                       charges              read      1
+        GET /v1/charges/search                                charges              read      1
+        GET /v1/charges/:id                                   charges              read      1
+        POST /v1/charges                                      charges              develop   1
+        POST /v1/charges/:id                                  charges              develop   1
+        POST /v1/charges/:id/capture                          charges              refund    1
+        GET /v1/charges/:id/refunds                           refunds              read      1
+        POST /v1/charges/:id/refunds                          refunds              refund    1
+        POST /v1/tokens                                       tokens               develop   1 card
+        GET /v1/tokens/:id                                    tokens               read      1
+        POST /v1/refunds                                      refunds              refund    1
+        POST /v1/refunds/:id/cancel                           refunds              refund    1
+        GET /v1/refunds                                       refunds              read      1
+        GET /v1/refunds/:id                                   refunds              read      1
+        POST /v1/refunds/:id                                  refunds              refund    1
+        POST /v1/setup_intents                                setup_intents        develop   1 card
+        POST /v1/setup_intents/:id/confirm                    setup_intents        develop   1 card
+        POST /v1/setup_intents/:id/cancel                     setup_intents        develop   1
+        POST /v1/setup_intents/:id                            setup_intents        develop   1 card
+        GET /v1/setup_intents                                 setup_intents        read      1
+        GET /v1/setup_intents/:id                             setup_intents        read      1
+        POST /v1/customers                                    customers            customers 1
+        GET /v1/customers                                     customers            read      1
+        GET /v1/customers/search                              customers            read      1
+        GET /v1/customers/:id                                 customers            read      1
+        POST /v1/customers/:id                                customers            customers 1
+        DELETE /v1/customers/:id                              customers            customers 1
+        GET /v1/customers/:id/payment_methods                 customers            read      1
+        GET /v1/customers/:id/sources                         customers            read      1
+        GET /v1/customers/:id/subscriptions                   customers            read      1
+        GET /v1/customers/:id/tax_ids                         customers            read      1
+        POST /v1/checkout/sessions                            checkout_sessions    develop   7
+        POST /v1/checkout/sessions/:id/expire                 checkout_sessions    develop   7
+        GET /v1/checkout/sessions                             checkout_sessions    read      7
+        GET /v1/checkout/sessions/:id                         checkout_sessions    read      7
+        GET /v1/checkout/sessions/:id/line_items              checkout_sessions    read      7
+        POST /v1/payment_links                                payment_links        develop   7
+        POST /v1/payment_links/:id                            payment_links        develop   7
+        GET /v1/payment_links                                 payment_links        read      7
+        GET /v1/payment_links/:id                             payment_links        read      7
+        GET /v1/payment_links/:id/line_items                  payment_links        read      7
+        GET /v1/events                                        events               read      1
+        GET /v1/events/:id                                    events               read      1
+        POST /v1/events/:id/retry                             events               develop   1
+        POST /v1/webhook_endpoints                            webhook_endpoints    develop   1
+        GET /v1/webhook_endpoints                             webhook_endpoints    develop   1
+        GET /v1/webhook_endpoints/:id                         webhook_endpoints    develop   1
+        POST /v1/webhook_endpoints/:id                        webhook_endpoints    develop   1
+        DELETE /v1/webhook_endpoints/:id                      webhook_endpoints    develop   1
+        POST /v1/webhook_endpoints/:id/roll_secret            webhook_endpoints    develop   1
+        GET /v1/balance                                       balance              read      5
+        GET /v1/balance_transactions                          balance_transactions read      5
+        GET /v1/balance_transactions/:id                      balance_transactions read      5
+        POST /v1/payouts                                      payouts              payouts   5
+        POST /v1/payouts/:id                                  payouts              payouts   5
+        POST /v1/payouts/:id/cancel                           payouts              payouts   5
+        GET /v1/payouts                                       payouts              read      5
+        GET /v1/payouts/:id                                   payouts              read      5
+        GET /v1/disputes                                      disputes             read      5
+        GET /v1/disputes/:id                                  disputes             read      5
+        POST /v1/disputes/:id                                 disputes             disputes  5
+        POST /v1/disputes/:id/close                           disputes             disputes  5
+        GET /v1/radar/early_fraud_warnings                    radar                read      5
+        GET /v1/radar/early_fraud_warnings/:id                radar                read      5
+        GET /v1/reviews                                       radar                read      5
+        GET /v1/reviews/:id                                   radar                read      5
+        POST /v1/reviews/:id/approve                          radar                disputes  5
+        GET /v1/radar/rules                                   radar                read      5
+        POST /v1/radar/rules                                  radar                develop   5
+        POST /v1/radar/rules/replace                          radar                develop   5
+        POST /v1/radar/rules/test                             radar                develop   5
+        DELETE /v1/radar/rules/:id                            radar                develop   5
+        POST /v1/files                                        files                disputes  5 card
+        GET /v1/files                                         files                read      5
+        GET /v1/files/:id                                     files                read      5
+        GET /v1/files/:id/contents                            files                read      5
+        GET /v1/account                                       account              read      1
+        GET /v1/accounts                                      account              read      1
+        GET /v1/accounts/:id                                  account              read      1
+        GET /v1/accounts/:id/external_accounts                account              read      1
+        """.split(separator: "\n").map { $0.split(separator: " ").map(String.init) }
+
+    /// Ends a request that has passed all checks before it.
+    private static let passed = APIError(status: 418, kind: .apiError, message: "passed")
+
+    /// A world whose callers have this access, and whose routes end at `passed`.
+    private func world(_ access: KeyAccess, in version: ClusterVersion = .newest) -> TestWorld {
+        var checks = RequestChecks()
+        checks.ofCallers = [CallerCheck { _, _ in Self.caller(access) }]
+        checks.ofRoutes.append(RouteCheck { (_, _, _, _) throws(APIError) in throw Self.passed })
+        return TestWorld(version: version, checks: checks)
+    }
+
+    private static func caller(_ access: KeyAccess) -> Caller {
+        Caller(
+            merchant: Samples.merchant, isLive: false, jurisdiction: "", name: "", keyDigest: nil,
+            access: access, shownKey: "token", limits: TrafficLimits())
+    }
+
+    @Test("released routes keep their permissions and versions")
+    func table() {
+        let lines = APIRoute.all.map { route in
+            [
+                route.method, route.address, route.key.name, route.team.rawValue,
+                "\(route.feature?.version ?? .first)",
+            ] + (route.mayCarryCard ? ["card"] : [])
+        }
+        #expect(Self.pinned.filter { !lines.contains($0) } == [])
+    }
+
+    @Test("no route hides another")
+    func order() {
+        for route in APIRoute.all {
+            let segments = route.address.split(separator: "/").map(String.init)
+            let match = RouteMatch(method: route.method, segments: segments)
+            #expect(match?.route.template == route.template)
+        }
+        #expect(Set(APIRoute.all.map(\.template)).count == APIRoute.all.count)
+    }
+
+    @Test("a restricted key needs the route's resource, and the right to write for all but GET")
+    func permissions() async {
+        for route in APIRoute.all {
+            let others = APIResource.allCases.filter { $0 != route.key }
+            var statuses: [Int] = []
+            for grants: [KeyAccess.Grant] in [
+                others.map { .init($0, allowsWriting: true) },
+                [.init(route.key, allowsWriting: false)], [.init(route.key, allowsWriting: true)],
+            ] {
+                statuses.append(await world(.only(grants)).send(route.method, route.address).status)
+            }
+            #expect(statuses == [403, route.method == "GET" ? 418 : 403, 418], "\(route.template)")
+        }
+    }
+
+    @Test("a route answers 503 until the cluster has its feature")
+    func versions() async {
+        for number in 1...ClusterVersion.newest.rawValue {
+            let version = ClusterVersion(rawValue: number)
+            let world = world(.all, in: version)
+            for route in APIRoute.all {
+                let isServed = route.feature.map(version.supports) ?? true
+                let status = await world.send(route.method, route.address).status
+                #expect(status == (isServed ? 418 : 503), "\(route.template) in version \(number)")
+            }
+        }
+    }
+
+    @Test("the first check that refuses is the answer")
+    func orderOfChecks() async {
+        let (account, fault) = (("stripe-account", "acct_other"), ("sunny-fault", "request-429"))
+        let (barred, old) = (world(.only([]), in: .fourth), world(.all, in: .fourth))
+        let statuses = [
+            await TestWorld().send("GET", "/v1/nothing", key: nil),
+            await barred.send("GET", "/v1/nothing"),
+            await barred.send("GET", "/v1/balance", headers: [account, fault]),
+            await old.send("GET", "/v1/balance", headers: [account, fault]),
+            await old.send("GET", "/v1/balance", headers: [fault]),
+            await old.send("GET", "/v1/balance"),
+        ].map(\.status)
+        #expect(statuses == [401, 404, 403, 400, 429, 503])
+    }
+
+    @Test("added checks refuse a request before its key, and accept another credential")
+    func addedChecks() async {
+        var checks = RequestChecks()
+        checks.ofCallers.insert(
+            contentsOf: [
+                CallerCheck { (_, request) throws(APIError) in
+                    guard request.header("user-agent") == "robot" else { return nil }
+                    throw APIError(status: 403, kind: .invalidRequest, message: "No robots.")
+                },
+                CallerCheck { _, request in
+                    request.header("authorization") == "Bearer token" ? Self.caller(.all) : nil
+                },
+            ], at: 0)
+        let world = TestWorld(checks: checks)
+        let statuses = [
+            await world.send("GET", "/v1/accounts", key: nil, headers: [("user-agent", "robot")]),
+            await world.send("GET", "/v1/accounts", key: "token"),
+            await world.send("GET", "/v1/accounts", key: "other"),
+            await world.send("GET", "/v1/accounts"),
+        ].map(\.status)
+        #expect(statuses == [403, 200, 401, 200])
+    }
+
+    @Test("queries reach the gateway on the node's loop")
+    func isolation() async {
+        let world = TestWorld()
+        let stem = Samples.merchant.stem.text
+        let paths = [
+            "/v1/balance", "/v1/disputes", "/v1/payouts", "/v1/customers/cus_\(stem)/sources",
+            "/v1/payment_links/plink_\(stem)",
+        ]
+        for path in paths { _ = await world.get(path) }
+        #expect(world.gateway.queries.count == paths.count)
+        #expect(world.gateway.unisolatedCount == 0)
+    }
+}
