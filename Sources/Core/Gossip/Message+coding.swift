@@ -49,10 +49,10 @@ extension Message {
 
     private init(cluster: ClusterID, after reader: inout ByteReader) throws {
         self.cluster = cluster
-        sender = try reader.readMember()
-        recipient = try reader.readBool() ? try reader.readMember() : nil
+        sender = try reader.field()
+        recipient = try reader.field()
         body = try Body(from: &reader)
-        updates = try reader.readArray(Update.self)
+        updates = try reader.field()
         var subjects = Set<MemberID>(minimumCapacity: updates.count)
         for update in updates where !subjects.insert(update.claim.subject).inserted {
             throw Refusal.duplicateSubject
@@ -71,12 +71,9 @@ extension Message {
     public var encoded: [UInt8] {
         var writer = ByteWriter(capacity: 256)
         writer.writeRaw(Self.magic)
-        writer.write(Self.version)
+        writer.fields(Self.version)
         writer.writeFixed(cluster.rawValue)
-        writer.write(sender)
-        writer.writeOptional(recipient) { $0.write($1) }
-        writer.write(body)
-        writer.writeArray(updates)
+        writer.fields(sender, recipient, body, updates)
         return writer.bytes
     }
 
@@ -122,18 +119,6 @@ enum WireSize {
 
 // Not a conformance of `MemberID`: that would be of the whole program, and other rooms may write
 // ids otherwise.
-extension ByteWriter {
-    fileprivate mutating func write(_ member: MemberID) {
-        writeVarint(member.rawValue)
-    }
-}
-
-extension ByteReader {
-    fileprivate mutating func readMember() throws(DecodingError) -> MemberID {
-        MemberID(try readVarint())
-    }
-}
-
 extension Claim {
     var byteCount: Int {
         let accuser: Int
@@ -151,41 +136,35 @@ extension Update: BinaryCodable {
 
     public func encode(to writer: inout ByteWriter) {
         let rank = UInt8(claim.standing.rank)
-        writer.write(profile == nil ? rank : rank | Self.profileFlag)
-        writer.write(claim.subject)
-        writer.writeVarint(claim.incarnation)
-        if case .suspect(let accuser) = claim.standing { writer.write(accuser) }
-        if let profile { writer.write(profile) }
+        writer.fields(profile == nil ? rank : rank | Self.profileFlag, claim.subject)
+        writer.fields(claim.incarnation)
+        if case .suspect(let accuser) = claim.standing { writer.fields(accuser) }
+        if let profile { writer.fields(profile) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         let flags = try reader.readByte()
         guard flags < 8 else { throw .invalid(what: "update", offset: start) }
-        let subject = try reader.readMember()
-        let incarnation = try reader.readVarint()
+        let subject: MemberID = try reader.field()
+        let incarnation: UInt64 = try reader.field()
         let standing: Standing =
             switch flags & 3 {
             case 0: .alive
-            case 1: .suspect(by: try reader.readMember())
+            case 1: .suspect(by: try reader.field())
             case 2: .dead
             default: .left
             }
         claim = Claim(subject: subject, incarnation: incarnation, standing: standing)
-        profile = flags & Self.profileFlag == 0 ? nil : try reader.read(Profile.self)
+        profile = flags & Self.profileFlag == 0 ? nil : try reader.field(Profile.self)
     }
 }
 
 extension Profile: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(version)
-        writer.write(name)
-        writer.write(address)
-        writer.write(metadata.region)
-        writer.write(metadata.zone)
-        writer.writeVarint(UInt64(metadata.protocolVersion))
-        writer.write(metadata.buildVersion)
-        writer.write(metadata.load)
+        writer.fields(version, name, address, metadata.region)
+        writer.fields(metadata.zone, UInt64(metadata.protocolVersion), metadata.buildVersion)
+        writer.fields(metadata.load)
         writer.writeFixed(metadata.breakers.openCount)
         writer.writeFixed(metadata.breakers.halfOpenCount)
         writer.writeFixed(metadata.breakers.fingerprint)
@@ -193,12 +172,12 @@ extension Profile: BinaryCodable {
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         self.init(
-            version: try reader.readVarint(), name: try reader.readString(),
-            address: try reader.readString(),
+            version: try reader.field(), name: try reader.field(),
+            address: try reader.field(),
             metadata: Metadata(
-                region: try reader.readString(), zone: try reader.readString(),
+                region: try reader.field(), zone: try reader.field(),
                 protocolVersion: try reader.readInteger(UInt16.self),
-                buildVersion: try reader.readString(), load: try reader.readByte(),
+                buildVersion: try reader.field(), load: try reader.readByte(),
                 breakers: BreakerDigest(
                     openCount: try reader.readFixed(UInt16.self),
                     halfOpenCount: try reader.readFixed(UInt16.self),
@@ -208,18 +187,15 @@ extension Profile: BinaryCodable {
 
 extension DigestEntry: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(member)
-        writer.writeVarint(incarnation)
-        writer.write(rank)
-        writer.writeVarint(profileVersion)
+        writer.fields(member, incarnation, rank, profileVersion)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        member = try reader.readMember()
-        incarnation = try reader.readVarint()
+        member = try reader.field()
+        incarnation = try reader.field()
         rank = try reader.readByte()
         guard rank < 4 else { throw .invalid(what: "standing", offset: reader.offset - 1) }
-        profileVersion = try reader.readVarint()
+        profileVersion = try reader.field()
     }
 }
 
@@ -249,52 +225,34 @@ extension Message.Body: BinaryCodable {
 
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .ping(let sequence):
-            writer.write(1 as UInt8)
-            writer.writeVarint(sequence)
-        case .acknowledgement(let sequence):
-            writer.write(2 as UInt8)
-            writer.writeVarint(sequence)
-        case .pingRequest(let sequence, let target):
-            writer.write(3 as UInt8)
-            writer.writeVarint(sequence)
-            writer.write(target)
-        case .negativeAcknowledgement(let sequence):
-            writer.write(4 as UInt8)
-            writer.writeVarint(sequence)
-        case .gossip:
-            writer.write(5 as UInt8)
-        case .digest(let page):
-            writer.write(6 as UInt8)
-            writer.write(page.lower)
-            writer.write(page.upper)
-            writer.writeArray(page.entries)
-        case .records(let wanted):
-            writer.write(7 as UInt8)
-            writer.writeArray(wanted) { $0.write($1) }
+        case .ping(let sequence): writer.fields(1, sequence)
+        case .acknowledgement(let sequence): writer.fields(2, sequence)
+        case .pingRequest(let sequence, let target): writer.fields(3, sequence, target)
+        case .negativeAcknowledgement(let sequence): writer.fields(4, sequence)
+        case .gossip: writer.fields(5)
+        case .digest(let page): writer.fields(6, page.lower, page.upper, page.entries)
+        case .records(let wanted): writer.fields(7, wanted)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 1: self = .ping(sequence: try reader.readVarint())
-        case 2: self = .acknowledgement(sequence: try reader.readVarint())
+        case 1: self = .ping(sequence: try reader.field())
+        case 2: self = .acknowledgement(sequence: try reader.field())
         case 3:
             self = .pingRequest(
-                sequence: try reader.readVarint(), target: try reader.readMember())
-        case 4: self = .negativeAcknowledgement(sequence: try reader.readVarint())
+                sequence: try reader.field(), target: try reader.field())
+        case 4: self = .negativeAcknowledgement(sequence: try reader.field())
         case 5: self = .gossip
         case 6:
             self = .digest(
                 DigestPage(
-                    lower: try reader.readMember(), upper: try reader.readMember(),
-                    entries: try reader.readArray(DigestEntry.self)))
+                    lower: try reader.field(), upper: try reader.field(),
+                    entries: try reader.field()))
         case 7:
             self = .records(
-                wanted: try reader.readArray {
-                    (reader: inout ByteReader) throws(DecodingError) in try reader.readMember()
-                })
+                wanted: try reader.field())
         default: throw .invalid(what: "kind", offset: start)
         }
     }

@@ -78,9 +78,7 @@ extension CustodianShare: BinaryCodable {
 
     private var body: [UInt8] {
         var writer = ByteWriter()
-        writer.write(Self.form)
-        writer.write(number)
-        writer.write(owner)
+        writer.fields(Self.form, number, owner)
         writer.writeRaw(wrappedKey)
         values.reveal { writer.writeRaw($0) }
         return writer.bytes
@@ -95,7 +93,7 @@ extension CustodianShare: BinaryCodable {
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let form = try reader.readByte()
         number = try reader.readByte()
-        owner = try reader.readString()
+        owner = try reader.field()
         wrappedKey = Array(try reader.readRaw(Keyring.wrappedByteCount))
         values = Secret(Array(try reader.readRaw(Self.valueCount)))
         guard try reader.readFixed(UInt32.self) == CRC32C.checksum(body), form == Self.form,

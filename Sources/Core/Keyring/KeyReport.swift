@@ -54,15 +54,13 @@ public struct KeyReport: Hashable, Sendable {
 
 extension KeyReport: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(keyring)
-        writer.write(isConfirmed)
-        writer.writeOptional(count)
+        writer.fields(keyring, isConfirmed, count)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        keyring = try reader.read()
-        isConfirmed = try reader.readBool()
-        count = try reader.readOptional()
+        keyring = try reader.field()
+        isConfirmed = try reader.field()
+        count = try reader.field()
     }
 }
 
@@ -71,7 +69,7 @@ extension KeyReport.Count: BinaryCodable {
         writer.writeFixed(goal.sealing)
         writer.writeFixed(goal.expiredThrough)
         for count in [residue.cards, residue.rows, residue.entries] {
-            writer.writeVarint(UInt64(count))
+            writer.fields(UInt64(count))
         }
     }
 

@@ -151,8 +151,7 @@ extension Keyring: BinaryCodable {
         writer.writeRaw(check)
         writer.writeFixed(lineage)
         writer.writeRaw(wrappedFingerprintKey)
-        writer.write(created)
-        writer.writeArray(versions)
+        writer.fields(created, versions)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -161,7 +160,7 @@ extension Keyring: BinaryCodable {
         lineage = try reader.readFixed(UInt64.self)
         wrappedFingerprintKey = Array(try reader.readRaw(Self.wrappedByteCount))
         created = try reader.readDate()
-        versions = try reader.readArray()
+        versions = try reader.field()
         guard isSound else { throw .invalid(what: "keyring", offset: start) }
     }
 }
@@ -170,13 +169,11 @@ extension Keyring.Version: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.writeFixed(number)
         writer.writeRaw(wrappedKey)
-        writer.write(created)
+        writer.fields(created)
         switch stage {
-        case .staged: writer.write(UInt8(0))
-        case .active: writer.write(UInt8(1))
-        case .retired(let time):
-            writer.write(UInt8(2))
-            writer.write(time)
+        case .staged: writer.fields(0)
+        case .active: writer.fields(1)
+        case .retired(let time): writer.fields(2, time)
         }
     }
 
@@ -198,7 +195,7 @@ extension ByteReader {
     /// Within some thousand years of 1970, so that no sum overflows.
     fileprivate mutating func readDate() throws(DecodingError) -> Timestamp {
         let start = offset
-        let date: Timestamp = try read()
+        let date: Timestamp = try field()
         guard date.milliseconds.magnitude < 1 << 47 else {
             throw .invalid(what: "date of a key", offset: start)
         }

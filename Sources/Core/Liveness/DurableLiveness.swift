@@ -42,18 +42,13 @@ extension DurableLiveness: BinaryCodable {
     private static let version: UInt8 = 1
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(Self.version)
-        writer.writeVarint(epoch)
-        writer.writeVarint(floor)
+        writer.fields(Self.version, epoch, floor)
         writer.writeArray(rows) { writer, row in
-            writer.writeVarint(row.member.rawValue)
-            writer.writeVarint(row.epoch)
+            writer.fields(row.member.rawValue, row.epoch)
             // Every promise has a duration, so that zero means none.
             switch row.promise {
-            case .supporting(let durationNanoseconds):
-                writer.writeSigned(durationNanoseconds)
-            case .withdrawn:
-                writer.writeSigned(0)
+            case .supporting(let durationNanoseconds): writer.fields(durationNanoseconds)
+            case .withdrawn: writer.fields(Int64(0))
             }
         }
     }
@@ -75,10 +70,10 @@ extension DurableLiveness: BinaryCodable {
     }
 
     private static func readRow(_ reader: inout ByteReader) throws(DecodingError) -> Row {
-        let member = MemberID(try reader.readVarint())
+        let member = MemberID(try reader.field())
         let epoch = try readEpoch(&reader)
         let start = reader.offset
-        let durationNanoseconds = try reader.readSigned()
+        let durationNanoseconds: Int64 = try reader.field()
         guard durationNanoseconds >= 0 else { throw .invalid(what: "duration", offset: start) }
         return Row(
             member: member, epoch: epoch,
@@ -90,7 +85,7 @@ extension DurableLiveness: BinaryCodable {
         _ reader: inout ByteReader
     ) throws(DecodingError) -> SupportEpoch {
         let start = reader.offset
-        let epoch = try reader.readVarint()
+        let epoch: UInt64 = try reader.field()
         guard epoch <= Liveness.epochMax else { throw .invalid(what: "epoch", offset: start) }
         return epoch
     }

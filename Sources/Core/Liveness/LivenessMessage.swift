@@ -41,28 +41,18 @@ extension LivenessMessage: BinaryCodable {
     }
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(Self.version)
+        writer.fields(Self.version)
         writer.writeFixed(cluster.rawValue)
-        writer.writeVarint(from.rawValue)
-        writer.writeVarint(to.rawValue)
+        writer.fields(from.rawValue, to.rawValue)
         switch body {
         case .heartbeat(let epoch, let round, let durationNanoseconds):
-            writer.write(Tag.heartbeat)
-            writer.writeVarint(epoch)
-            writer.writeVarint(round)
-            writer.writeSigned(durationNanoseconds)
+            writer.fields(Tag.heartbeat, epoch, round, durationNanoseconds)
         case .reply(let answer, let round, let life, let time):
             switch answer {
-            case .supported(let epoch):
-                writer.write(Tag.supported)
-                writer.writeVarint(epoch)
-            case .outdated(let epoch):
-                writer.write(Tag.outdated)
-                writer.writeVarint(epoch)
+            case .supported(let epoch): writer.fields(Tag.supported, epoch)
+            case .outdated(let epoch): writer.fields(Tag.outdated, epoch)
             }
-            writer.writeVarint(round)
-            writer.writeVarint(life)
-            writer.writeSigned(time.nanoseconds)
+            writer.fields(round, life, time.nanoseconds)
         }
     }
 
@@ -72,20 +62,20 @@ extension LivenessMessage: BinaryCodable {
             throw .unsupportedVersion(found: UInt64(version), offset: reader.offset - 1)
         }
         cluster = ClusterID(try reader.readFixed(UInt64.self))
-        from = MemberID(try reader.readVarint())
-        to = MemberID(try reader.readVarint())
+        from = MemberID(try reader.field())
+        to = MemberID(try reader.field())
         let tag = try reader.readByte()
         switch tag {
         case Tag.heartbeat:
             body = .heartbeat(
-                epoch: try reader.readVarint(), round: try reader.readVarint(),
-                durationNanoseconds: try reader.readSigned())
+                epoch: try reader.field(), round: try reader.field(),
+                durationNanoseconds: try reader.field())
         case Tag.supported, Tag.outdated:
-            let epoch = try reader.readVarint()
+            let epoch: UInt64 = try reader.field()
             body = .reply(
                 tag == Tag.supported ? .supported(epoch) : .outdated(epoch),
-                round: try reader.readVarint(), life: try reader.readVarint(),
-                time: MonotonicInstant(nanoseconds: try reader.readSigned()))
+                round: try reader.field(), life: try reader.field(),
+                time: MonotonicInstant(nanoseconds: try reader.field()))
         default:
             throw .invalid(what: "liveness message", offset: reader.offset - 1)
         }

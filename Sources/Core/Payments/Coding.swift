@@ -6,23 +6,14 @@ package import Primitives
 // without effect.
 
 extension ByteWriter {
-    mutating func write(_ tag: UInt8, _ number: Int) {
-        write(tag)
-        writeVarint(UInt64(number))
-    }
-
-    mutating func writeIndex(_ number: Int) {
-        writeVarint(UInt64(number))
-    }
-
     package mutating func writeOptionalSigned(_ value: Int64?) {
-        write(value != nil)
-        if let value { writeSigned(value) }
+        fields(value != nil)
+        if let value { fields(value) }
     }
 
     package mutating func writeOptionalEnum(_ value: (some RawRepresentable<UInt8>)?) {
-        write(value != nil)
-        if let value { write(value.rawValue) }
+        fields(value != nil)
+        if let value { fields(value.rawValue) }
     }
 }
 
@@ -41,11 +32,11 @@ extension ByteReader {
     package mutating func readOptionalEnum<Value: RawRepresentable<UInt8>>(
         _ type: Value.Type = Value.self
     ) throws(DecodingError) -> Value? {
-        try readBool() ? try readEnum() : nil
+        try field(Bool.self) ? try readEnum() : nil
     }
 
     package mutating func readOptionalSigned() throws(DecodingError) -> Int64? {
-        try readBool() ? try readSigned() : nil
+        try field(Bool.self) ? try field(Int64.self) : nil
     }
 
     /// Reads the number of a part: not negative, and within the longest list of a payment.
@@ -56,16 +47,11 @@ extension ByteReader {
         return value
     }
 
-    /// Reads what `writeIndex` wrote of a number that no list bounds, with room to count on.
-    mutating func readCounter() throws(DecodingError) -> Int {
-        Int(try readInteger(Int32.self))
-    }
-
     /// Reads the minor units of one movement: not negative, and within the largest one, so that no
     /// sum of a payment's amounts overflows.
     mutating func readAmount() throws(DecodingError) -> Int64 {
         let start = offset
-        let amount = try readSigned()
+        let amount: Int64 = try field()
         guard (0...Money.movementMaximum).contains(amount) else {
             throw .invalid(what: "amount", offset: start)
         }
@@ -75,7 +61,7 @@ extension ByteReader {
     /// Reads metadata within the limits of decisions, which also bounds the size of answers.
     mutating func readMetadata() throws(DecodingError) -> Metadata {
         let start = offset
-        let metadata = try readArray() as Metadata
+        let metadata: Metadata = try field()
         guard metadata.isWithinLimits else { throw .invalid(what: "metadata", offset: start) }
         return metadata
     }
@@ -83,7 +69,7 @@ extension ByteReader {
     /// Reads evidence within the limits of decisions.
     mutating func readEvidence() throws(DecodingError) -> Metadata {
         let start = offset
-        let evidence = try readArray() as Metadata
+        let evidence: Metadata = try field()
         guard evidence.isWithinEvidenceLimits else {
             throw .invalid(what: "evidence", offset: start)
         }

@@ -146,7 +146,7 @@ public struct Currency: Hashable, Comparable, Sendable {
 
 extension Currency: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(UInt64(number))
+        writer.fields(UInt64(number))
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {

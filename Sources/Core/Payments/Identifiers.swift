@@ -99,16 +99,16 @@ extension IdentifierStem {
 }
 
 extension MerchantID: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.write(stem) }
-    public init(from reader: inout ByteReader) throws(DecodingError) { stem = try reader.read() }
+    public func encode(to writer: inout ByteWriter) { writer.fields(stem) }
+    public init(from reader: inout ByteReader) throws(DecodingError) { stem = try reader.field() }
 }
 
 extension PaymentID: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.write(stem) }
-    public init(from reader: inout ByteReader) throws(DecodingError) { stem = try reader.read() }
+    public func encode(to writer: inout ByteWriter) { writer.fields(stem) }
+    public init(from reader: inout ByteReader) throws(DecodingError) { stem = try reader.field() }
 }
 
 extension PaymentMethodID: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.write(stem) }
-    public init(from reader: inout ByteReader) throws(DecodingError) { stem = try reader.read() }
+    public func encode(to writer: inout ByteWriter) { writer.fields(stem) }
+    public init(from reader: inout ByteReader) throws(DecodingError) { stem = try reader.field() }
 }

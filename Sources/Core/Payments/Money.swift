@@ -30,13 +30,12 @@ public struct Money: Hashable, Sendable {
 
 extension Money: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeSigned(minorUnits)
-        writer.write(currency)
+        writer.fields(minorUnits, currency)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        minorUnits = try reader.readSigned()
-        currency = try reader.read()
+        minorUnits = try reader.field()
+        currency = try reader.field()
     }
 }
 

@@ -24,8 +24,8 @@ public struct ObjectID<Kind: ObjectKind>: Hashable, Comparable, Sendable, Custom
 }
 
 extension ObjectID: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.write(stem) }
-    public init(from reader: inout ByteReader) throws(DecodingError) { stem = try reader.read() }
+    public func encode(to writer: inout ByteWriter) { writer.fields(stem) }
+    public init(from reader: inout ByteReader) throws(DecodingError) { stem = try reader.field() }
 }
 
 public enum CustomerKind: ObjectKind {

@@ -87,49 +87,31 @@ public struct IdempotencyRecord: Hashable, Sendable {
 extension Outcome: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .payment(let payment):
-            writer.write(UInt8(0))
-            writer.write(payment)
-        case .declined(let payment, let attempt):
-            writer.write(UInt8(1))
-            writer.write(payment)
-            writer.writeVarint(UInt64(attempt))
+        case .payment(let payment): writer.fields(0, payment)
+        case .declined(let payment, let attempt): writer.fields(1, payment, UInt64(attempt))
         case .incrementDeclined(let payment, let attempt, let number):
-            writer.write(UInt8(5))
-            writer.write(payment)
-            writer.writeVarint(UInt64(attempt))
-            writer.writeVarint(UInt64(number))
-        case .refund(let payment, let number):
-            writer.write(UInt8(2))
-            writer.write(payment)
-            writer.writeVarint(UInt64(number))
-        case .paymentMethod(let method):
-            writer.write(UInt8(3))
-            writer.write(method)
-        case .refused(let refusal, let payment):
-            writer.write(UInt8(4))
-            writer.write(refusal)
-            writer.writeOptional(payment)
-        case .record(let record):
-            writer.write(UInt8(6))
-            writer.write(record)
+            writer.fields(5, payment, UInt64(attempt), UInt64(number))
+        case .refund(let payment, let number): writer.fields(2, payment, UInt64(number))
+        case .paymentMethod(let method): writer.fields(3, method)
+        case .refused(let refusal, let payment): writer.fields(4, refusal, payment)
+        case .record(let record): writer.fields(6, record)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: self = .payment(try reader.read())
+        case 0: self = .payment(try reader.field())
         case 1:
-            self = .declined(try reader.read(), attempt: try reader.readIndex())
-        case 2: self = .refund(try reader.read(), number: try reader.readIndex())
-        case 3: self = .paymentMethod(try reader.read())
-        case 4: self = .refused(try reader.read(), try reader.readOptional())
+            self = .declined(try reader.field(), attempt: try reader.readIndex())
+        case 2: self = .refund(try reader.field(), number: try reader.readIndex())
+        case 3: self = .paymentMethod(try reader.field())
+        case 4: self = .refused(try reader.field(), try reader.field())
         case 5:
             self = .incrementDeclined(
-                try reader.read(), attempt: try reader.readIndex(),
+                try reader.field(), attempt: try reader.readIndex(),
                 number: try reader.readIndex())
-        case 6: self = .record(try reader.read())
+        case 6: self = .record(try reader.field())
         default: throw .invalid(what: "outcome", offset: start)
         }
     }
@@ -138,34 +120,23 @@ extension Outcome: BinaryCodable {
 extension AwaitedOutcome: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .attempt(let payment, let number):
-            writer.write(UInt8(0))
-            writer.write(payment)
-            writer.writeVarint(UInt64(number))
-        case .capture(let payment):
-            writer.write(UInt8(1))
-            writer.write(payment)
-        case .refund(let payment, let number):
-            writer.write(UInt8(2))
-            writer.write(payment)
-            writer.writeVarint(UInt64(number))
+        case .attempt(let payment, let number): writer.fields(0, payment, UInt64(number))
+        case .capture(let payment): writer.fields(1, payment)
+        case .refund(let payment, let number): writer.fields(2, payment, UInt64(number))
         case .increment(let payment, let attempt, let number):
-            writer.write(UInt8(3))
-            writer.write(payment)
-            writer.writeVarint(UInt64(attempt))
-            writer.writeVarint(UInt64(number))
+            writer.fields(3, payment, UInt64(attempt), UInt64(number))
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: self = .attempt(try reader.read(), number: try reader.readIndex())
-        case 1: self = .capture(try reader.read())
-        case 2: self = .refund(try reader.read(), number: try reader.readIndex())
+        case 0: self = .attempt(try reader.field(), number: try reader.readIndex())
+        case 1: self = .capture(try reader.field())
+        case 2: self = .refund(try reader.field(), number: try reader.readIndex())
         case 3:
             self = .increment(
-                try reader.read(), attempt: try reader.readIndex(),
+                try reader.field(), attempt: try reader.readIndex(),
                 number: try reader.readIndex())
         default: throw .invalid(what: "awaited outcome", offset: start)
         }
@@ -174,29 +145,22 @@ extension AwaitedOutcome: BinaryCodable {
 
 extension IdempotencyRecord: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(keyDigest)
-        writer.write(fingerprint)
-        writer.write(requestID)
-        writer.write(created)
+        writer.fields(keyDigest, fingerprint, requestID, created)
         switch state {
-        case .inFlight(let awaited):
-            writer.write(UInt8(0))
-            writer.write(awaited)
-        case .completed(let outcome):
-            writer.write(UInt8(1))
-            writer.write(outcome)
+        case .inFlight(let awaited): writer.fields(0, awaited)
+        case .completed(let outcome): writer.fields(1, outcome)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        keyDigest = try reader.readBytes()
-        fingerprint = try reader.readBytes()
-        requestID = try reader.readString()
-        created = try reader.read()
+        keyDigest = try reader.field()
+        fingerprint = try reader.field()
+        requestID = try reader.field()
+        created = try reader.field()
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: state = .inFlight(try reader.read())
-        case 1: state = .completed(try reader.read())
+        case 0: state = .inFlight(try reader.field())
+        case 1: state = .completed(try reader.field())
         default: throw .invalid(what: "idempotency state", offset: start)
         }
     }

@@ -4,69 +4,49 @@ extension Refusal: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
         case .unexpectedStatus(let operation, let status):
-            writer.write(UInt8(0))
-            writer.write(operation.rawValue)
-            writer.write(status.rawValue)
-        case .methodMissing: writer.write(UInt8(1))
-        case .attemptsExhausted: writer.write(UInt8(2))
+            writer.fields(0, operation.rawValue, status.rawValue)
+        case .methodMissing: writer.fields(1)
+        case .attemptsExhausted: writer.fields(2)
         case .captureTooLarge(let requested, let capturable):
-            writer.write(3, requested, capturable)
-        case .refundTooLarge(let requested, let remaining):
-            writer.write(4, requested, remaining)
-        case .alreadyRefunded: writer.write(UInt8(5))
-        case .refundsExhausted: writer.write(UInt8(6))
-        case .amountNotPositive: writer.write(UInt8(7))
-        case .noSuchPayment(let id):
-            writer.write(UInt8(8))
-            writer.write(id)
-        case .noSuchPaymentMethod(let id):
-            writer.write(UInt8(9))
-            writer.write(id)
-        case .noSuchPart(let part):
-            writer.write(UInt8(10))
-            writer.write(part.payment)
-            writer.writeIndex(part.number)
-        case .noLinkAvailable: writer.write(UInt8(11))
-        case .amountTooSmall(let requested, let minimum):
-            writer.write(12, requested, minimum)
-        case .amountTooLarge(let requested, let maximum):
-            writer.write(13, requested, maximum)
-        case .metadataTooLarge: writer.write(UInt8(14))
-        case .currencyMismatch(let expected, let found):
-            writer.write(UInt8(15))
-            writer.write(expected)
-            writer.write(found)
-        case .capturesExhausted: writer.write(UInt8(16))
-        case .multicaptureNotGranted: writer.write(UInt8(17))
-        case .incrementNotGranted: writer.write(UInt8(18))
+            writer.fields(3, requested, capturable)
+        case .refundTooLarge(let requested, let remaining): writer.fields(4, requested, remaining)
+        case .alreadyRefunded: writer.fields(5)
+        case .refundsExhausted: writer.fields(6)
+        case .amountNotPositive: writer.fields(7)
+        case .noSuchPayment(let id): writer.fields(8, id)
+        case .noSuchPaymentMethod(let id): writer.fields(9, id)
+        case .noSuchPart(let part): writer.fields(10, part.payment, UInt64(part.number))
+        case .noLinkAvailable: writer.fields(11)
+        case .amountTooSmall(let requested, let minimum): writer.fields(12, requested, minimum)
+        case .amountTooLarge(let requested, let maximum): writer.fields(13, requested, maximum)
+        case .metadataTooLarge: writer.fields(14)
+        case .currencyMismatch(let expected, let found): writer.fields(15, expected, found)
+        case .capturesExhausted: writer.fields(16)
+        case .multicaptureNotGranted: writer.fields(17)
+        case .incrementNotGranted: writer.fields(18)
         case .incrementTooSmall(let requested, let authorized):
-            writer.write(19, requested, authorized)
-        case .incrementsExhausted: writer.write(UInt8(20))
-        case .incrementPending: writer.write(UInt8(21))
-        case .noSuchChallenge: writer.write(UInt8(22))
-        case .noSuchRefund(let number): writer.write(23, Int64(number))
-        case .refundNotCancelable(let number): writer.write(24, Int64(number))
-        case .noSuchDispute(let number): writer.write(25, Int64(number))
+            writer.fields(19, requested, authorized)
+        case .incrementsExhausted: writer.fields(20)
+        case .incrementPending: writer.fields(21)
+        case .noSuchChallenge: writer.fields(22)
+        case .noSuchRefund(let number): writer.fields(23, Int64(number))
+        case .refundNotCancelable(let number): writer.fields(24, Int64(number))
+        case .noSuchDispute(let number): writer.fields(25, Int64(number))
         case .unexpectedDisputeStatus(let number, let status):
-            writer.write(26, Int64(number))
-            writer.write(status.rawValue)
-        case .disputesExhausted: writer.write(UInt8(27))
-        case .evidenceTooLarge: writer.write(UInt8(28))
-        case .chargeDisputed: writer.write(UInt8(29))
-        case .nothingCaptured: writer.write(UInt8(30))
-        case .alreadySettled: writer.write(UInt8(31))
-        case .settlementMismatch(let expected, let found): writer.write(32, expected, found)
+            writer.fields(26, Int64(number), status.rawValue)
+        case .disputesExhausted: writer.fields(27)
+        case .evidenceTooLarge: writer.fields(28)
+        case .chargeDisputed: writer.fields(29)
+        case .nothingCaptured: writer.fields(30)
+        case .alreadySettled: writer.fields(31)
+        case .settlementMismatch(let expected, let found): writer.fields(32, expected, found)
         case .insufficientBalance(let requested, let available):
-            writer.write(33, requested, available)
-        case .unexpectedPayoutStatus(let status):
-            writer.write(UInt8(34))
-            writer.write(status.rawValue)
+            writer.fields(33, requested, available)
+        case .unexpectedPayoutStatus(let status): writer.fields(34, status.rawValue)
         case .incrementAfterOvercapture(let captured, let authorized):
-            writer.write(35, captured, authorized)
-        case .amountInexact(let requested, let step): writer.write(36, requested, step)
-        case .object(let refusal):
-            writer.write(UInt8(37))
-            writer.write(refusal)
+            writer.fields(35, captured, authorized)
+        case .amountInexact(let requested, let step): writer.fields(36, requested, step)
+        case .object(let refusal): writer.fields(37, refusal)
         }
     }
 
@@ -80,17 +60,17 @@ extension Refusal: BinaryCodable {
         case 2: self = .attemptsExhausted
         case 3:
             self = .captureTooLarge(
-                requested: try reader.readSigned(), capturable: try reader.readSigned())
+                requested: try reader.field(), capturable: try reader.field())
         case 4:
             self = .refundTooLarge(
-                requested: try reader.readSigned(), remaining: try reader.readSigned())
+                requested: try reader.field(), remaining: try reader.field())
         case 5: self = .alreadyRefunded
         case 6: self = .refundsExhausted
         case 7: self = .amountNotPositive
-        case 8: self = .noSuchPayment(try reader.read())
-        case 9: self = .noSuchPaymentMethod(try reader.read())
+        case 8: self = .noSuchPayment(try reader.field())
+        case 9: self = .noSuchPaymentMethod(try reader.field())
         case 10:
-            let payment = try reader.read(PaymentID.self)
+            let payment: PaymentID = try reader.field()
             let number = try reader.readIndex()
             guard number < PartID.countMax else {
                 throw .invalid(what: "part number", offset: start)
@@ -99,12 +79,12 @@ extension Refusal: BinaryCodable {
         case 11: self = .noLinkAvailable
         case 12:
             self = .amountTooSmall(
-                requested: try reader.readSigned(), minimum: try reader.readSigned())
+                requested: try reader.field(), minimum: try reader.field())
         case 13:
             self = .amountTooLarge(
-                requested: try reader.readSigned(), maximum: try reader.readSigned())
+                requested: try reader.field(), maximum: try reader.field())
         case 14: self = .metadataTooLarge
-        case 15: self = .currencyMismatch(expected: try reader.read(), found: try reader.read())
+        case 15: self = .currencyMismatch(expected: try reader.field(), found: try reader.field())
         case 16: self = .capturesExhausted
         case let tag: self = try Refusal(laterTag: tag, at: start, &reader)
         }
@@ -118,7 +98,7 @@ extension Refusal: BinaryCodable {
         case 18: self = .incrementNotGranted
         case 19:
             self = .incrementTooSmall(
-                requested: try reader.readSigned(), authorized: try reader.readSigned())
+                requested: try reader.field(), authorized: try reader.field())
         case 20: self = .incrementsExhausted
         case 21: self = .incrementPending
         case 22: self = .noSuchChallenge
@@ -135,33 +115,26 @@ extension Refusal: BinaryCodable {
         case 31: self = .alreadySettled
         case 32:
             self = .settlementMismatch(
-                expected: try reader.readSigned(), found: try reader.readSigned())
+                expected: try reader.field(), found: try reader.field())
         case 33:
             self = .insufficientBalance(
-                requested: try reader.readSigned(), available: try reader.readSigned())
+                requested: try reader.field(), available: try reader.field())
         case 34: self = .unexpectedPayoutStatus(try reader.readEnum())
         case 35:
             self = .incrementAfterOvercapture(
-                captured: try reader.readSigned(), authorized: try reader.readSigned())
+                captured: try reader.field(), authorized: try reader.field())
         case 36:
             self = .amountInexact(
-                requested: try reader.readSigned(), step: try reader.readSigned())
-        case 37: self = .object(try reader.read())
+                requested: try reader.field(), step: try reader.field())
+        case 37: self = .object(try reader.field())
         default: throw .invalid(what: "refusal", offset: start)
         }
-    }
-}
-
-extension ByteWriter {
-    fileprivate mutating func write(_ tag: UInt8, _ values: Int64...) {
-        write(tag)
-        for value in values { writeSigned(value) }
     }
 }
 
 extension ByteReader {
     /// Reads a number of the caller, which may name no part.
     fileprivate mutating func readNumber() throws(DecodingError) -> Int {
-        Int(truncatingIfNeeded: try readSigned())
+        Int(truncatingIfNeeded: try field(Int64.self))
     }
 }

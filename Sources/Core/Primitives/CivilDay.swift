@@ -44,11 +44,11 @@ extension CivilDay: CustomStringConvertible {
 }
 
 extension CivilDay: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.writeSigned(number) }
+    public func encode(to writer: inout ByteWriter) { writer.fields(number) }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        number = try reader.readSigned()
+        number = try reader.field()
         guard number.magnitude < 1 << 32 else { throw .invalid(what: "day", offset: start) }
     }
 }

@@ -61,7 +61,7 @@ extension SupportedVersions: CustomStringConvertible {
 }
 
 extension ClusterVersion: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.writeVarint(UInt64(rawValue)) }
+    public func encode(to writer: inout ByteWriter) { writer.fields(UInt64(rawValue)) }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
@@ -72,14 +72,13 @@ extension ClusterVersion: BinaryCodable {
 
 extension SupportedVersions: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(oldest)
-        writer.write(newest)
+        writer.fields(oldest, newest)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        let oldest: ClusterVersion = try reader.read()
-        let newest: ClusterVersion = try reader.read()
+        let oldest: ClusterVersion = try reader.field()
+        let newest: ClusterVersion = try reader.field()
         guard oldest <= newest else { throw .invalid(what: "supported versions", offset: start) }
         self.init(oldest: oldest, newest: newest)
     }

@@ -24,6 +24,13 @@ public struct MemberID: Hashable, Comparable, Sendable, CustomStringConvertible 
     public var description: String { "m\(rawValue)" }
 }
 
+extension MemberID: BinaryField {
+    public func encode(to writer: inout ByteWriter) { writer.fields(rawValue) }
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        rawValue = try reader.field()
+    }
+}
+
 /// A Raft term: at most one leader in each.
 public typealias Term = UInt64
 

@@ -216,9 +216,9 @@ extension Configuration: BinaryCodable {
     private static let version: UInt8 = 1
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(Self.version)
+        writer.fields(Self.version)
         for list in [voters, outgoing, learners, demoting, retired] {
-            writer.writeArray(list) { $0.writeVarint($1.rawValue) }
+            writer.writeArray(list) { $0.fields($1.rawValue) }
         }
     }
 
@@ -232,7 +232,7 @@ extension Configuration: BinaryCodable {
         for _ in 0..<5 {
             lists.append(
                 try reader.readArray { (reader: inout ByteReader) throws(DecodingError) in
-                    MemberID(try reader.readVarint())
+                    MemberID(try reader.field())
                 })
         }
         do {

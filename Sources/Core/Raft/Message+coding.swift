@@ -7,12 +7,10 @@ extension Message: BinaryCodable {
     private static let version: UInt8 = 1
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(Self.version)
+        writer.fields(Self.version)
         writer.writeFixed(cluster.rawValue)
         writer.writeFixed(group.rawValue)
-        writer.writeVarint(from.rawValue)
-        writer.writeVarint(to.rawValue)
-        writer.writeVarint(term)
+        writer.fields(from.rawValue, to.rawValue, term)
         body.encode(to: &writer)
     }
 
@@ -23,9 +21,9 @@ extension Message: BinaryCodable {
         }
         cluster = ClusterID(try reader.readFixed(UInt64.self))
         group = GroupID(try reader.readFixed(UInt32.self))
-        from = MemberID(try reader.readVarint())
-        to = MemberID(try reader.readVarint())
-        term = try reader.readVarint()
+        from = MemberID(try reader.field())
+        to = MemberID(try reader.field())
+        term = try reader.field()
         body = try Body(from: &reader)
     }
 }
@@ -40,66 +38,33 @@ extension Message.Body {
 
     fileprivate func encode(to writer: inout ByteWriter) {
         switch self {
-        case .preVote(let candidacy):
-            writer.write(Tag.preVote.rawValue)
-            writer.write(candidacy)
-        case .preVoteReply(let isGranted):
-            writer.write(Tag.preVoteReply.rawValue)
-            writer.write(isGranted)
-        case .vote(let candidacy):
-            writer.write(Tag.vote.rawValue)
-            writer.write(candidacy)
-        case .voteReply(let isGranted):
-            writer.write(Tag.voteReply.rawValue)
-            writer.write(isGranted)
-        case .append(let append):
-            writer.write(Tag.append.rawValue)
-            writer.write(append)
-        case .appendReply(let reply):
-            writer.write(Tag.appendReply.rawValue)
-            writer.write(reply)
+        case .preVote(let candidacy): writer.fields(Tag.preVote.rawValue, candidacy)
+        case .preVoteReply(let isGranted): writer.fields(Tag.preVoteReply.rawValue, isGranted)
+        case .vote(let candidacy): writer.fields(Tag.vote.rawValue, candidacy)
+        case .voteReply(let isGranted): writer.fields(Tag.voteReply.rawValue, isGranted)
+        case .append(let append): writer.fields(Tag.append.rawValue, append)
+        case .appendReply(let reply): writer.fields(Tag.appendReply.rawValue, reply)
         case .heartbeat(let commitIndex, let round):
-            writer.write(Tag.heartbeat.rawValue)
-            writer.writeVarint(commitIndex)
-            writer.writeVarint(round)
+            writer.fields(Tag.heartbeat.rawValue, commitIndex, round)
         case .heartbeatReply(let reply):
-            writer.write(Tag.heartbeatReply.rawValue)
-            writer.writeVarint(reply.round)
-            writer.writeOptional(reply.promise) { $0.writeVarint($1) }
-            writer.writeVarint(reply.commitIndex)
-        case .staleTerm:
-            writer.write(Tag.staleTerm.rawValue)
-        case .timeoutNow:
-            writer.write(Tag.timeoutNow.rawValue)
-        case .readIndex(let context):
-            writer.write(Tag.readIndex.rawValue)
-            writer.write(context)
+            writer.fields(Tag.heartbeatReply.rawValue, reply.round, reply.promise)
+            writer.fields(reply.commitIndex)
+        case .staleTerm: writer.fields(Tag.staleTerm.rawValue)
+        case .timeoutNow: writer.fields(Tag.timeoutNow.rawValue)
+        case .readIndex(let context): writer.fields(Tag.readIndex.rawValue, context)
         case .readIndexReply(let context, let index):
-            writer.write(Tag.readIndexReply.rawValue)
-            writer.write(context)
-            writer.writeOptional(index) { $0.writeVarint($1) }
-        case .snapshotOffer(let descriptor):
-            writer.write(Tag.snapshotOffer.rawValue)
-            writer.write(descriptor)
+            writer.fields(Tag.readIndexReply.rawValue, context, index)
+        case .snapshotOffer(let descriptor): writer.fields(Tag.snapshotOffer.rawValue, descriptor)
         case .snapshotChunk(let chunk):
-            writer.write(Tag.snapshotChunk.rawValue)
-            writer.writeVarint(chunk.id)
-            writer.writeVarint(chunk.offset)
-            writer.write(chunk.bytes)
+            writer.fields(Tag.snapshotChunk.rawValue, chunk.id, chunk.offset, chunk.bytes)
         case .snapshotReply(let id, let storedByteCount):
-            writer.write(Tag.snapshotReply.rawValue)
-            writer.writeVarint(id)
-            writer.writeVarint(storedByteCount)
-        case .release(let ledTerm):
-            writer.write(Tag.release.rawValue)
-            writer.writeVarint(ledTerm)
-        case .releaseReply(let ledTerm):
-            writer.write(Tag.releaseReply.rawValue)
-            writer.writeVarint(ledTerm)
+            writer.fields(Tag.snapshotReply.rawValue, id, storedByteCount)
+        case .release(let ledTerm): writer.fields(Tag.release.rawValue, ledTerm)
+        case .releaseReply(let ledTerm): writer.fields(Tag.releaseReply.rawValue, ledTerm)
         case .recovering(let notice):
-            writer.write(Tag.recovering.rawValue)
+            writer.fields(Tag.recovering.rawValue)
             notice.last.encode(to: &writer)
-            writer.writeVarint(notice.goal)
+            writer.fields(notice.goal)
         }
     }
 
@@ -109,70 +74,63 @@ extension Message.Body {
             throw .invalid(what: "message", offset: start)
         }
         switch tag {
-        case .preVote: self = .preVote(try reader.read())
-        case .preVoteReply: self = .preVoteReply(isGranted: try reader.readBool())
-        case .vote: self = .vote(try reader.read())
-        case .voteReply: self = .voteReply(isGranted: try reader.readBool())
-        case .append: self = .append(try reader.read())
-        case .appendReply: self = .appendReply(try reader.read())
+        case .preVote: self = .preVote(try reader.field())
+        case .preVoteReply: self = .preVoteReply(isGranted: try reader.field())
+        case .vote: self = .vote(try reader.field())
+        case .voteReply: self = .voteReply(isGranted: try reader.field())
+        case .append: self = .append(try reader.field())
+        case .appendReply: self = .appendReply(try reader.field())
         case .heartbeat:
             self = .heartbeat(
-                commitIndex: try reader.readVarint(), round: try reader.readVarint())
+                commitIndex: try reader.field(), round: try reader.field())
         case .heartbeatReply:
             self = .heartbeatReply(
                 Message.HeartbeatReply(
-                    round: try reader.readVarint(), promise: try reader.readOptionalVarint(),
-                    commitIndex: try reader.readVarint()))
+                    round: try reader.field(), promise: try reader.field(),
+                    commitIndex: try reader.field()))
         case .staleTerm: self = .staleTerm
         case .timeoutNow: self = .timeoutNow
-        case .readIndex: self = .readIndex(try reader.read())
+        case .readIndex: self = .readIndex(try reader.field())
         case .readIndexReply:
-            self = .readIndexReply(try reader.read(), index: try reader.readOptionalVarint())
-        case .snapshotOffer: self = .snapshotOffer(try reader.read())
+            self = .readIndexReply(try reader.field(), index: try reader.field())
+        case .snapshotOffer: self = .snapshotOffer(try reader.field())
         case .snapshotChunk:
             self = .snapshotChunk(
                 Message.SnapshotChunk(
-                    id: try reader.readVarint(), offset: try reader.readVarint(),
-                    bytes: try reader.readBytes()))
+                    id: try reader.field(), offset: try reader.field(),
+                    bytes: try reader.field()))
         case .snapshotReply:
             self = .snapshotReply(
-                id: try reader.readVarint(), storedByteCount: try reader.readVarint())
-        case .release: self = .release(ledTerm: try reader.readVarint())
-        case .releaseReply: self = .releaseReply(ledTerm: try reader.readVarint())
+                id: try reader.field(), storedByteCount: try reader.field())
+        case .release: self = .release(ledTerm: try reader.field())
+        case .releaseReply: self = .releaseReply(ledTerm: try reader.field())
         case .recovering:
             self = .recovering(
                 Message.Recovery(
-                    last: try LogPosition(from: &reader), goal: try reader.readVarint()))
+                    last: try LogPosition(from: &reader), goal: try reader.field()))
         }
-    }
-}
-
-extension ByteReader {
-    fileprivate mutating func readOptionalVarint() throws(DecodingError) -> UInt64? {
-        try readBool() ? try readVarint() : nil
     }
 }
 
 extension LogPosition {
     fileprivate func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(index)
-        writer.writeVarint(term)
+        writer.fields(index, term)
     }
 
     fileprivate init(from reader: inout ByteReader) throws(DecodingError) {
-        self.init(index: try reader.readVarint(), term: try reader.readVarint())
+        self.init(index: try reader.field(), term: try reader.field())
     }
 }
 
 extension Message.Candidacy: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         last.encode(to: &writer)
-        writer.write(isTransfer)
+        writer.fields(isTransfer)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         last = try LogPosition(from: &reader)
-        isTransfer = try reader.readBool()
+        isTransfer = try reader.field()
     }
 }
 
@@ -183,25 +141,25 @@ extension Message.Append: BinaryCodable {
     /// Indexes are consecutive, and are not written.
     public func encode(to writer: inout ByteWriter) {
         previous.encode(to: &writer)
-        writer.writeVarint(commitIndex)
+        writer.fields(commitIndex)
         writer.writeArray(entries) { writer, entry in
-            writer.writeVarint(entry.term)
+            writer.fields(entry.term)
             if entry.keyID == 0 {
-                writer.write(entry.kind.rawValue)
+                writer.fields(entry.kind.rawValue)
             } else {
-                writer.write(entry.kind.rawValue | Self.isSealed)
+                writer.fields(entry.kind.rawValue | Self.isSealed)
                 writer.writeFixed(entry.keyID)
             }
-            writer.write(entry.payload)
+            writer.fields(entry.payload)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         previous = try LogPosition(from: &reader)
-        commitIndex = try reader.readVarint()
+        commitIndex = try reader.field()
         var index = previous.index
         entries = try reader.readArray { (reader: inout ByteReader) throws(DecodingError) in
-            let term = try reader.readVarint()
+            let term: UInt64 = try reader.field()
             let start = reader.offset
             let tag = try reader.readByte()
             guard let kind = LogEntry.Kind(rawValue: tag & ~Self.isSealed) else {
@@ -218,7 +176,7 @@ extension Message.Append: BinaryCodable {
             index += 1
             return LogEntry(
                 index: index, term: term, kind: kind, keyID: keyID,
-                payload: try reader.readBytes())
+                payload: try reader.field())
         }
     }
 }
@@ -226,37 +184,34 @@ extension Message.Append: BinaryCodable {
 extension Message.AppendReply: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch outcome {
-        case .stored(let index):
-            writer.write(true)
-            writer.writeVarint(index)
+        case .stored(let index): writer.fields(true, index)
         case .mismatch(let previous, let hint):
-            writer.write(false)
-            writer.writeVarint(previous)
+            writer.fields(false, previous)
             hint.encode(to: &writer)
         }
-        writer.writeVarint(commitIndex)
+        writer.fields(commitIndex)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        if try reader.readBool() {
-            outcome = .stored(through: try reader.readVarint())
+        if try reader.field(Bool.self) {
+            outcome = .stored(through: try reader.field())
         } else {
             outcome = .mismatch(
-                previous: try reader.readVarint(), hint: try LogPosition(from: &reader))
+                previous: try reader.field(), hint: try LogPosition(from: &reader))
         }
-        commitIndex = try reader.readVarint()
+        commitIndex = try reader.field()
     }
 }
 
 extension Message.ReadContext: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.writeFixed(life)
-        writer.writeVarint(number)
+        writer.fields(number)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         life = try reader.readFixed(UInt64.self)
-        number = try reader.readVarint()
+        number = try reader.field()
     }
 }
 
@@ -264,16 +219,15 @@ extension SnapshotDescriptor: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.writeFixed(id)
         position.encode(to: &writer)
-        writer.write(configuration)
-        writer.writeVarint(byteCount)
+        writer.fields(configuration, byteCount)
         writer.writeFixed(checksum)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         id = try reader.readFixed(UInt64.self)
         position = try LogPosition(from: &reader)
-        configuration = try reader.read()
-        byteCount = try reader.readVarint()
+        configuration = try reader.field()
+        byteCount = try reader.field()
         checksum = try reader.readFixed(UInt32.self)
     }
 }

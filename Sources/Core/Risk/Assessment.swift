@@ -112,8 +112,7 @@ extension ModelScore: BinaryCodable {
 
 extension Reason: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(feature.rawValue)
-        writer.writeSigned(weight)
+        writer.fields(feature.rawValue, weight)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {

@@ -83,8 +83,7 @@ extension CardRun: BinaryCodable {
 
 extension CardTesting: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(subject.rawValue)
-        writer.fields(cardCount, suspectCount)
+        writer.fields(subject.rawValue, cardCount, suspectCount)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {

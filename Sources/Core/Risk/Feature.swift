@@ -141,7 +141,7 @@ extension FeatureVector: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.writeArray(values) { writer, value in
             let whole = value.isNaN ? 0 : Int64(value)
-            writer.writeVarint(value.isNaN ? 0 : UInt64((whole << 1) ^ (whole >> 63)) + 1)
+            writer.fields(value.isNaN ? 0 : UInt64((whole << 1) ^ (whole >> 63)) + 1)
         }
     }
 

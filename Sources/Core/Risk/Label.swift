@@ -50,8 +50,7 @@ public struct PastDecision: Hashable, Sendable {
 
 extension Label: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(source.rawValue)
-        writer.fields(isFraud, at)
+        writer.fields(source.rawValue, isFraud, at)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -69,7 +68,7 @@ extension PastDecision: BinaryCodable {
         writer.fields(merchant, isLive, at)
         writer.fields(assessment, labels)
         // A decision is a line of its own, and older ones end here.
-        if unit != .cents { writer.writeVarint(UInt64(unit.currency)) }
+        if unit != .cents { writer.fields(UInt64(unit.currency)) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {

@@ -66,8 +66,7 @@ public struct ModelFile: Hashable, Sendable {
             writer.writeFixed(node.threshold.bitPattern)
             writer.writeFixed(node.value.bitPattern)
             writer.writeFixed(node.left)
-            writer.write(node.feature.rawValue)
-            writer.write(node.missingGoesLeft)
+            writer.fields(node.feature.rawValue, node.missingGoesLeft)
         }
         body = writer.takeBytes()
     }
@@ -83,8 +82,8 @@ public struct ModelFile: Hashable, Sendable {
             body = Array(try reader.readCounted())
             checksum = try reader.readFixed(UInt32.self)
             signature =
-                try reader.readBool()
-                ? Signature(certificate: try reader.readBytes(), value: try reader.readBytes())
+                try reader.field(Bool.self)
+                ? Signature(certificate: try reader.field(), value: try reader.field())
                 : nil
             try reader.finish()
         } catch {
@@ -121,12 +120,11 @@ public struct ModelFile: Hashable, Sendable {
     public var bytes: [UInt8] {
         var writer = ByteWriter()
         writer.writeRaw(Self.magic)
-        writer.writeVarint(Self.version)
+        writer.fields(Self.version)
         writer.writeCounted { $0.writeRaw(body) }
         writer.writeFixed(CRC32C.checksum(body))
         writer.writeOptional(signature) { writer, signature in
-            writer.write(signature.certificate)
-            writer.write(signature.value)
+            writer.fields(signature.certificate, signature.value)
         }
         return writer.takeBytes()
     }
@@ -154,7 +152,7 @@ extension ModelFile.Refusal: CustomStringConvertible {
 
 extension ByteReader {
     fileprivate mutating func expect(version: UInt64) throws(DecodingError) {
-        let found = try readVarint()
+        let found: UInt64 = try field()
         guard found == version else { throw .unsupportedVersion(found: found, offset: 0) }
     }
 
@@ -176,7 +174,7 @@ extension ByteReader {
             }
             return Forest.Node(
                 threshold: threshold, value: value, left: left, feature: feature,
-                missingGoesLeft: try reader.readBool())
+                missingGoesLeft: try reader.field())
         }
         guard let scale, let forest = Forest(baseMargin: base, roots: roots, nodes: nodes) else {
             throw .invalid(what: "trees", offset: offset)
@@ -186,10 +184,10 @@ extension ByteReader {
 }
 
 extension ModelFile: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.write(bytes) }
+    public func encode(to writer: inout ByteWriter) { writer.fields(bytes) }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        guard let file = try? ModelFile(bytes: try reader.readBytes()) else {
+        guard let file = try? ModelFile(bytes: try reader.field()) else {
             throw .invalid(what: "model file", offset: reader.offset)
         }
         self = file

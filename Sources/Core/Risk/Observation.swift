@@ -70,7 +70,7 @@ extension Observation: BinaryCodable {
         expiry = try reader.field()
         rhythm = try reader.field()
         func read() throws(DecodingError) -> UInt64? {
-            try reader.readBool() ? try reader.readFixed(UInt64.self) : nil
+            try reader.field(Bool.self) ? try reader.readFixed(UInt64.self) : nil
         }
         card = try read()
         customer = try read()

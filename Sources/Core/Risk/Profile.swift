@@ -131,7 +131,7 @@ public struct Profile: Hashable, Sendable {
 extension Profile: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(stamp, age, lastPaymentAt, lastOutlierAt != nil)
-        if let lastOutlierAt { writer.writeSigned(lastOutlierAt) }
+        if let lastOutlierAt { writer.fields(lastOutlierAt) }
         writer.fields(counts.paymentsHour, counts.paymentsDay, counts.paymentsWeek)
         writer.fields(counts.paymentsMonth, counts.declinesHour, counts.declinesDay)
         writer.fields(counts.partnersHour, counts.partnersDay, spending)
@@ -143,7 +143,7 @@ extension Profile: BinaryCodable {
         stamp = try reader.readBounded()
         age = try reader.readBounded()
         lastPaymentAt = try reader.readBounded()
-        lastOutlierAt = try reader.readBool() ? try reader.readBounded() : nil
+        lastOutlierAt = try reader.field(Bool.self) ? try reader.readBounded() : nil
         counts.paymentsHour = try reader.field()
         counts.paymentsDay = try reader.field()
         counts.paymentsWeek = try reader.field()

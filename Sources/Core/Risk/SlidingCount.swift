@@ -39,7 +39,7 @@ extension SlidingCount: BinaryCodable {
 extension ByteReader {
     /// A signed integer within bounds that keep all arithmetic on it from overflowing.
     mutating func readBounded(_ bound: Int64 = 1 << 48) throws(DecodingError) -> Int64 {
-        let (start, value) = (offset, try readSigned())
+        let (start, value) = (offset, try field(Int64.self))
         guard value >= -bound, value <= bound else { throw .invalid(what: "count", offset: start) }
         return value
     }

@@ -88,7 +88,7 @@ extension Topology {
 // MARK: - As bytes
 
 extension ClusterFlag: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.write(rawValue) }
+    public func encode(to writer: inout ByteWriter) { writer.fields(rawValue) }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
@@ -101,12 +101,11 @@ extension ClusterFlag: BinaryCodable {
 
 extension FlagSetting: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(flag)
-        writer.write(isOn)
+        writer.fields(flag, isOn)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        flag = try reader.read()
-        isOn = try reader.readBool()
+        flag = try reader.field()
+        isOn = try reader.field()
     }
 }

@@ -123,16 +123,13 @@ extension Topology {
 
 extension LinkShard: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(region)
-        writer.write(jurisdiction)
-        writer.write(members: founders)
-        writer.write(place)
+        writer.fields(region, jurisdiction, founders, place)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        region = try reader.readString()
-        jurisdiction = try reader.readString()
-        founders = try reader.readMembers()
-        place = try reader.read()
+        region = try reader.field()
+        jurisdiction = try reader.field()
+        founders = try reader.field()
+        place = try reader.field()
     }
 }

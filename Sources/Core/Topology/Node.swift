@@ -115,37 +115,31 @@ public struct DepartedNode: Hashable, Sendable {
 
 extension NodeProfile: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(name)
-        writer.write(region)
-        writer.write(zone)
-        writer.write(jurisdiction)
-        writer.write(address)
-        writer.write(url)
+        writer.fields(name, region, zone, jurisdiction)
+        writer.fields(address, url)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        name = try reader.readString()
-        region = try reader.readString()
-        zone = try reader.readString()
-        jurisdiction = try reader.readString()
-        address = try reader.readString()
-        url = try reader.readString()
+        name = try reader.field()
+        region = try reader.field()
+        zone = try reader.field()
+        jurisdiction = try reader.field()
+        address = try reader.field()
+        url = try reader.field()
         guard isSound else { throw .invalid(what: "node", offset: start) }
     }
 }
 
 extension NodeRecord: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(id.rawValue)
-        writer.write(profile)
-        writer.write(standing.rawValue)
+        writer.fields(id.rawValue, profile, standing.rawValue)
         writer.writeFixed(token)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        id = MemberID(try reader.readVarint())
-        profile = try reader.read()
+        id = MemberID(try reader.field())
+        profile = try reader.field()
         standing = try reader.readStanding()
         token = try reader.readFixed(UInt64.self)
     }
@@ -153,16 +147,14 @@ extension NodeRecord: BinaryCodable {
 
 extension DepartedNode: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(id.rawValue)
-        writer.write(name)
-        writer.writeOptional(successor) { $0.writeVarint($1.rawValue) }
+        writer.fields(id.rawValue, name, successor?.rawValue)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        id = MemberID(try reader.readVarint())
-        name = try reader.readString()
+        id = MemberID(try reader.field())
+        name = try reader.field()
         successor = try reader.readOptional { (reader) throws(DecodingError) in
-            MemberID(try reader.readVarint())
+            MemberID(try reader.field())
         }
     }
 }
@@ -174,15 +166,5 @@ extension ByteReader {
             throw .invalid(what: "standing", offset: start)
         }
         return standing
-    }
-
-    mutating func readMembers() throws(DecodingError) -> [MemberID] {
-        try readArray { (reader) throws(DecodingError) in MemberID(try reader.readVarint()) }
-    }
-}
-
-extension ByteWriter {
-    mutating func write(members: [MemberID]) {
-        writeArray(members) { $0.writeVarint($1.rawValue) }
     }
 }

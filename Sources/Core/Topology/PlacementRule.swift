@@ -125,15 +125,13 @@ struct FailureDomain: Hashable, Sendable {
 
 extension PlacementRule: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeOptional(jurisdiction)
-        writer.writeOptional(home)
-        writer.write(survival?.rawValue ?? 0)
+        writer.fields(jurisdiction, home, survival?.rawValue ?? 0)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        jurisdiction = try reader.readOptionalString()
-        home = try reader.readOptionalString()
+        jurisdiction = try reader.field()
+        home = try reader.field()
         let goal = try reader.readByte()
         survival = SurvivalGoal(rawValue: goal)
         guard survival != nil || goal == 0 else { throw .invalid(what: "rule", offset: start) }
@@ -142,14 +140,13 @@ extension PlacementRule: BinaryCodable {
 
 extension ShardSet: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(UInt64(shardCount))
-        writer.write(rule)
+        writer.fields(UInt64(shardCount), rule)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         shardCount = try reader.readInteger(Int.self)
-        rule = try reader.read()
+        rule = try reader.field()
         guard (1...Topology.shardCountMax).contains(shardCount) else {
             throw .invalid(what: "shards of a rule", offset: start)
         }

@@ -1,4 +1,4 @@
-import Primitives
+public import Primitives
 
 /// The names whose certificates have lost rights before their end. Kept from version 8 on.
 public struct Revocations: Hashable, Sendable {
@@ -49,19 +49,10 @@ extension Topology {
     }
 }
 
-extension ByteWriter {
-    mutating func write(revocations: Revocations) {
-        writeArray(revocations.operators) { $0.write($1) }
-        writeArray(revocations.nodes) { $0.write($1) }
-    }
-}
+extension Revocations: BinaryField {
+    public func encode(to writer: inout ByteWriter) { writer.fields(operators, nodes) }
 
-extension ByteReader {
-    mutating func readRevocations() throws(DecodingError) -> Revocations {
-        Revocations(operators: try readNames(), nodes: try readNames())
-    }
-
-    private mutating func readNames() throws(DecodingError) -> [String] {
-        try readArray { (reader) throws(DecodingError) in try reader.readString() }
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        self.init(operators: try reader.field(), nodes: try reader.field())
     }
 }

@@ -316,20 +316,18 @@ extension ShardPlacement: BinaryCodable {
     }
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(members: replicas)
-        writer.write(isSettled ? Mark.settled : Mark.open)
-        writer.writeVarint(epoch)
+        writer.fields(replicas, isSettled ? Mark.settled : Mark.open, epoch)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        replicas = try reader.readMembers()
+        replicas = try reader.field()
         let start = reader.offset
         switch try reader.readByte() {
         case Mark.open: isSettled = false
         case Mark.settled: isSettled = true
         default: throw .invalid(what: "placement", offset: start)
         }
-        epoch = try reader.readVarint()
+        epoch = try reader.field()
     }
 }
 
@@ -343,20 +341,11 @@ extension Topology: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         let form =
             !revoked.isEmpty ? Self.revokingForm : version == .first ? Self.firstForm : Self.form
-        writer.write(form)
-        writer.writeVarint(epoch)
-        writer.writeOptional(founding)
-        writer.writeArray(nodes)
-        writer.writeArray(departed)
-        writer.writeArray(shards)
-        writer.writeArray(shardSets)
-        writer.writeArray(linkShards)
-        writer.write(meta)
-        writer.writeVarint(UInt64(replicaCount))
-        writer.writeVarint(nextMember)
-        writer.writeArray(flags)
-        if form != Self.firstForm { writer.write(version) }
-        if form == Self.revokingForm { writer.write(revocations: revoked) }
+        writer.fields(form, epoch, founding, nodes)
+        writer.fields(departed, shards, shardSets, linkShards)
+        writer.fields(meta, UInt64(replicaCount), nextMember, flags)
+        if form != Self.firstForm { writer.fields(version) }
+        if form == Self.revokingForm { writer.fields(revoked) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -365,19 +354,19 @@ extension Topology: BinaryCodable {
         guard (Self.firstForm...Self.revokingForm).contains(form) else {
             throw .unsupportedVersion(found: UInt64(form), offset: start)
         }
-        epoch = try reader.readVarint()
-        founding = try reader.readOptional()
-        nodes = try reader.readArray()
-        departed = try reader.readArray()
-        shards = try reader.readArray()
-        shardSets = try reader.readArray()
-        linkShards = try reader.readArray()
-        meta = try reader.read()
+        epoch = try reader.field()
+        founding = try reader.field()
+        nodes = try reader.field()
+        departed = try reader.field()
+        shards = try reader.field()
+        shardSets = try reader.field()
+        linkShards = try reader.field()
+        meta = try reader.field()
         replicaCount = try reader.readInteger(Int.self)
-        nextMember = try reader.readVarint()
-        flags = try reader.readArray()
-        if form != Self.firstForm { version = try reader.read() }
-        if form == Self.revokingForm { revoked = try reader.readRevocations() }
+        nextMember = try reader.field()
+        flags = try reader.field()
+        if form != Self.firstForm { version = try reader.field() }
+        if form == Self.revokingForm { revoked = try reader.field() }
         guard isFounded ? isSound : self == Topology() else {
             throw .invalid(what: "topology", offset: start)
         }

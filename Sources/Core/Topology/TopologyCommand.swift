@@ -221,46 +221,24 @@ extension TopologyCommand: BinaryCodable {
     }
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(Self.version)
+        writer.fields(Self.version)
         switch self {
         case .join(let profile, let token, let shardCount, let versions):
-            writer.write(versions == nil ? Tag.join : Tag.joinWithVersions)
-            writer.write(profile)
+            writer.fields(versions == nil ? Tag.join : Tag.joinWithVersions, profile)
             writer.writeFixed(token)
-            writer.writeVarint(UInt64(shardCount))
-            if let versions { writer.write(versions) }
-        case .move(let id, let profile):
-            writer.write(Tag.move)
-            writer.writeVarint(id.rawValue)
-            writer.write(profile)
+            writer.fields(UInt64(shardCount))
+            if let versions { writer.fields(versions) }
+        case .move(let id, let profile): writer.fields(Tag.move, id.rawValue, profile)
         case .arrive(let id, let token):
-            writer.write(Tag.arrive)
-            writer.writeVarint(id.rawValue)
+            writer.fields(Tag.arrive, id.rawValue)
             writer.writeFixed(token)
-        case .drain(let name):
-            writer.write(Tag.drain)
-            writer.write(name)
-        case .resume(let name):
-            writer.write(Tag.resume)
-            writer.write(name)
-        case .leave(let name, let allowsFewer):
-            writer.write(Tag.leave)
-            writer.write(name)
-            writer.write(allowsFewer)
-        case .settle(let shards, let metaEpoch):
-            writer.write(Tag.settle)
-            writer.writeArray(shards)
-            writer.writeOptional(metaEpoch) { $0.writeVarint($1) }
-        case .set(let flag, let value):
-            writer.write(Tag.set)
-            writer.write(flag)
-            writer.writeOptional(value) { $0.write($1) }
-        case .raise(let version):
-            writer.write(Tag.raise)
-            writer.write(version)
-        case .revoke(let name):
-            writer.write(Tag.revoke)
-            writer.write(name)
+        case .drain(let name): writer.fields(Tag.drain, name)
+        case .resume(let name): writer.fields(Tag.resume, name)
+        case .leave(let name, let allowsFewer): writer.fields(Tag.leave, name, allowsFewer)
+        case .settle(let shards, let metaEpoch): writer.fields(Tag.settle, shards, metaEpoch)
+        case .set(let flag, let value): writer.fields(Tag.set, flag, value)
+        case .raise(let version): writer.fields(Tag.raise, version)
+        case .revoke(let name): writer.fields(Tag.revoke, name)
         }
     }
 
@@ -281,36 +259,35 @@ extension TopologyCommand: BinaryCodable {
         switch try reader.readByte() {
         case Tag.join:
             self = .join(
-                try reader.read(), token: try reader.readFixed(UInt64.self),
+                try reader.field(), token: try reader.readFixed(UInt64.self),
                 shardCount: try reader.readInteger(Int.self), versions: nil)
         case Tag.joinWithVersions:
             self = .join(
-                try reader.read(), token: try reader.readFixed(UInt64.self),
-                shardCount: try reader.readInteger(Int.self), versions: try reader.read())
+                try reader.field(), token: try reader.readFixed(UInt64.self),
+                shardCount: try reader.readInteger(Int.self),
+                versions: try reader.field(SupportedVersions.self))
         case Tag.raise:
-            self = .raise(try reader.read())
+            self = .raise(try reader.field())
         case Tag.revoke:
-            self = .revoke(operator: try reader.readString())
+            self = .revoke(operator: try reader.field())
         case Tag.move:
-            self = .move(MemberID(try reader.readVarint()), try reader.read())
+            self = .move(MemberID(try reader.field()), try reader.field())
         case Tag.arrive:
             self = .arrive(
-                MemberID(try reader.readVarint()), token: try reader.readFixed(UInt64.self))
+                MemberID(try reader.field()), token: try reader.readFixed(UInt64.self))
         case Tag.drain:
-            self = .drain(name: try reader.readString())
+            self = .drain(name: try reader.field())
         case Tag.resume:
-            self = .resume(name: try reader.readString())
+            self = .resume(name: try reader.field())
         case Tag.leave:
-            self = .leave(name: try reader.readString(), allowsFewer: try reader.readBool())
+            self = .leave(name: try reader.field(), allowsFewer: try reader.field())
         case Tag.settle:
-            let shards: [SettledShard] = try reader.readArray()
+            let shards: [SettledShard] = try reader.field()
             self = .settle(
                 shards,
-                metaEpoch: try reader.readOptional { (reader) throws(DecodingError) in
-                    try reader.readVarint()
-                })
+                metaEpoch: try reader.field())
         case Tag.set:
-            self = .set(try reader.read(), try reader.readOptionalBool())
+            self = .set(try reader.field(), try reader.field())
         default:
             throw .invalid(what: "command to the topology", offset: tag)
         }
@@ -337,34 +314,20 @@ extension TopologyRefusal: BinaryCodable {
 
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .notFounded: writer.write(Tag.notFounded)
-        case .shardCount(let count):
-            writer.write(Tag.shardCount)
-            writer.writeVarint(UInt64(count))
-        case .full: writer.write(Tag.full)
-        case .unsoundProfile: writer.write(Tag.unsoundProfile)
-        case .noSuchNode: writer.write(Tag.noSuchNode)
-        case .isLeaving: writer.write(Tag.isLeaving)
-        case .tooFewLeft(let needed):
-            writer.write(Tag.tooFewLeft)
-            writer.writeVarint(UInt64(needed))
-        case .goalWouldBeLost(let goal):
-            writer.write(Tag.goalWouldBeLost)
-            writer.write(goal.rawValue)
-        case .otherJurisdiction(let name):
-            writer.write(Tag.otherJurisdiction)
-            writer.write(name)
-        case .tooManyRevoked: writer.write(Tag.tooManyRevoked)
-        case .tooManyRegions: writer.write(Tag.tooManyRegions)
-        case .nameIsInUse(let address):
-            writer.write(Tag.nameIsInUse)
-            writer.write(address)
-        case .versionIsUnsupported(let version):
-            writer.write(Tag.versionIsUnsupported)
-            writer.write(version)
-        case .heldBack(let name):
-            writer.write(Tag.heldBack)
-            writer.write(name)
+        case .notFounded: writer.fields(Tag.notFounded)
+        case .shardCount(let count): writer.fields(Tag.shardCount, UInt64(count))
+        case .full: writer.fields(Tag.full)
+        case .unsoundProfile: writer.fields(Tag.unsoundProfile)
+        case .noSuchNode: writer.fields(Tag.noSuchNode)
+        case .isLeaving: writer.fields(Tag.isLeaving)
+        case .tooFewLeft(let needed): writer.fields(Tag.tooFewLeft, UInt64(needed))
+        case .goalWouldBeLost(let goal): writer.fields(Tag.goalWouldBeLost, goal.rawValue)
+        case .otherJurisdiction(let name): writer.fields(Tag.otherJurisdiction, name)
+        case .tooManyRevoked: writer.fields(Tag.tooManyRevoked)
+        case .tooManyRegions: writer.fields(Tag.tooManyRegions)
+        case .nameIsInUse(let address): writer.fields(Tag.nameIsInUse, address)
+        case .versionIsUnsupported(let version): writer.fields(Tag.versionIsUnsupported, version)
+        case .heldBack(let name): writer.fields(Tag.heldBack, name)
         }
     }
 
@@ -383,12 +346,12 @@ extension TopologyRefusal: BinaryCodable {
                 throw .invalid(what: "refusal of the topology", offset: start)
             }
             self = .goalWouldBeLost(goal)
-        case Tag.otherJurisdiction: self = .otherJurisdiction(try reader.readString())
+        case Tag.otherJurisdiction: self = .otherJurisdiction(try reader.field())
         case Tag.tooManyRevoked: self = .tooManyRevoked
         case Tag.tooManyRegions: self = .tooManyRegions
-        case Tag.nameIsInUse: self = .nameIsInUse(address: try reader.readString())
-        case Tag.versionIsUnsupported: self = .versionIsUnsupported(try reader.read())
-        case Tag.heldBack: self = .heldBack(by: try reader.readString())
+        case Tag.nameIsInUse: self = .nameIsInUse(address: try reader.field())
+        case Tag.versionIsUnsupported: self = .versionIsUnsupported(try reader.field())
+        case Tag.heldBack: self = .heldBack(by: try reader.field())
         default: throw .invalid(what: "refusal of the topology", offset: start)
         }
     }

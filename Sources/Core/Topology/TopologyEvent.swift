@@ -74,9 +74,7 @@ extension Founding {
     /// Identifies the founding: members of different foundings must not talk to each other.
     public var checksum: UInt32 {
         var writer = ByteWriter()
-        writer.writeArray(shards) { $0.write(members: $1) }
-        writer.writeArray(shardSets)
-        writer.write(members: metaReplicas)
+        writer.fields(shards, shardSets, metaReplicas)
         return CRC32C.checksum(writer.bytes)
     }
 }
@@ -138,45 +136,38 @@ public struct TopologyChange: Hashable, Sendable {
 
 extension Founding: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeArray(nodes)
-        writer.writeArray(shards) { $0.write(members: $1) }
-        writer.writeArray(shardSets)
-        writer.write(members: metaReplicas)
-        writer.writeVarint(UInt64(replicaCount))
+        writer.fields(nodes, shards, shardSets, metaReplicas)
+        writer.fields(UInt64(replicaCount))
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        nodes = try reader.readArray()
-        shards = try reader.readArray { (reader) throws(DecodingError) in
-            try reader.readMembers()
-        }
-        shardSets = try reader.readArray()
-        metaReplicas = try reader.readMembers()
+        nodes = try reader.field()
+        shards = try reader.field()
+        shardSets = try reader.field()
+        metaReplicas = try reader.field()
         replicaCount = try reader.readInteger(Int.self)
     }
 }
 
 extension ShardMove: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(UInt64(group.rawValue))
-        writer.write(members: replicas)
+        writer.fields(UInt64(group.rawValue), replicas)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         group = GroupID(try reader.readInteger(UInt32.self))
-        replicas = try reader.readMembers()
+        replicas = try reader.field()
     }
 }
 
 extension SettledShard: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(UInt64(group.rawValue))
-        writer.writeVarint(epoch)
+        writer.fields(UInt64(group.rawValue), epoch)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         group = GroupID(try reader.readInteger(UInt32.self))
-        epoch = try reader.readVarint()
+        epoch = try reader.field()
     }
 }
 
@@ -200,51 +191,22 @@ extension TopologyChange: BinaryCodable {
     }
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(Self.version)
-        writer.writeVarint(base)
+        writer.fields(Self.version, base)
         switch event {
-        case .founded(let founding):
-            writer.write(Tag.founded)
-            writer.write(founding)
-        case .joined(let record):
-            writer.write(Tag.joined)
-            writer.write(record)
-        case .moved(let id, let profile):
-            writer.write(Tag.moved)
-            writer.writeVarint(id.rawValue)
-            writer.write(profile)
+        case .founded(let founding): writer.fields(Tag.founded, founding)
+        case .joined(let record): writer.fields(Tag.joined, record)
+        case .moved(let id, let profile): writer.fields(Tag.moved, id.rawValue, profile)
         case .arrived(let id, let token):
-            writer.write(Tag.arrived)
-            writer.writeVarint(id.rawValue)
+            writer.fields(Tag.arrived, id.rawValue)
             writer.writeFixed(token)
-        case .stood(let id, let standing):
-            writer.write(Tag.stood)
-            writer.writeVarint(id.rawValue)
-            writer.write(standing.rawValue)
-        case .placed(let moves, let meta):
-            writer.write(Tag.placed)
-            writer.writeArray(moves)
-            writer.writeOptional(meta) { $0.write(members: $1) }
-        case .settled(let shards, let metaEpoch):
-            writer.write(Tag.settled)
-            writer.writeArray(shards)
-            writer.writeOptional(metaEpoch) { $0.writeVarint($1) }
-        case .departed(let id):
-            writer.write(Tag.departed)
-            writer.writeVarint(id.rawValue)
-        case .extended(let shards):
-            writer.write(Tag.extended)
-            writer.writeArray(shards)
-        case .flagged(let flag, let value):
-            writer.write(Tag.flagged)
-            writer.write(flag)
-            writer.writeOptional(value) { $0.write($1) }
-        case .raised(let version):
-            writer.write(Tag.raised)
-            writer.write(version)
-        case .revoked(let name):
-            writer.write(Tag.revoked)
-            writer.write(name)
+        case .stood(let id, let standing): writer.fields(Tag.stood, id.rawValue, standing.rawValue)
+        case .placed(let moves, let meta): writer.fields(Tag.placed, moves, meta)
+        case .settled(let shards, let metaEpoch): writer.fields(Tag.settled, shards, metaEpoch)
+        case .departed(let id): writer.fields(Tag.departed, id.rawValue)
+        case .extended(let shards): writer.fields(Tag.extended, shards)
+        case .flagged(let flag, let value): writer.fields(Tag.flagged, flag, value)
+        case .raised(let version): writer.fields(Tag.raised, version)
+        case .revoked(let name): writer.fields(Tag.revoked, name)
         }
     }
 
@@ -254,52 +216,42 @@ extension TopologyChange: BinaryCodable {
         guard version == Self.version else {
             throw .unsupportedVersion(found: UInt64(version), offset: start)
         }
-        base = try reader.readVarint()
+        base = try reader.field()
         let tag = reader.offset
         switch try reader.readByte() {
         case Tag.founded:
-            event = .founded(try reader.read())
+            event = .founded(try reader.field())
         case Tag.joined:
-            event = .joined(try reader.read())
+            event = .joined(try reader.field())
         case Tag.moved:
-            event = .moved(MemberID(try reader.readVarint()), try reader.read())
+            event = .moved(MemberID(try reader.field()), try reader.field())
         case Tag.arrived:
             event = .arrived(
-                MemberID(try reader.readVarint()), token: try reader.readFixed(UInt64.self))
+                MemberID(try reader.field()), token: try reader.readFixed(UInt64.self))
         case Tag.stood:
-            event = .stood(MemberID(try reader.readVarint()), try reader.readStanding())
+            event = .stood(MemberID(try reader.field()), try reader.readStanding())
         case Tag.placed:
-            let moves: [ShardMove] = try reader.readArray()
+            let moves: [ShardMove] = try reader.field()
             event = .placed(
                 moves,
-                meta: try reader.readOptional { (reader) throws(DecodingError) in
-                    try reader.readMembers()
-                })
+                meta: try reader.field())
         case Tag.settled:
-            let shards: [SettledShard] = try reader.readArray()
+            let shards: [SettledShard] = try reader.field()
             event = .settled(
                 shards,
-                metaEpoch: try reader.readOptional { (reader) throws(DecodingError) in
-                    try reader.readVarint()
-                })
+                metaEpoch: try reader.field())
         case Tag.departed:
-            event = .departed(MemberID(try reader.readVarint()))
+            event = .departed(MemberID(try reader.field()))
         case Tag.extended:
-            event = .extended(try reader.readArray())
+            event = .extended(try reader.field())
         case Tag.flagged:
-            event = .flagged(try reader.read(), try reader.readOptionalBool())
+            event = .flagged(try reader.field(), try reader.field())
         case Tag.raised:
-            event = .raised(try reader.read())
+            event = .raised(try reader.field())
         case Tag.revoked:
-            event = .revoked(operator: try reader.readString())
+            event = .revoked(operator: try reader.field())
         default:
             throw .invalid(what: "event of the topology", offset: tag)
         }
-    }
-}
-
-extension ByteReader {
-    mutating func readOptionalBool() throws(DecodingError) -> Bool? {
-        try readOptional { (reader) throws(DecodingError) in try reader.readBool() }
     }
 }

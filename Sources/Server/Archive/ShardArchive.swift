@@ -112,7 +112,7 @@ package struct ShardArchive: Sendable {
 
     package static func part(of rows: [AggregateRow]) -> [UInt8] {
         var writer = ByteWriter(capacity: partByteCount)
-        for row in rows { writer.write(row) }
+        for row in rows { writer.writeRow(row) }
         return writer.takeBytes()
     }
 
@@ -146,7 +146,7 @@ package struct ShardArchive: Sendable {
         for entry in entries where entry.kind == .command {
             writer.fields(entry.index, entry.term)
             writer.writeFixed(entry.keyID)
-            writer.write(entry.payload)
+            writer.fields(entry.payload)
         }
         try put(
             writer.bytes,
@@ -196,7 +196,7 @@ package struct ShardArchive: Sendable {
         while reader.remainingCount > 0 {
             let entry = LogEntry(
                 index: try reader.field(), term: try reader.field(), kind: .command,
-                keyID: try reader.readFixed(UInt32.self), payload: try reader.readBytes())
+                keyID: try reader.readFixed(UInt32.self), payload: try reader.field())
             guard entry.index > index else { continue }
             guard let payload = sealing.open(entry) else {
                 throw ArchiveError("\(segment.name) needs a key that the keyring does not have")

@@ -23,12 +23,9 @@ extension ChecksumReport: BinaryCodable {
     private static let version: UInt8 = 1
 
     package func encode(to writer: inout ByteWriter) {
-        writer.write(Self.version)
-        writer.writeVarint(UInt64(group.rawValue))
-        writer.write(rowFormat)
-        writer.writeVarint(appliedIndex)
+        writer.fields(Self.version, UInt64(group.rawValue), rowFormat, appliedIndex)
         writer.writeArray(windows) { writer, window in
-            writer.writeVarint(window.end)
+            writer.fields(window.end)
             writer.writeFixed(window.checksum)
         }
     }
@@ -41,10 +38,10 @@ extension ChecksumReport: BinaryCodable {
         }
         group = GroupID(try reader.readInteger(UInt32.self))
         rowFormat = try reader.readByte()
-        appliedIndex = try reader.readVarint()
+        appliedIndex = try reader.field()
         windows = try reader.readArray { (reader) throws(DecodingError) in
             WindowChecksum(
-                end: try reader.readVarint(), checksum: try reader.readFixed(UInt32.self))
+                end: try reader.field(), checksum: try reader.readFixed(UInt32.self))
         }
         guard windows.count <= StateChecksums.windowCountMax else {
             throw .invalid(what: "number of windows", offset: start)

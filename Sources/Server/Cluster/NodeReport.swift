@@ -46,11 +46,8 @@ package struct NodeReport: Hashable, Sendable {
 
     package var bytes: [UInt8] {
         var writer = ByteWriter(capacity: 64)
-        writer.write(Self.form)
-        writer.write(versions)
-        writer.write(wallTime)
-        writer.write(unfitness?.rawValue ?? 0)
-        writer.writeArray(connected) { $0.writeVarint($1.rawValue) }
+        writer.fields(Self.form, versions, wallTime, unfitness?.rawValue ?? 0)
+        writer.writeArray(connected) { $0.fields($1.rawValue) }
         writer.writeArray(settings) { $0.writeFixed($1) }
         return writer.bytes
     }
@@ -62,13 +59,13 @@ package struct NodeReport: Hashable, Sendable {
         guard form >= Self.form else {
             throw .unsupportedVersion(found: UInt64(form), offset: 0)
         }
-        versions = try reader.read()
-        wallTime = try reader.read()
+        versions = try reader.field()
+        wallTime = try reader.field()
         let reason = try reader.readByte()
         // An unknown reason of a later version prevents leadership too.
         unfitness = reason == 0 ? nil : LeaderUnfitness(rawValue: reason) ?? .stopping
         connected = try reader.readArray { (reader) throws(DecodingError) in
-            MemberID(try reader.readVarint())
+            MemberID(try reader.field())
         }
         settings =
             reader.remainingCount == 0

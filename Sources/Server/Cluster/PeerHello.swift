@@ -72,12 +72,12 @@ extension PeerHello: BinaryCodable {
     private static let version: UInt8 = 2
 
     package func encode(to writer: inout ByteWriter) {
-        writer.write(Self.version)
+        writer.fields(Self.version)
         writer.writeFixed(cluster.rawValue)
-        writer.writeVarint(member.rawValue)
+        writer.fields(member.rawValue)
         writer.writeFixed(token)
         writer.writeFixed(foundingChecksum)
-        writer.writeVarint(topologyEpoch)
+        writer.fields(topologyEpoch)
         writer.writeFixed(sealerFingerprint)
     }
 
@@ -88,10 +88,10 @@ extension PeerHello: BinaryCodable {
             throw .unsupportedVersion(found: UInt64(version), offset: start)
         }
         cluster = ClusterID(try reader.readFixed(UInt64.self))
-        member = MemberID(try reader.readVarint())
+        member = MemberID(try reader.field())
         token = try reader.readFixed(UInt64.self)
         foundingChecksum = try reader.readFixed(UInt32.self)
-        topologyEpoch = try reader.readVarint()
+        topologyEpoch = try reader.field()
         sealerFingerprint = try reader.readFixed(UInt64.self)
     }
 }
@@ -108,14 +108,12 @@ extension PeerRefusal: BinaryCodable {
 
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .otherCluster: writer.write(Tag.otherCluster)
-        case .unknownMember: writer.write(Tag.unknownMember)
-        case .otherFounding: writer.write(Tag.otherFounding)
-        case .copiedFolder: writer.write(Tag.copiedFolder)
-        case .otherKey: writer.write(Tag.otherKey)
-        case .departed(let successor):
-            writer.write(Tag.departed)
-            writer.writeOptional(successor) { $0.writeVarint($1.rawValue) }
+        case .otherCluster: writer.fields(Tag.otherCluster)
+        case .unknownMember: writer.fields(Tag.unknownMember)
+        case .otherFounding: writer.fields(Tag.otherFounding)
+        case .copiedFolder: writer.fields(Tag.copiedFolder)
+        case .otherKey: writer.fields(Tag.otherKey)
+        case .departed(let successor): writer.fields(Tag.departed, successor?.rawValue)
         }
     }
 
@@ -130,7 +128,7 @@ extension PeerRefusal: BinaryCodable {
         case Tag.departed:
             self = .departed(
                 successor: try reader.readOptional { (reader) throws(DecodingError) in
-                    MemberID(try reader.readVarint())
+                    MemberID(try reader.field())
                 })
         default: throw .invalid(what: "refusal", offset: start)
         }

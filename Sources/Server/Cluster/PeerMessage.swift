@@ -86,13 +86,12 @@ extension PeerMessage {
             var writer = PeerFrameWriter()
             switch answer {
             case .answer(let bytes):
-                writer.payload.write(Tag.answer)
+                writer.payload.fields(Tag.answer)
                 writer.payload.writeRaw(bytes)
             case .moved(let leader):
-                writer.payload.write(Tag.moved)
-                writer.payload.writeOptional(leader) { $0.writeVarint($1.rawValue) }
+                writer.payload.fields(Tag.moved, leader)
             case .overloaded:
-                writer.payload.write(Tag.overloaded)
+                writer.payload.fields(Tag.overloaded)
             }
             return try writer.finish(PeerFrameHeader(kind: .answer, requestID: id))
         }
@@ -146,7 +145,7 @@ extension PeerMessage {
             return .answer(Array(payload.dropFirst()))
         case Tag.moved:
             let leader = try reader.readOptional { (reader) throws(DecodingError) in
-                MemberID(try reader.readVarint())
+                MemberID(try reader.field())
             }
             try reader.finish()
             return .moved(to: leader)

@@ -26,11 +26,8 @@ extension RelayedAsk: BinaryCodable {
     private static let form: UInt8 = 1
 
     package func encode(to writer: inout ByteWriter) {
-        writer.write(Self.form)
-        writer.writeVarint(asker.rawValue)
-        writer.writeVarint(target.rawValue)
-        writer.writeVarint(UInt64(group.rawValue))
-        writer.write(payload)
+        writer.fields(Self.form, asker.rawValue, target.rawValue, UInt64(group.rawValue))
+        writer.fields(payload)
     }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {
@@ -39,10 +36,10 @@ extension RelayedAsk: BinaryCodable {
         guard form == Self.form else {
             throw .unsupportedVersion(found: UInt64(form), offset: start)
         }
-        asker = MemberID(try reader.readVarint())
-        target = MemberID(try reader.readVarint())
+        asker = MemberID(try reader.field())
+        target = MemberID(try reader.field())
         group = GroupID(try reader.readInteger(UInt32.self))
-        payload = try reader.readBytes()
+        payload = try reader.field()
     }
 }
 
@@ -57,26 +54,22 @@ extension AskOutcome: BinaryCodable {
 
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .answer(let bytes):
-            writer.write(Tag.answer)
-            writer.write(bytes)
-        case .moved(let leader):
-            writer.write(Tag.moved)
-            writer.writeOptional(leader) { $0.writeVarint($1.rawValue) }
-        case .overloaded: writer.write(Tag.overloaded)
-        case .lost: writer.write(Tag.lost)
-        case .unreachable: writer.write(Tag.unreachable)
+        case .answer(let bytes): writer.fields(Tag.answer, bytes)
+        case .moved(let leader): writer.fields(Tag.moved, leader?.rawValue)
+        case .overloaded: writer.fields(Tag.overloaded)
+        case .lost: writer.fields(Tag.lost)
+        case .unreachable: writer.fields(Tag.unreachable)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case Tag.answer: self = .answer(try reader.readBytes())
+        case Tag.answer: self = .answer(try reader.field())
         case Tag.moved:
             self = .moved(
                 to: try reader.readOptional { (reader) throws(DecodingError) in
-                    MemberID(try reader.readVarint())
+                    MemberID(try reader.field())
                 })
         case Tag.overloaded: self = .overloaded
         case Tag.lost: self = .lost

@@ -221,12 +221,9 @@ extension AggregateRow {
     /// The plain columns beside the payload, as bytes: checksums and seals cover them.
     var columns: [UInt8] {
         var writer = ByteWriter(capacity: 96)
-        writer.write(key.kind.rawValue)
+        writer.fields(key.kind.rawValue)
         key.name.encode(to: &writer)
-        writer.write(owner)
-        writer.writeSigned(created)
-        writer.writeVarint(version)
-        writer.write(isOpen)
+        writer.fields(owner, created, version, isOpen)
         return writer.takeBytes()
     }
 

@@ -62,13 +62,11 @@ extension Seat: BinaryCodable {
     private static let version: UInt8 = 1
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(Self.version)
+        writer.fields(Self.version)
         writer.writeFixed(cluster.rawValue)
-        writer.writeVarint(member.rawValue)
-        writer.write(name)
+        writer.fields(member.rawValue, name)
         writer.writeFixed(token)
-        writer.write(founding)
-        writer.writeArray(nodes)
+        writer.fields(founding, nodes)
     }
 
     public init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
@@ -78,11 +76,11 @@ extension Seat: BinaryCodable {
             throw .unsupportedVersion(found: UInt64(version), offset: start)
         }
         cluster = ClusterID(try reader.readFixed(UInt64.self))
-        member = MemberID(try reader.readVarint())
-        name = try reader.readString()
+        member = MemberID(try reader.field())
+        name = try reader.field()
         token = try reader.readFixed(UInt64.self)
-        founding = try reader.read()
-        nodes = try reader.readArray()
+        founding = try reader.field()
+        nodes = try reader.field()
     }
 }
 

@@ -119,7 +119,7 @@ package struct SnapshotWriter {
     /// Writes a block.
     package mutating func write(_ rows: [AggregateRow]) throws(SnapshotError) {
         var content = ByteWriter(capacity: SnapshotFormat.blockPayloadByteCountMax)
-        for row in rows { content.write(row) }
+        for row in rows { content.writeRow(row) }
         var length = ByteWriter(capacity: 4)
         length.writeFixed(UInt32(content.byteCount))
         try write(length.bytes)
@@ -139,14 +139,9 @@ package struct SnapshotWriter {
 }
 
 extension ByteWriter {
-    package mutating func write(_ row: AggregateRow) {
-        write(row.key.kind.rawValue)
-        write(row.key.id)
-        write(row.owner)
-        writeSigned(row.created)
-        writeVarint(row.version)
-        write(row.isOpen)
-        write(row.payload)
+    package mutating func writeRow(_ row: AggregateRow) {
+        fields(row.key.kind.rawValue, row.key.id, row.owner, row.created)
+        fields(row.version, row.isOpen, row.payload)
     }
 }
 
@@ -155,10 +150,11 @@ extension ByteReader {
         of group: GroupID
     ) throws(Primitives.DecodingError) -> AggregateRow {
         let kind = AggregateKind(rawValue: try readByte())
-        let key = AggregateKey(group: group, kind: kind, id: try readString())
+        let key = AggregateKey(group: group, kind: kind, id: try field(String.self))
         return AggregateRow(
-            key: key, owner: try readString(), created: try readSigned(),
-            version: try readVarint(), isOpen: try readBool(), payload: try readBytes())
+            key: key, owner: try field(String.self), created: try field(Int64.self),
+            version: try field(UInt64.self), isOpen: try field(Bool.self),
+            payload: try field([UInt8].self))
     }
 }
 

@@ -52,18 +52,11 @@ package struct StateChecksums: Sendable {
     /// Notes an applied entry; `verdict` is nil for entries that the machine does not see.
     package mutating func note(_ entry: LogEntry, _ verdict: ApplyVerdict?) {
         guard entries != nil else { return }
-        entries!.writeVarint(entry.index)
-        entries!.writeVarint(entry.term)
-        entries!.write(entry.kind.rawValue)
+        entries!.fields(entry.index, entry.term, entry.kind.rawValue)
         switch verdict {
-        case nil:
-            entries!.write(UInt8(0))
-        case .applied?:
-            entries!.write(UInt8(1))
-        case .stale(let key)?:
-            entries!.write(UInt8(2))
-            entries!.write(key.kind.rawValue)
-            entries!.write(key.id)
+        case nil: entries!.fields(0)
+        case .applied?: entries!.fields(1)
+        case .stale(let key)?: entries!.fields(2, key.kind.rawValue, key.id)
         }
     }
 

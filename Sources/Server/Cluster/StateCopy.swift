@@ -29,15 +29,11 @@ extension StateCopyRequest: BinaryCodable {
 
     func encode(to writer: inout ByteWriter) {
         switch self {
-        case .begin(let group, let index):
-            writer.write(Tag.begin)
-            writer.writeVarint(UInt64(group.rawValue))
-            writer.writeVarint(index)
+        case .begin(let group, let index): writer.fields(Tag.begin, UInt64(group.rawValue), index)
         case .read(let group, let id, let offset):
-            writer.write(Tag.read)
-            writer.writeVarint(UInt64(group.rawValue))
+            writer.fields(Tag.read, UInt64(group.rawValue))
             writer.writeFixed(id)
-            writer.writeVarint(offset)
+            writer.fields(offset)
         }
     }
 
@@ -46,10 +42,10 @@ extension StateCopyRequest: BinaryCodable {
         let tag = try reader.readByte()
         let group = GroupID(try reader.readInteger(UInt32.self))
         switch tag {
-        case Tag.begin: self = .begin(group, index: try reader.readVarint())
+        case Tag.begin: self = .begin(group, index: try reader.field())
         case Tag.read:
             self = .read(
-                group, id: try reader.readFixed(UInt64.self), offset: try reader.readVarint())
+                group, id: try reader.readFixed(UInt64.self), offset: try reader.field())
         default: throw .invalid(what: "request for a copy of the state", offset: start)
         }
     }
@@ -67,16 +63,14 @@ struct StateCopy: Hashable, Sendable {
 extension StateCopy: BinaryCodable {
     func encode(to writer: inout ByteWriter) {
         writer.writeFixed(id)
-        writer.writeVarint(position.index)
-        writer.writeVarint(position.term)
-        writer.writeVarint(byteCount)
+        writer.fields(position.index, position.term, byteCount)
         writer.writeFixed(checksum)
     }
 
     init(from reader: inout ByteReader) throws(DecodingError) {
         id = try reader.readFixed(UInt64.self)
-        position = LogPosition(index: try reader.readVarint(), term: try reader.readVarint())
-        byteCount = try reader.readVarint()
+        position = LogPosition(index: try reader.field(), term: try reader.field())
+        byteCount = try reader.field()
         checksum = try reader.readFixed(UInt32.self)
     }
 }

@@ -19,22 +19,17 @@ extension TopologyReply: BinaryCodable {
 
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .done(let topology):
-            writer.write(Tag.done)
-            writer.write(topology)
-        case .refused(let refusal):
-            writer.write(Tag.refused)
-            writer.write(refusal)
-        case .unavailable:
-            writer.write(Tag.unavailable)
+        case .done(let topology): writer.fields(Tag.done, topology)
+        case .refused(let refusal): writer.fields(Tag.refused, refusal)
+        case .unavailable: writer.fields(Tag.unavailable)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case Tag.done: self = .done(try reader.read())
-        case Tag.refused: self = .refused(try reader.read())
+        case Tag.done: self = .done(try reader.field())
+        case Tag.refused: self = .refused(try reader.field())
         case Tag.unavailable: self = .unavailable
         default: throw .invalid(what: "reply of the topology", offset: start)
         }

@@ -13,15 +13,9 @@ struct RegisterMachine: Hashable {
         var encoded: [UInt8] {
             var writer = ByteWriter(capacity: 24)
             switch self {
-            case .write(let key, let value):
-                writer.write(UInt8(1))
-                writer.write(UInt8(key))
-                writer.writeSigned(value)
+            case .write(let key, let value): writer.fields(1, UInt8(key), value)
             case .compareAndSet(let key, let expected, let new):
-                writer.write(UInt8(2))
-                writer.write(UInt8(key))
-                writer.writeSigned(expected ?? -1)
-                writer.writeSigned(new)
+                writer.fields(2, UInt8(key), expected ?? -1, new)
             }
             return writer.bytes
         }
@@ -35,8 +29,8 @@ struct RegisterMachine: Hashable {
     static func writtenValue(_ payload: [UInt8]) -> Int64? {
         var reader = ByteReader(payload)
         guard let kind = try? reader.readByte(), (try? reader.readByte()) != nil else { return nil }
-        if kind == 2, (try? reader.readSigned()) == nil { return nil }
-        return try? reader.readSigned()
+        if kind == 2, (try? reader.field(Int64.self)) == nil { return nil }
+        return try? reader.field(Int64.self)
     }
 
     /// Applies a payload; true unless a condition in it was not met.
@@ -48,11 +42,11 @@ struct RegisterMachine: Hashable {
             let key = Int(try reader.readByte())
             guard values.indices.contains(key) else { return false }
             if kind == 1 {
-                values[key] = try reader.readSigned()
+                values[key] = try reader.field(Int64.self)
                 return true
             }
-            let expected = try reader.readSigned()
-            let new = try reader.readSigned()
+            let expected: Int64 = try reader.field()
+            let new: Int64 = try reader.field()
             guard values[key] == (expected < 0 ? nil : expected) else { return false }
             values[key] = new
             return true
@@ -64,7 +58,7 @@ struct RegisterMachine: Hashable {
     /// The state as the bytes of a snapshot.
     var encoded: [UInt8] {
         var writer = ByteWriter()
-        for value in values { writer.writeSigned(value ?? -1) }
+        for value in values { writer.fields(value ?? -1) }
         writer.writeFixed(digest)
         return writer.bytes
     }
@@ -75,7 +69,7 @@ struct RegisterMachine: Hashable {
         var reader = ByteReader(bytes)
         do {
             for place in values.indices {
-                let value = try reader.readSigned()
+                let value: Int64 = try reader.field()
                 values[place] = value < 0 ? nil : value
             }
             digest = try reader.readFixed(UInt64.self)

@@ -40,8 +40,7 @@ struct ModuleMessage {
 
     func send(to socket: Int32) -> Bool {
         var writer = ByteWriter(capacity: Self.byteCountMax)
-        writer.write(tag)
-        writer.writeArray(fields) { $0.write($1) }
+        writer.fields(tag, fields)
         var bytes = writer.takeBytes()
         let count = bytes.count
         defer { unsafe explicit_bzero(&bytes, count) }
@@ -64,7 +63,7 @@ struct ModuleMessage {
         return ModuleMessage(
             tag: try reader.readByte(),
             fields: try reader.readArray { reader throws(Primitives.DecodingError) in
-                try reader.readBytes()
+                try reader.field([UInt8].self)
             })
     }
 

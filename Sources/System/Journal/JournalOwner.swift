@@ -40,10 +40,10 @@ public struct JournalOwner: Hashable, Sendable, CustomStringConvertible {
 
     func encode(into writer: inout ByteWriter) {
         for name in [cluster, node] {
-            writer.write(UInt8(name.utf8.count))
+            writer.fields(UInt8(name.utf8.count))
             writer.writeRaw(name.utf8)
         }
-        writer.write(member == nil ? UInt8(0) : 1)
+        writer.fields(member == nil ? UInt8(0) : 1)
         writer.writeFixed(member?.rawValue ?? 0)
     }
 

@@ -95,7 +95,7 @@ package struct SegmentHeader: Hashable, Sendable {
         _ group: GroupID, _ marks: GroupMarks, into writer: inout ByteWriter
     ) {
         writer.writeFixed(group.rawValue)
-        writer.write(
+        writer.fields(
             UInt8(marks.hardState.vote == nil ? 0 : 1)
                 | UInt8(marks.hardState.promise == nil ? 0 : 2)
                 | UInt8(marks.hardState.recovery == nil ? 0 : 4))

@@ -83,8 +83,7 @@ struct CardKey: Sendable {
         for plaintext: Secret<[UInt8]>, _ context: SealingContext
     ) -> SymmetricKey {
         var prefix = ByteWriter()
-        prefix.write("data key")
-        prefix.write(random.bytes(LockedKey.byteCount))
+        prefix.fields("data key", random.bytes(LockedKey.byteCount))
         context.write(to: &prefix)
         return plaintext.reveal { plaintext in
             var hash = HMAC<SHA256>(key: derivationKey.key)
@@ -98,7 +97,7 @@ struct CardKey: Sendable {
         for ownKey: SymmetricKey, _ context: SealingContext
     ) -> [UInt8] {
         var prefix = ByteWriter()
-        prefix.write("wrapping nonce")
+        prefix.fields("wrapping nonce")
         context.write(to: &prefix)
         var hash = HMAC<SHA256>(key: derivationKey.key)
         hash.update(data: prefix.bytes)
@@ -115,9 +114,7 @@ struct CardKey: Sendable {
         _ part: Part, _ header: [UInt8], _ context: SealingContext
     ) -> [UInt8] {
         var writer = ByteWriter()
-        writer.write("sunny sealed")
-        writer.write(part.rawValue)
-        writer.write(header)
+        writer.fields("sunny sealed", part.rawValue, header)
         context.write(to: &writer)
         return writer.bytes
     }

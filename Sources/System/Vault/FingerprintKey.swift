@@ -11,9 +11,7 @@ package struct FingerprintKey: Sendable {
 
     package func fingerprint(_ value: Secret<[UInt8]>, domain: FingerprintDomain) -> KeyedDigest {
         var prefix = ByteWriter()
-        prefix.write("sunny fingerprint 1")
-        prefix.write(domain.purpose.rawValue)
-        prefix.write(domain.scope)
+        prefix.fields("sunny fingerprint 1", domain.purpose.rawValue, domain.scope)
         return value.reveal { value in
             var hash = HMAC<SHA256>(key: key.key)
             hash.update(data: prefix.bytes)

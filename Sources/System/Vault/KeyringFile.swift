@@ -50,7 +50,7 @@ public struct KeyringFile: Sendable {
     private static func bytes(of keyring: Keyring) -> [UInt8] {
         var writer = ByteWriter()
         writer.writeRaw(magic)
-        writer.write(keyring)
+        writer.fields(keyring)
         writer.writeFixed(CRC32C.checksum(writer.bytes))
         return writer.bytes
     }

@@ -22,9 +22,7 @@ public struct SealingContext: Hashable, Sendable {
 
     /// One reading only: every text has its length in front.
     func write(to writer: inout ByteWriter) {
-        writer.write(merchantID)
-        writer.write(paymentMethodID)
-        writer.write(jurisdiction)
+        writer.fields(merchantID, paymentMethodID, jurisdiction)
         writer.writeFixed(version)
     }
 }

@@ -128,12 +128,11 @@ public struct APIKeyDraft: Hashable, Sendable {
 extension KeyAccess: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .all: writer.write(UInt8(0))
+        case .all: writer.fields(0)
         case .only(let grants):
-            writer.write(UInt8(1))
+            writer.fields(1)
             writer.writeArray(grants) { writer, grant in
-                writer.write(grant.resource.rawValue)
-                writer.write(grant.allowsWriting)
+                writer.fields(grant.resource.rawValue, grant.allowsWriting)
             }
         }
     }
@@ -145,7 +144,7 @@ extension KeyAccess: BinaryCodable {
         case 1:
             self = .only(
                 try reader.readArray { (reader) throws(DecodingError) in
-                    Grant(try reader.readEnum(), allowsWriting: try reader.readBool())
+                    Grant(try reader.readEnum(), allowsWriting: try reader.field())
                 })
         default: throw .invalid(what: "access of a key", offset: start)
         }
@@ -154,44 +153,35 @@ extension KeyAccess: BinaryCodable {
 
 extension APIKey: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeIndex(number)
-        writer.write(digest)
-        writer.write(isLive)
-        writer.write(access)
-        writer.write(name)
-        writer.write(hint)
-        writer.write(created)
-        writer.writeOptional(ends)
-        writer.write(isRevoked)
+        writer.fields(UInt64(number), digest, isLive, access)
+        writer.fields(name, hint, created, ends)
+        writer.fields(isRevoked)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        number = try reader.readCounter()
-        digest = try reader.readBytes()
-        isLive = try reader.readBool()
-        access = try reader.read()
-        name = try reader.readString()
-        hint = try reader.readString()
-        created = try reader.read()
-        ends = try reader.readOptional()
-        isRevoked = try reader.readBool()
+        number = try reader.field()
+        digest = try reader.field()
+        isLive = try reader.field()
+        access = try reader.field()
+        name = try reader.field()
+        hint = try reader.field()
+        created = try reader.field()
+        ends = try reader.field()
+        isRevoked = try reader.field()
     }
 }
 
 extension APIKeyDraft: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(digest)
-        writer.write(isLive)
-        writer.write(access)
-        writer.write(name)
-        writer.write(hint)
+        writer.fields(digest, isLive, access, name)
+        writer.fields(hint)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        digest = try reader.readBytes()
-        isLive = try reader.readBool()
-        access = try reader.read()
-        name = try reader.readString()
-        hint = try reader.readString()
+        digest = try reader.field()
+        isLive = try reader.field()
+        access = try reader.field()
+        name = try reader.field()
+        hint = try reader.field()
     }
 }

@@ -199,16 +199,14 @@ extension [UInt8] {
 
 extension FeeSchedule: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeSigned(basisPoints)
-        writer.writeSigned(fixedMinorUnits)
-        writer.writeSigned(disputeMinorUnits)
+        writer.fields(basisPoints, fixedMinorUnits, disputeMinorUnits)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        let basisPoints = try reader.readSigned()
-        let fixed = try reader.readSigned()
-        let dispute = try reader.readSigned()
+        let basisPoints: Int64 = try reader.field()
+        let fixed: Int64 = try reader.field()
+        let dispute: Int64 = try reader.field()
         let amounts = 0...Money.chargeMaximum
         guard (0...10_000).contains(basisPoints), amounts.contains(fixed), amounts.contains(dispute)
         else { throw .invalid(what: "fees", offset: start) }
@@ -218,60 +216,44 @@ extension FeeSchedule: BinaryCodable {
 
 extension AccountSettings: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(name)
-        writer.write(fees)
-        writer.writeOptional(testBalanceLimit)
-        writer.writeOptional(liveBalanceLimit)
-        writer.write(limits)
+        writer.fields(name, fees, testBalanceLimit, liveBalanceLimit)
+        writer.fields(limits)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        name = try reader.readString()
-        fees = try reader.read()
-        testBalanceLimit = try reader.readOptional()
-        liveBalanceLimit = try reader.readOptional()
-        limits = try reader.read()
+        name = try reader.field()
+        fees = try reader.field()
+        testBalanceLimit = try reader.field()
+        liveBalanceLimit = try reader.field()
+        limits = try reader.field()
     }
 }
 
 extension AccountCommand: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .create(let settings, let keys):
-            writer.write(UInt8(0))
-            writer.write(settings)
-            writer.writeArray(keys)
-        case .update(let settings):
-            writer.write(UInt8(1))
-            writer.write(settings)
-        case .addKey(let draft):
-            writer.write(UInt8(2))
-            writer.write(draft)
+        case .create(let settings, let keys): writer.fields(0, settings, keys)
+        case .update(let settings): writer.fields(1, settings)
+        case .addKey(let draft): writer.fields(2, draft)
         case .rollKey(let number, let draft, let keepsFor):
-            writer.write(UInt8(3), number)
-            writer.write(draft)
-            writer.writeSigned(keepsFor)
-        case .revokeKey(let number):
-            writer.write(UInt8(4), number)
-        case .adopt(let settings, let keys):
-            writer.write(UInt8(5))
-            writer.write(settings)
-            writer.writeArray(keys)
+            writer.fields(3, UInt64(number), draft, keepsFor)
+        case .revokeKey(let number): writer.fields(4, UInt64(number))
+        case .adopt(let settings, let keys): writer.fields(5, settings, keys)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: self = .create(try reader.read(), keys: try reader.readArray())
-        case 1: self = .update(try reader.read())
-        case 2: self = .addKey(try reader.read())
+        case 0: self = .create(try reader.field(), keys: try reader.field())
+        case 1: self = .update(try reader.field())
+        case 2: self = .addKey(try reader.field())
         case 3:
             self = .rollKey(
-                number: try reader.readCounter(), try reader.read(),
-                keepsFor: try reader.readSigned())
-        case 4: self = .revokeKey(number: try reader.readCounter())
-        case 5: self = .adopt(try reader.read(), keys: try reader.readArray())
+                number: try reader.field(), try reader.field(),
+                keepsFor: try reader.field())
+        case 4: self = .revokeKey(number: try reader.field())
+        case 5: self = .adopt(try reader.field(), keys: try reader.field())
         default: throw .invalid(what: "account command", offset: start)
         }
     }
@@ -279,22 +261,17 @@ extension AccountCommand: BinaryCodable {
 
 extension Account: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(id)
-        writer.write(created)
-        writer.writeVarint(version)
-        writer.write(settings)
-        writer.writeArray(keys)
-        writer.writeIndex(lastKeyNumber)
-        writer.write(followsFiles)
+        writer.fields(id, created, version, settings)
+        writer.fields(keys, UInt64(lastKeyNumber), followsFiles)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        id = try reader.read()
-        created = try reader.read()
-        version = try reader.readVarint()
-        settings = try reader.read()
-        keys = try reader.readArray()
-        lastKeyNumber = try reader.readCounter()
-        followsFiles = try reader.readBool()
+        id = try reader.field()
+        created = try reader.field()
+        version = try reader.field()
+        settings = try reader.field()
+        keys = try reader.field()
+        lastKeyNumber = try reader.field()
+        followsFiles = try reader.field()
     }
 }

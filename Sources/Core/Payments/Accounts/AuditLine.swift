@@ -77,44 +77,35 @@ extension MerchantID {
 
 extension OperatorRequest: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(name)
-        writer.write(text)
-        writer.write(certificate)
-        writer.write(signature)
+        writer.fields(name, text, certificate, signature)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        name = try reader.readString()
-        text = try reader.readString()
-        certificate = try reader.readBytes()
-        signature = try reader.readBytes()
+        name = try reader.field()
+        text = try reader.field()
+        certificate = try reader.field()
+        signature = try reader.field()
     }
 }
 
 extension AuditLine.Entry: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .requested(let request):
-            writer.write(UInt8(0))
-            writer.write(request)
+        case .requested(let request): writer.fields(0, request)
         case .acted(let action): writer.fields(2, action)
-        case .concluded(let request, let isDone, let text):
-            writer.write(UInt8(1))
-            writer.writeVarint(request)
-            writer.write(isDone)
-            writer.write(text)
+        case .concluded(let request, let isDone, let text): writer.fields(1, request, isDone, text)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: self = .requested(try reader.read())
+        case 0: self = .requested(try reader.field())
         case 1:
             self = .concluded(
-                request: try reader.readVarint(), isDone: try reader.readBool(),
-                text: try reader.readString())
-        case 2: self = .acted(try reader.read())
+                request: try reader.field(), isDone: try reader.field(),
+                text: try reader.field())
+        case 2: self = .acted(try reader.field())
         default: throw .invalid(what: "entry of the audit log", offset: start)
         }
     }
@@ -122,16 +113,13 @@ extension AuditLine.Entry: BinaryCodable {
 
 extension AuditLine: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(number)
-        writer.write(at)
-        writer.write(previous)
-        writer.write(entry)
+        writer.fields(number, at, previous, entry)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        number = try reader.readVarint()
-        at = try reader.read()
-        previous = try reader.readBytes()
-        entry = try reader.read()
+        number = try reader.field()
+        at = try reader.field()
+        previous = try reader.field()
+        entry = try reader.field()
     }
 }

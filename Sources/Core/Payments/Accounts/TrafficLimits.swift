@@ -42,13 +42,13 @@ public struct TrafficLimits: Hashable, Sendable {
 extension TrafficLimits: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         for limit in [cardDeclines, addressDeclines, keyRequests] {
-            writer.writeOptional(limit) { $0.writeIndex($1) }
+            writer.writeOptional(limit) { $0.fields(UInt64($1)) }
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        cardDeclines = try reader.readBool() ? try reader.readCounter() : nil
-        addressDeclines = try reader.readBool() ? try reader.readCounter() : nil
-        keyRequests = try reader.readBool() ? try reader.readCounter() : nil
+        cardDeclines = try reader.field()
+        addressDeclines = try reader.field()
+        keyRequests = try reader.field()
     }
 }

@@ -127,15 +127,13 @@ extension PaymentLink: BinaryCodable {
 
 extension PaymentLinkUpdate: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(isActive)
-        writer.write(inactiveMessage)
-        writer.write(metadata)
+        writer.fields(isActive, inactiveMessage, metadata)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         isActive = try reader.field()
-        inactiveMessage = try reader.readTextUpdate()
-        metadata = try reader.read()
+        inactiveMessage = try reader.field()
+        metadata = try reader.field()
     }
 }
 

@@ -257,8 +257,8 @@ extension PaymentCommand {
 }
 
 extension SessionID: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.write(stem) }
-    public init(from reader: inout ByteReader) throws(DecodingError) { stem = try reader.read() }
+    public func encode(to writer: inout ByteWriter) { writer.fields(stem) }
+    public init(from reader: inout ByteReader) throws(DecodingError) { stem = try reader.field() }
 }
 
 extension CheckoutProgress: BinaryCodable {
@@ -279,7 +279,7 @@ extension CheckoutProgress: BinaryCodable {
         let start = reader.offset
         switch try reader.readByte() {
         case 0: self = .untried
-        case 1: self = .declined(try reader.read(Decline.self).reason)
+        case 1: self = .declined(try reader.field(Decline.self).reason)
         case 2: self = .notAuthenticated
         case 3: self = .challenged(try reader.field(), clientSecret: try reader.field())
         case 4: self = .processing

@@ -79,59 +79,48 @@ extension Customer.Details: BinaryCodable {
     /// Personal data is one field of its own.
     public func encode(to writer: inout ByteWriter) {
         var personal = ByteWriter()
-        personal.write(contact)
-        personal.writeOptional(shipping)
-        personal.writeOptional(description)
-        writer.write(personal.bytes)
-        writer.writeArray(metadata)
-        writer.writeOptional(defaultMethod)
+        personal.fields(contact, shipping, description)
+        writer.fields(personal.bytes, metadata, defaultMethod)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         var personal = ByteReader(try reader.readSlice())
-        contact = try personal.read()
-        shipping = try personal.readOptional()
-        description = try personal.readOptionalString()
+        contact = try personal.field()
+        shipping = try personal.field()
+        description = try personal.field()
         try personal.finish()
         metadata = try reader.readMetadata()
-        defaultMethod = try reader.readOptional()
+        defaultMethod = try reader.field()
     }
 }
 
 extension Customer: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(id)
-        writer.write(merchant)
-        writer.write(isLive)
-        writer.write(created)
-        writer.writeVarint(version)
-        writer.writeOptional(details)
+        writer.fields(id, merchant, isLive, created)
+        writer.fields(version, details)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        id = try reader.read()
-        merchant = try reader.read()
-        isLive = try reader.readBool()
-        created = try reader.read()
-        version = try reader.readVarint()
-        details = try reader.readOptional()
+        id = try reader.field()
+        merchant = try reader.field()
+        isLive = try reader.field()
+        created = try reader.field()
+        version = try reader.field()
+        details = try reader.field()
     }
 }
 
 extension CustomerUpdate: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeArray(contact)
-        writer.write(shipping)
-        writer.write(description)
-        writer.write(metadata)
-        writer.write(defaultMethod)
+        writer.fields(contact, shipping, description, metadata)
+        writer.fields(defaultMethod)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        contact = try reader.readArray()
-        shipping = try reader.read()
-        description = try reader.readTextUpdate()
-        metadata = try reader.read()
-        defaultMethod = try reader.read()
+        contact = try reader.field()
+        shipping = try reader.field()
+        description = try reader.field()
+        metadata = try reader.field()
+        defaultMethod = try reader.field()
     }
 }

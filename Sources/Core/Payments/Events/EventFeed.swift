@@ -67,7 +67,7 @@ public struct FeedPage: Hashable, Sendable {
         var reader = ByteReader(bytes)
         var lines: [EventLine] = []
         lines.reserveCapacity(count)
-        while reader.remainingCount > 0 { lines.append(try reader.read()) }
+        while reader.remainingCount > 0 { lines.append(try reader.field()) }
         return lines
     }
 }
@@ -155,31 +155,27 @@ public struct MerchantEvent: Hashable, Sendable {
 
 extension EventLine: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(type.rawValue)
-        writer.write(at)
-        writer.writeOptional(requestID)
+        writer.fields(type.rawValue, at, requestID)
         switch subject {
         case .payment(let id, let version, let part):
-            writer.write(era * 2)
-            writer.write(id)
-            writer.writeVarint(version)
-            writer.writeOptional(part) { $0.writeIndex($1) }
-        case .copy: writer.write(era * 2 + 1)
+            writer.fields(era * 2, id, version)
+            writer.writeOptional(part) { $0.fields(UInt64($1)) }
+        case .copy: writer.fields(era * 2 + 1)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         type = try reader.readEnum()
-        at = try reader.read()
-        requestID = try reader.readOptionalString()
+        at = try reader.field()
+        requestID = try reader.field()
         let start = reader.offset
         let tag = try reader.readByte()
         era = tag / 2
         switch era < EventID.eraCount ? tag % 2 : tag {
         case 0:
             subject = .payment(
-                try reader.read(), version: try reader.readVarint(),
-                part: try reader.readBool() ? try reader.readIndex() : nil)
+                try reader.field(), version: try reader.field(),
+                part: try reader.field(Bool.self) ? try reader.readIndex() : nil)
         case 1: subject = .copy
         default: throw .invalid(what: "subject of an event", offset: start)
         }
@@ -188,59 +184,47 @@ extension EventLine: BinaryCodable {
 
 extension FeedPage: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(first)
-        writer.writeVarint(UInt64(count))
-        writer.write(lastAt)
-        writer.write(bytes)
+        writer.fields(first, UInt64(count), lastAt, bytes)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        first = try reader.readVarint()
+        first = try reader.field()
         count = try reader.readIndex()
-        lastAt = try reader.read()
-        bytes = try reader.readBytes()
+        lastAt = try reader.field()
+        bytes = try reader.field()
     }
 }
 
 extension MerchantEvent: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(id.merchant)
-        writer.write(id.eraAndMode)
-        writer.writeVarint(id.number)
-        writer.write(type.rawValue)
-        writer.write(at)
-        writer.writeOptional(requestID)
+        writer.fields(id.merchant, id.eraAndMode, id.number, type.rawValue)
+        writer.fields(at, requestID)
         switch subject {
         case .payment(let payment, let before, let part):
-            writer.write(UInt8(0))
-            writer.write(payment)
-            writer.writeOptional(before)
-            writer.writeOptional(part) { $0.writeIndex($1) }
-        case .record(let record, let before):
-            writer.write(UInt8(1))
-            writer.write(record)
-            writer.writeOptional(before)
+            writer.fields(0, payment, before)
+            writer.writeOptional(part) { $0.fields(UInt64($1)) }
+        case .record(let record, let before): writer.fields(1, record, before)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        let (merchant, digit) = (try reader.read(MerchantID.self), try reader.readByte())
+        let (merchant, digit) = (try reader.field(MerchantID.self), try reader.readByte())
         guard digit / 2 < EventID.eraCount else {
             throw .invalid(what: "era of an event", offset: reader.offset)
         }
         id = EventID(
-            merchant: merchant, isLive: digit % 2 == 1, number: try reader.readVarint(),
+            merchant: merchant, isLive: digit % 2 == 1, number: try reader.field(),
             era: digit / 2)
         type = try reader.readEnum()
-        at = try reader.read()
-        requestID = try reader.readOptionalString()
+        at = try reader.field()
+        requestID = try reader.field()
         let start = reader.offset
         switch try reader.readByte() {
         case 0:
             subject = .payment(
-                try reader.read(), before: try reader.readOptional(),
-                part: try reader.readBool() ? try reader.readIndex() : nil)
-        case 1: subject = .record(try reader.read(), before: try reader.readOptional())
+                try reader.field(), before: try reader.field(),
+                part: try reader.field(Bool.self) ? try reader.readIndex() : nil)
+        case 1: subject = .record(try reader.field(), before: try reader.field())
         default: throw .invalid(what: "subject of an event", offset: start)
         }
         // Rendering relies on it.

@@ -235,18 +235,13 @@ public struct CardFacts: Hashable, Sendable {
 
 extension CardFacts: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(brand.rawValue)
-        writer.write(lastFour)
-        writer.writeVarint(UInt64(expiry.month))
-        writer.writeVarint(UInt64(expiry.year))
-        writer.write(funding.rawValue)
-        writer.write(fingerprint)
-        writer.write(hasVerificationCode)
+        writer.fields(brand.rawValue, lastFour, UInt64(expiry.month), UInt64(expiry.year))
+        writer.fields(funding.rawValue, fingerprint, hasVerificationCode)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         brand = try reader.readEnum()
-        lastFour = try reader.readString()
+        lastFour = try reader.field()
         let start = reader.offset
         let month = try reader.readInteger(Int.self)
         let year = try reader.readInteger(Int.self)
@@ -255,7 +250,7 @@ extension CardFacts: BinaryCodable {
         }
         self.expiry = expiry
         funding = try reader.readEnum()
-        fingerprint = try reader.readString()
-        hasVerificationCode = try reader.readBool()
+        fingerprint = try reader.field()
+        hasVerificationCode = try reader.field()
     }
 }

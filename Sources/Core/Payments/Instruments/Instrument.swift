@@ -88,7 +88,7 @@ public enum Instrument: Hashable, Sendable {
 extension Instrument: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .card(let card): writer.write(card)
+        case .card(let card): writer.fields(card)
         }
     }
 
@@ -96,7 +96,7 @@ extension Instrument: BinaryCodable {
         var ahead = reader
         // A byte that is no kind's tag has to be a brand, or the card rejects it.
         switch Kind(rawValue: try ahead.readByte()) ?? .card {
-        case .card: self = .card(try reader.read())
+        case .card: self = .card(try reader.field())
         }
     }
 }

@@ -230,61 +230,53 @@ public final class PaymentMethodSnapshot: Hashable, Sendable {
 
 extension BillingDetails: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        for place in 0..<Self.partCount { writer.writeOptional(self[place: place]) }
+        for place in 0..<Self.partCount { writer.fields(self[place: place]) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        for place in 0..<Self.partCount { self[place: place] = try reader.readOptionalString() }
+        for place in 0..<Self.partCount { self[place: place] = try reader.field() }
     }
 }
 
 extension MetadataEntry: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(key)
-        writer.write(value)
+        writer.fields(key, value)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        key = try reader.readString()
-        value = try reader.readString()
+        key = try reader.field()
+        value = try reader.field()
     }
 }
 
 extension PaymentMethodSnapshot: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(id)
-        writer.write(instrument)
-        writer.write(billing)
+        writer.fields(id, instrument, billing)
     }
 
     public convenience init(from reader: inout ByteReader) throws(DecodingError) {
-        self.init(id: try reader.read(), instrument: try reader.read(), billing: try reader.read())
+        self.init(
+            id: try reader.field(), instrument: try reader.field(), billing: try reader.field())
     }
 }
 
 extension PaymentMethod: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         let hasMore = version > 1 || owner != .none
-        writer.write(id)
-        writer.write(merchant)
-        writer.write(
+        writer.fields(id, merchant)
+        writer.fields(
             (isLive ? Self.liveFlag : 0) | (hasMore ? Self.moreFlag : 0)
                 | (networkTransactionID == nil ? 0 : Self.setUpFlag))
-        writer.write(created)
-        writer.write(instrument)
-        writer.write(sealedCard)
-        writer.write(billing)
-        writer.writeArray(metadata)
+        writer.fields(created, instrument, sealedCard, billing)
+        writer.fields(metadata)
         guard hasMore else { return }
-        writer.writeVarint(version)
+        writer.fields(version)
         switch owner {
-        case .none: writer.write(UInt8(0))
-        case .customer(let id):
-            writer.write(UInt8(1))
-            writer.write(id)
-        case .detached: writer.write(UInt8(2))
+        case .none: writer.fields(0)
+        case .customer(let id): writer.fields(1, id)
+        case .detached: writer.fields(2)
         }
-        if let networkTransactionID { writer.write(networkTransactionID) }
+        if let networkTransactionID { writer.fields(networkTransactionID) }
     }
 
     private static let liveFlag: UInt8 = 1
@@ -294,45 +286,42 @@ extension PaymentMethod: BinaryCodable {
     private static let setUpFlag: UInt8 = 4
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        id = try reader.read()
-        merchant = try reader.read()
+        id = try reader.field()
+        merchant = try reader.field()
         let start = reader.offset
         let flags = try reader.readByte()
         guard flags & ~(Self.liveFlag | Self.moreFlag | Self.setUpFlag) == 0 else {
             throw .invalid(what: "flag", offset: start)
         }
         isLive = flags & Self.liveFlag != 0
-        created = try reader.read()
-        instrument = try reader.read()
-        sealedCard = try reader.readBytes()
-        billing = try reader.read()
-        metadata = try reader.readArray()
+        created = try reader.field()
+        instrument = try reader.field()
+        sealedCard = try reader.field()
+        billing = try reader.field()
+        metadata = try reader.field()
         owner = .none
         guard flags & Self.moreFlag != 0 else { return }
-        version = try reader.readVarint()
+        version = try reader.field()
         let ownerStart = reader.offset
         switch try reader.readByte() {
         case 0: owner = .none
-        case 1: owner = .customer(try reader.read())
+        case 1: owner = .customer(try reader.field())
         case 2: owner = .detached
         default: throw .invalid(what: "owner of a method", offset: ownerStart)
         }
-        if flags & Self.setUpFlag != 0 { networkTransactionID = try reader.readString() }
+        if flags & Self.setUpFlag != 0 { networkTransactionID = try reader.field(String.self) }
     }
 }
 
 extension PaymentMethodUpdate: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeArray(billing)
-        writer.write(metadata)
-        writer.writeOptionalSigned(expiryMonth.map(Int64.init))
-        writer.writeOptionalSigned(expiryYear.map(Int64.init))
+        writer.fields(billing, metadata, expiryMonth.map(Int64.init), expiryYear.map(Int64.init))
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        billing = try reader.readArray()
-        metadata = try reader.read()
-        expiryMonth = try reader.readOptionalSigned().map { Int(truncatingIfNeeded: $0) }
-        expiryYear = try reader.readOptionalSigned().map { Int(truncatingIfNeeded: $0) }
+        billing = try reader.field()
+        metadata = try reader.field()
+        expiryMonth = try reader.field(Int64?.self).map { Int(truncatingIfNeeded: $0) }
+        expiryYear = try reader.field(Int64?.self).map { Int(truncatingIfNeeded: $0) }
     }
 }

@@ -76,12 +76,12 @@ public struct AcquirerScale: Hashable, Sendable {
 
 extension AcquirerScale: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeSigned(Int64(places))
+        writer.fields(Int64(places))
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        guard let places = Int(exactly: try reader.readSigned()),
+        guard let places = Int(exactly: try reader.field(Int64.self)),
             let scale = AcquirerScale(places: places)
         else { throw .invalid(what: "acquirer's scale", offset: start) }
         self = scale
@@ -92,7 +92,7 @@ extension ByteReader {
     /// Reads a scale, which is only written when it is not the default.
     mutating func readOtherScale() throws(DecodingError) -> AcquirerScale {
         let start = offset
-        let scale: AcquirerScale = try read()
+        let scale: AcquirerScale = try field()
         guard scale != .same else { throw .invalid(what: "acquirer's scale", offset: start) }
         return scale
     }

@@ -140,7 +140,7 @@ extension BalanceTransaction: BinaryCodable {
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        let source: Source = try reader.read()
+        let source: Source = try reader.field()
         let place = try reader.readIndex()
         guard let found = source.transactions.first(where: { $0.id.place == place }) else {
             throw .invalid(what: "balance transaction", offset: start)

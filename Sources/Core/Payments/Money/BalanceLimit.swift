@@ -25,14 +25,11 @@ public enum BalanceLimit: Hashable, Sendable {
 extension BalanceLimit: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .everywhere(let number):
-            writer.write(UInt8(0))
-            writer.writeSigned(number)
+        case .everywhere(let number): writer.fields(0, number)
         case .named(let numbers):
-            writer.write(UInt8(1))
+            writer.fields(1)
             writer.writeArray(numbers.sorted { $0.key < $1.key }) { writer, pair in
-                writer.write(pair.key)
-                writer.writeSigned(pair.value)
+                writer.fields(pair.key, pair.value)
             }
         }
     }
@@ -40,10 +37,10 @@ extension BalanceLimit: BinaryCodable {
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: self = .everywhere(try reader.readSigned())
+        case 0: self = .everywhere(try reader.field())
         case 1:
             let pairs = try reader.readArray { (reader) throws(DecodingError) in
-                (try reader.read(Currency.self), try reader.readSigned())
+                (try reader.field(Currency.self), try reader.field(Int64.self))
             }
             var numbers: [Currency: Int64] = [:]
             for (currency, number) in pairs { numbers[currency] = number }

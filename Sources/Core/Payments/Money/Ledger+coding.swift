@@ -2,9 +2,9 @@ public import Primitives
 
 extension LedgerBalances: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(UInt64(LedgerAccount.count))
-        for sum in posted { writer.writeSigned(sum) }
-        for sum in pending { writer.writeSigned(sum) }
+        writer.fields(UInt64(LedgerAccount.count))
+        for sum in posted { writer.fields(sum) }
+        for sum in pending { writer.fields(sum) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -13,25 +13,18 @@ extension LedgerBalances: BinaryCodable {
         guard try reader.readInteger(Int.self) == LedgerAccount.count else {
             throw .invalid(what: "ledger accounts", offset: start)
         }
-        for index in posted.indices { posted[index] = try reader.readSigned() }
-        for index in pending.indices { pending[index] = try reader.readSigned() }
+        for index in posted.indices { posted[index] = try reader.field() }
+        for index in pending.indices { pending[index] = try reader.field() }
     }
 }
 
 extension SettlementItem: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .capture(let attempt, let number):
-            writer.write(UInt8(0))
-            writer.writeVarint(UInt64(attempt))
-            writer.writeVarint(UInt64(number))
-        case .refund(let number):
-            writer.write(UInt8(1))
-            writer.writeVarint(UInt64(number))
-        case .dispute(let number):
-            writer.write(UInt8(2))
-            writer.writeVarint(UInt64(number))
-        case .returnedRefund(let number): writer.write(UInt8(3), number)
+        case .capture(let attempt, let number): writer.fields(0, UInt64(attempt), UInt64(number))
+        case .refund(let number): writer.fields(1, UInt64(number))
+        case .dispute(let number): writer.fields(2, UInt64(number))
+        case .returnedRefund(let number): writer.fields(3, number)
         }
     }
 
@@ -63,24 +56,16 @@ extension LedgerEntry.Cause {
 extension LedgerEntry.Cause: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .charge(let attempt, let capture):
-            writer.write(UInt8(0), attempt)
-            writer.writeVarint(UInt64(capture))
-        case .refund(let number): writer.write(UInt8(1), number)
-        case .refundReturned(let number): writer.write(UInt8(2), number)
-        case .dispute(let number): writer.write(UInt8(3), number)
-        case .disputeWon(let number): writer.write(UInt8(4), number)
-        case .disputeLost(let number): writer.write(UInt8(5), number)
-        case .settlement(let item):
-            writer.write(UInt8(6))
-            writer.write(item)
-        case .payout(let step): writer.write(UInt8(7), Int(step.rawValue))
-        case .disputeCovered(let number, let total):
-            writer.write(UInt8(8), number)
-            writer.writeSigned(total)
-        case .disputeCorrected(let number, let total):
-            writer.write(UInt8(9), number)
-            writer.writeSigned(total)
+        case .charge(let attempt, let capture): writer.fields(0, attempt, UInt64(capture))
+        case .refund(let number): writer.fields(1, number)
+        case .refundReturned(let number): writer.fields(2, number)
+        case .dispute(let number): writer.fields(3, number)
+        case .disputeWon(let number): writer.fields(4, number)
+        case .disputeLost(let number): writer.fields(5, number)
+        case .settlement(let item): writer.fields(6, item)
+        case .payout(let step): writer.fields(7, Int(step.rawValue))
+        case .disputeCovered(let number, let total): writer.fields(8, number, total)
+        case .disputeCorrected(let number, let total): writer.fields(9, number, total)
         }
     }
 
@@ -93,7 +78,7 @@ extension LedgerEntry.Cause: BinaryCodable {
         case 3: self = .dispute(number: try reader.readIndex())
         case 4: self = .disputeWon(number: try reader.readIndex())
         case 5: self = .disputeLost(number: try reader.readIndex())
-        case 6: self = .settlement(try reader.read())
+        case 6: self = .settlement(try reader.field())
         case 7: self = .payout(try reader.readEnum())
         case 8:
             self = .disputeCovered(number: try reader.readIndex(), total: try reader.readAmount())
@@ -106,21 +91,17 @@ extension LedgerEntry.Cause: BinaryCodable {
 
 extension LedgerEntry: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(cause)
-        writer.write(phase.rawValue)
-        writer.write(at)
-        writer.writeVarint(UInt64(postings.count))
+        writer.fields(cause, phase.rawValue, at, UInt64(postings.count))
         for posting in postings {
-            writer.write(posting.account.rawValue)
-            writer.writeSigned(posting.debit)
+            writer.fields(posting.account.rawValue, posting.debit)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        cause = try reader.read()
+        cause = try reader.field()
         phase = try reader.readEnum()
-        at = try reader.read()
+        at = try reader.field()
         postings = try Self.readPostings(from: &reader, debitMaximum: cause.debitMaximum)
         guard postings.sum == 0 else { throw .invalid(what: "ledger balance", offset: start) }
     }
@@ -142,7 +123,7 @@ extension LedgerEntry: BinaryCodable {
             guard !postings.contains(where: { $0.account == account }) else {
                 throw .invalid(what: "account of a posting", offset: start)
             }
-            let debit = try reader.readSigned()
+            let debit: Int64 = try reader.field()
             guard debit.magnitude <= debitMaximum.magnitude else {
                 throw .invalid(what: "amount of a posting", offset: start)
             }

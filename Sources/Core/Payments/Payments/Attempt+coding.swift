@@ -2,28 +2,22 @@ public import Primitives
 
 extension AcquirerTrace: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(link)
-        writer.writeVarint(UInt64(shard))
-        writer.writeVarint(sequence)
-        writer.write(transmittedAt)
+        writer.fields(link, UInt64(shard), sequence, transmittedAt)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        link = try reader.readString()
+        link = try reader.field()
         shard = try reader.readInteger(UInt32.self)
-        sequence = try reader.readVarint()
-        transmittedAt = try reader.read()
+        sequence = try reader.field()
+        transmittedAt = try reader.field()
     }
 }
 
 extension AcquirerRequest: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .authorization(let attempt):
-            writer.write(UInt8(0), attempt)
-        case .increment(let attempt, let number):
-            writer.write(UInt8(1), attempt)
-            writer.writeIndex(number)
+        case .authorization(let attempt): writer.fields(0, attempt)
+        case .increment(let attempt, let number): writer.fields(1, attempt, number)
         }
     }
 
@@ -39,53 +33,47 @@ extension AcquirerRequest: BinaryCodable {
 
 extension Approval: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(code)
-        writer.write(at)
-        writer.write(verificationCodeCheck.rawValue)
+        writer.fields(code, at, verificationCodeCheck.rawValue)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        code = try reader.readString()
-        at = try reader.read()
+        code = try reader.field()
+        at = try reader.field()
         verificationCodeCheck = try reader.readEnum()
     }
 }
 
 extension CardholderAuthentication: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(indicator)
-        writer.write(verificationValue)
-        writer.write(transactionID)
+        writer.fields(indicator, verificationValue, transactionID)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         indicator = try reader.readByte()
-        verificationValue = try reader.readString()
-        transactionID = try reader.readString()
+        verificationValue = try reader.field()
+        transactionID = try reader.field()
     }
 }
 
 extension StoredCredential: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(initiator.rawValue)
-        writer.writeOptional(networkTransactionID)
+        writer.fields(initiator.rawValue, networkTransactionID)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         initiator = try reader.readEnum()
-        networkTransactionID = try reader.readOptionalString()
+        networkTransactionID = try reader.field()
     }
 }
 
 extension Redirect: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(origin)
-        writer.writeOptional(returnURL)
+        writer.fields(origin, returnURL)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        origin = try reader.readString()
-        returnURL = try reader.readOptionalString()
+        origin = try reader.field()
+        returnURL = try reader.field()
     }
 }
 
@@ -94,12 +82,9 @@ extension ConfirmationContext: BinaryCodable {
         // Bit 1 says that the redirect follows at the end: the first form has none. Bit 2 says so
         // of the screening.
         let more: UInt8 = (redirect == nil ? 0 : 2) | (screening == nil ? 0 : 4)
-        writer.write((isOffSession ? 1 : 0) | more)
-        writer.write(declinesOnAction)
-        writer.writeOptional(authentication)
-        writer.writeOptional(credential)
-        if let redirect { writer.write(redirect) }
-        if let screening { writer.write(screening) }
+        writer.fields((isOffSession ? 1 : 0) | more, declinesOnAction, authentication, credential)
+        if let redirect { writer.fields(redirect) }
+        if let screening { writer.fields(screening) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -107,11 +92,11 @@ extension ConfirmationContext: BinaryCodable {
         let flags = try reader.readByte()
         guard flags < 8 else { throw .invalid(what: "presence", offset: start) }
         isOffSession = flags & 1 != 0
-        declinesOnAction = try reader.readBool()
-        authentication = try reader.readOptional()
-        credential = try reader.readOptional()
-        redirect = flags & 2 != 0 ? try reader.read() : nil
-        screening = flags & 4 != 0 ? try reader.read(Screening.self) : nil
+        declinesOnAction = try reader.field()
+        authentication = try reader.field()
+        credential = try reader.field()
+        redirect = flags & 2 != 0 ? try reader.field(Redirect.self) : nil
+        screening = flags & 4 != 0 ? try reader.field(Screening.self) : nil
     }
 }
 
@@ -122,15 +107,14 @@ extension HoldOptions: BinaryCodable {
         let flags: UInt8 =
             (allowsIncrements ? 1 : 0) | (allowsMulticapture ? 2 : 0)
             | (allowsPartialApproval ? 4 : 0) | (hasLifetime ? 8 : 0)
-        writer.write(flags)
-        writer.writeVarint(UInt64(overcapturePercent))
-        if hasLifetime { writer.writeVarint(UInt64(lifetimeSeconds)) }
+        writer.fields(flags, UInt64(overcapturePercent))
+        if hasLifetime { writer.fields(UInt64(lifetimeSeconds)) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         let flags = try reader.readByte()
-        let percent = try reader.readVarint()
+        let percent: UInt64 = try reader.field()
         guard flags < 16, percent <= 100 else {
             throw .invalid(what: "hold options", offset: start)
         }
@@ -150,19 +134,11 @@ extension HoldOptions: BinaryCodable {
 
 extension Capture: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeIndex(number)
-        writer.writeSigned(amount)
-        writer.writeSigned(fee)
-        writer.write(at)
+        writer.fields(number, amount, fee, at)
         switch state {
-        case .pending:
-            writer.write(UInt8(0))
-        case .posted(let at):
-            writer.write(UInt8(1))
-            writer.write(at)
-        case .refused(let responseCode):
-            writer.write(UInt8(2))
-            writer.write(responseCode)
+        case .pending: writer.fields(0)
+        case .posted(let at): writer.fields(1, at)
+        case .refused(let responseCode): writer.fields(2, responseCode)
         }
     }
 
@@ -170,12 +146,12 @@ extension Capture: BinaryCodable {
         number = try reader.readIndex()
         amount = try reader.readAmount()
         fee = try reader.readAmount()
-        at = try reader.read()
+        at = try reader.field()
         let start = reader.offset
         switch try reader.readByte() {
         case 0: state = .pending
-        case 1: state = .posted(at: try reader.read())
-        case 2: state = .refused(responseCode: try reader.readString())
+        case 1: state = .posted(at: try reader.field())
+        case 2: state = .refused(responseCode: try reader.field())
         default: throw .invalid(what: "capture state", offset: start)
         }
     }
@@ -183,40 +159,27 @@ extension Capture: BinaryCodable {
 
 extension Increment: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeIndex(number)
-        writer.write(trace)
-        writer.writeSigned(amount)
-        writer.write(created)
+        writer.fields(number, trace, amount, created)
         switch state {
-        case .pending:
-            writer.write(UInt8(0))
-        case .approved(let approval):
-            writer.write(UInt8(1))
-            writer.write(approval)
-        case .declined(let decline):
-            writer.write(UInt8(2))
-            writer.write(decline)
-        case .notSent:
-            writer.write(UInt8(3))
-        case .reversing(let reason):
-            writer.write(UInt8(4))
-            writer.write(reason.rawValue)
-        case .reversed(let reason):
-            writer.write(UInt8(5))
-            writer.write(reason.rawValue)
+        case .pending: writer.fields(0)
+        case .approved(let approval): writer.fields(1, approval)
+        case .declined(let decline): writer.fields(2, decline)
+        case .notSent: writer.fields(3)
+        case .reversing(let reason): writer.fields(4, reason.rawValue)
+        case .reversed(let reason): writer.fields(5, reason.rawValue)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         number = try reader.readIndex()
-        trace = try reader.read()
+        trace = try reader.field()
         amount = try reader.readAmount()
-        created = try reader.read()
+        created = try reader.field()
         let start = reader.offset
         switch try reader.readByte() {
         case 0: state = .pending
-        case 1: state = .approved(try reader.read())
-        case 2: state = .declined(try reader.read())
+        case 1: state = .approved(try reader.field())
+        case 2: state = .declined(try reader.field())
         case 3: state = .notSent
         case 4: state = .reversing(try reader.readEnum())
         case 5: state = .reversed(try reader.readEnum())
@@ -227,49 +190,31 @@ extension Increment: BinaryCodable {
 
 extension Hold: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(approval)
-        writer.writeSigned(authorized)
-        writer.write(options)
-        writer.write(expires)
-        writer.writeArray(captures)
-        writer.writeArray(increments)
+        writer.fields(approval, authorized, options, expires)
+        writer.fields(captures, increments)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        approval = try reader.read()
+        approval = try reader.field()
         authorized = try reader.readAmount()
-        options = try reader.read()
-        expires = try reader.read()
-        captures = try reader.readArray()
-        increments = try reader.readArray()
+        options = try reader.field()
+        expires = try reader.field()
+        captures = try reader.field()
+        increments = try reader.field()
     }
 }
 
 extension Attempt.State: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .pending:
-            writer.write(UInt8(0))
-        case .authorized(let hold):
-            writer.write(UInt8(1))
-            writer.write(hold)
-        case .captured(let hold):
-            writer.write(UInt8(2))
-            writer.write(hold)
-        case .declined(let decline):
-            writer.write(UInt8(3))
-            writer.write(decline)
-        case .notSent:
-            writer.write(UInt8(4))
-        case .reversing(let reason):
-            writer.write(UInt8(5))
-            writer.write(reason.rawValue)
-        case .reversed(let reason):
-            writer.write(UInt8(6))
-            writer.write(reason.rawValue)
-        case .voided(let hold):
-            writer.write(UInt8(7))
-            writer.write(hold)
+        case .pending: writer.fields(0)
+        case .authorized(let hold): writer.fields(1, hold)
+        case .captured(let hold): writer.fields(2, hold)
+        case .declined(let decline): writer.fields(3, decline)
+        case .notSent: writer.fields(4)
+        case .reversing(let reason): writer.fields(5, reason.rawValue)
+        case .reversed(let reason): writer.fields(6, reason.rawValue)
+        case .voided(let hold): writer.fields(7, hold)
         }
     }
 
@@ -277,13 +222,13 @@ extension Attempt.State: BinaryCodable {
         let start = reader.offset
         switch try reader.readByte() {
         case 0: self = .pending
-        case 1: self = .authorized(try reader.read())
-        case 2: self = .captured(try reader.read())
-        case 3: self = .declined(try reader.read())
+        case 1: self = .authorized(try reader.field())
+        case 2: self = .captured(try reader.field())
+        case 3: self = .declined(try reader.field())
         case 4: self = .notSent
         case 5: self = .reversing(try reader.readEnum())
         case 6: self = .reversed(try reader.readEnum())
-        case 7: self = .voided(try reader.read())
+        case 7: self = .voided(try reader.field())
         default: throw .invalid(what: "attempt state", offset: start)
         }
     }
@@ -291,18 +236,13 @@ extension Attempt.State: BinaryCodable {
 
 extension Attempt: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeIndex(number)
-        writer.write(trace)
-        writer.writeSigned(amount)
-        writer.write(method)
+        writer.fields(number, trace, amount, method)
         // The default scale is not written: older forms have none.
         let routeFlag: UInt8 = start.route == nil ? 0 : Self.routeFlag
-        writer.write(capture.rawValue | (scale == .same ? 0 : Self.scaleFlag) | routeFlag)
-        if scale != .same { writer.write(scale) }
-        if let route = start.route { writer.write(route) }
-        writer.write(presence)
-        writer.write(created)
-        writer.write(state)
+        writer.fields(capture.rawValue | (scale == .same ? 0 : Self.scaleFlag) | routeFlag)
+        if scale != .same { writer.fields(scale) }
+        if let route = start.route { writer.fields(route) }
+        writer.fields(presence, created, state)
     }
 
     /// Flag in the byte of the capture method: a scale follows.
@@ -312,9 +252,9 @@ extension Attempt: BinaryCodable {
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let number = try reader.readIndex()
-        let trace = try reader.read(AcquirerTrace.self)
+        let trace: AcquirerTrace = try reader.field()
         let amount = try reader.readAmount()
-        let method = try reader.read(PaymentMethodSnapshot.self)
+        let method: PaymentMethodSnapshot = try reader.field()
         let captureStart = reader.offset
         let flags = try reader.readByte()
         guard let capture = CaptureMethod(rawValue: flags & ~(Self.scaleFlag | Self.routeFlag))
@@ -324,11 +264,11 @@ extension Attempt: BinaryCodable {
         var scale = AcquirerScale.same
         if flags & Self.scaleFlag != 0 { scale = try reader.readOtherScale() }
         var route: Route?
-        if flags & Self.routeFlag != 0 { route = try reader.read(Route.self) }
-        let presence = try reader.read(ConfirmationContext.self)
+        if flags & Self.routeFlag != 0 { route = try reader.field(Route.self) }
+        let presence: ConfirmationContext = try reader.field()
         let start = AttemptStarted(
             number: number, trace: trace, method: method, presence: presence,
-            at: try reader.read(), scale: scale, route: route)
-        self.init(start, amount: amount, capture: capture, state: try reader.read())
+            at: try reader.field(), scale: scale, route: route)
+        self.init(start, amount: amount, capture: capture, state: try reader.field())
     }
 }

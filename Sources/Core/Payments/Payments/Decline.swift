@@ -131,12 +131,11 @@ extension Decline.Reason {
 
 extension Decline: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(reason.rawValue)
-        writer.write(responseCode)
+        writer.fields(reason.rawValue, responseCode)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         reason = try reader.readEnum()
-        responseCode = try reader.readString()
+        responseCode = try reader.field()
     }
 }

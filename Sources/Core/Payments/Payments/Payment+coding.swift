@@ -2,35 +2,20 @@ public import Primitives
 
 extension Effect: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeIndex(number)
+        writer.fields(number)
         switch kind {
-        case .reversal(let request):
-            writer.write(UInt8(0))
-            writer.write(request)
-        case .partialReversal(let attempt, let captured):
-            writer.write(UInt8(1), attempt)
-            writer.writeSigned(captured)
+        case .reversal(let request): writer.fields(0, request)
+        case .partialReversal(let attempt, let captured): writer.fields(1, attempt, captured)
         case .capture(let attempt, let number, let amount):
-            writer.write(UInt8(2), attempt)
-            writer.writeIndex(number)
-            writer.writeSigned(amount)
-        case .refund(let number):
-            writer.write(UInt8(3), number)
+            writer.fields(2, attempt, number, amount)
+        case .refund(let number): writer.fields(3, number)
         }
-        writer.write(trace)
+        writer.fields(trace)
         switch state {
-        case .open:
-            writer.write(UInt8(0))
-        case .acknowledged(let at):
-            writer.write(UInt8(1))
-            writer.write(at)
-        case .refused(let responseCode, let at):
-            writer.write(UInt8(2))
-            writer.write(responseCode)
-            writer.write(at)
-        case .withdrawn(let at):
-            writer.write(UInt8(3))
-            writer.write(at)
+        case .open: writer.fields(0)
+        case .acknowledged(let at): writer.fields(1, at)
+        case .refused(let responseCode, let at): writer.fields(2, responseCode, at)
+        case .withdrawn(let at): writer.fields(3, at)
         }
     }
 
@@ -38,7 +23,7 @@ extension Effect: BinaryCodable {
         number = try reader.readIndex()
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: kind = .reversal(try reader.read())
+        case 0: kind = .reversal(try reader.field())
         case 1:
             kind = .partialReversal(
                 attempt: try reader.readIndex(), captured: try reader.readAmount())
@@ -49,13 +34,13 @@ extension Effect: BinaryCodable {
         case 3: kind = .refund(number: try reader.readIndex())
         default: throw .invalid(what: "effect kind", offset: start)
         }
-        trace = try reader.read()
+        trace = try reader.field()
         let stateStart = reader.offset
         switch try reader.readByte() {
         case 0: state = .open
-        case 1: state = .acknowledged(at: try reader.read())
-        case 2: state = .refused(responseCode: try reader.readString(), at: try reader.read())
-        case 3: state = .withdrawn(at: try reader.read())
+        case 1: state = .acknowledged(at: try reader.field())
+        case 2: state = .refused(responseCode: try reader.field(), at: try reader.field())
+        case 3: state = .withdrawn(at: try reader.field())
         default: throw .invalid(what: "effect state", offset: stateStart)
         }
     }
@@ -64,18 +49,15 @@ extension Effect: BinaryCodable {
 extension RefundFailure: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .refused(let responseCode):
-            writer.write(UInt8(0))
-            writer.write(responseCode)
-        case .returned:
-            writer.write(UInt8(1))
+        case .refused(let responseCode): writer.fields(0, responseCode)
+        case .returned: writer.fields(1)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: self = .refused(responseCode: try reader.readString())
+        case 0: self = .refused(responseCode: try reader.field())
         case 1: self = .returned
         default: throw .invalid(what: "refund failure", offset: start)
         }
@@ -84,28 +66,14 @@ extension RefundFailure: BinaryCodable {
 
 extension Refund: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeIndex(number)
-        writer.writeSigned(amount)
-        writer.writeOptionalEnum(reason)
-        writer.writeArray(metadata)
-        writer.write(created)
-        writer.write(trace)
+        writer.fields(number, amount, reason?.rawValue, metadata)
+        writer.fields(created, trace)
         switch state {
-        case .requested:
-            writer.write(UInt8(0))
-        case .succeeded(let at):
-            writer.write(UInt8(1))
-            writer.write(at)
-        case .failed(let failure, let at):
-            writer.write(UInt8(2))
-            writer.write(failure)
-            writer.write(at)
-        case .pending(let at):
-            writer.write(UInt8(3))
-            writer.write(at)
-        case .canceled(let at):
-            writer.write(UInt8(4))
-            writer.write(at)
+        case .requested: writer.fields(0)
+        case .succeeded(let at): writer.fields(1, at)
+        case .failed(let failure, let at): writer.fields(2, failure, at)
+        case .pending(let at): writer.fields(3, at)
+        case .canceled(let at): writer.fields(4, at)
         }
     }
 
@@ -114,15 +82,15 @@ extension Refund: BinaryCodable {
         amount = try reader.readAmount()
         reason = try reader.readOptionalEnum()
         metadata = try reader.readMetadata()
-        created = try reader.read()
-        trace = try reader.read()
+        created = try reader.field()
+        trace = try reader.field()
         let start = reader.offset
         switch try reader.readByte() {
         case 0: state = .requested
-        case 1: state = .succeeded(at: try reader.read())
-        case 2: state = .failed(try reader.read(), at: try reader.read())
-        case 3: state = .pending(at: try reader.read())
-        case 4: state = .canceled(at: try reader.read())
+        case 1: state = .succeeded(at: try reader.field())
+        case 2: state = .failed(try reader.field(), at: try reader.field())
+        case 3: state = .pending(at: try reader.field())
+        case 4: state = .canceled(at: try reader.field())
         default: throw .invalid(what: "refund state", offset: start)
         }
     }
@@ -130,50 +98,40 @@ extension Refund: BinaryCodable {
 
 extension Dispute: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeIndex(number)
-        writer.write(caseNumber)
-        writer.writeSigned(amount)
-        writer.write(reason.rawValue)
-        writer.write(opened)
-        writer.write(evidenceDue)
-        writer.write(status.rawValue)
-        writer.writeArray(evidence)
-        writer.writeSigned(covered)
-        writer.fields(submissionCount, metadata)
+        writer.fields(number, caseNumber, amount, reason.rawValue)
+        writer.fields(opened, evidenceDue, status.rawValue, evidence)
+        writer.fields(covered, submissionCount, metadata)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         number = try reader.readIndex()
-        caseNumber = try reader.readString()
+        caseNumber = try reader.field()
         amount = try reader.readAmount()
         reason = try reader.readEnum()
-        opened = try reader.read()
-        evidenceDue = try reader.read()
+        opened = try reader.field()
+        evidenceDue = try reader.field()
         status = try reader.readEnum()
         evidence = try reader.readEvidence()
         let start = reader.offset
         covered = try reader.readAmount()
         guard covered <= amount else { throw .invalid(what: "covered amount", offset: start) }
-        submissionCount = try reader.readCounter()
+        submissionCount = try reader.field()
         metadata = try reader.readMetadata()
     }
 }
 
 extension DisputeCase: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(caseNumber)
-        writer.write(amount)
-        writer.write(reason.rawValue)
-        writer.write(isInquiry)
-        writer.write(evidenceDue)
+        writer.fields(caseNumber, amount, reason.rawValue, isInquiry)
+        writer.fields(evidenceDue)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        caseNumber = try reader.readString()
-        amount = try reader.read()
+        caseNumber = try reader.field()
+        amount = try reader.field()
         reason = try reader.readEnum()
-        isInquiry = try reader.readBool()
-        evidenceDue = try reader.read()
+        isInquiry = try reader.field()
+        evidenceDue = try reader.field()
     }
 }
 
@@ -196,10 +154,9 @@ extension TermsDetails: BinaryCodable {
     }
 
     public func encode(to writer: inout ByteWriter) {
-        if confirmsManually { writer.write(Flag.manual) }
+        if confirmsManually { writer.fields(Flag.manual) }
         if judgement != .none {
-            writer.write(Flag.judged)
-            writer.write(judgement)
+            writer.fields(Flag.judged, judgement)
         }
         var flags = capturesAsynchronously ? Flag.asynchronous : 0
         if let automaticMethods {
@@ -214,13 +171,11 @@ extension TermsDetails: BinaryCodable {
         }
         if session != nil { flags |= Flag.hasSession }
         let hasMore = customer != nil || shipping != nil
-        writer.write(flags | (hasMore ? Flag.hasMore : 0))
-        writer.writeOptional(statementText)
+        writer.fields(flags | (hasMore ? Flag.hasMore : 0), statementText)
         if hasMore {
-            writer.writeOptional(customer)
-            writer.writeOptional(shipping)
+            writer.fields(customer, shipping)
         }
-        if let session { writer.write(session) }
+        if let session { writer.fields(session) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -228,7 +183,7 @@ extension TermsDetails: BinaryCodable {
         var (flags, judgement) = (try reader.readByte(), Judgement.none)
         let confirmsManually = flags == Flag.manual
         if confirmsManually { flags = try reader.readByte() }
-        if flags == Flag.judged { (judgement, flags) = (try reader.read(), try reader.readByte()) }
+        if flags == Flag.judged { (judgement, flags) = (try reader.field(), try reader.readByte()) }
         let saysOfMethods = flags & (Flag.isEnabled | Flag.allowsRedirects) != 0
         let storesCard = flags & Flag.storesCard != 0
         let isForOffSession = flags & Flag.isForOffSession != 0
@@ -243,15 +198,15 @@ extension TermsDetails: BinaryCodable {
                 : AutomaticMethods(
                     isEnabled: flags & Flag.isEnabled != 0,
                     allowsRedirects: flags & Flag.allowsRedirects != 0),
-            statementText: try reader.readOptionalString(),
+            statementText: try reader.field(),
             futureUsage: storesCard ? (isForOffSession ? .offSession : .onSession) : nil)
         self.judgement = judgement
         self.confirmsManually = confirmsManually
         if flags & Flag.hasMore != 0 {
-            customer = try reader.readOptional()
-            shipping = try reader.readOptional()
+            customer = try reader.field()
+            shipping = try reader.field()
         }
-        if flags & Flag.hasSession != 0 { session = try reader.read(SessionID.self) }
+        if flags & Flag.hasSession != 0 { session = try reader.field(SessionID.self) }
         guard self != .none else { throw .invalid(what: "details of terms", offset: start) }
     }
 }
@@ -261,20 +216,15 @@ extension PaymentTerms: BinaryCodable {
     private static let detailsFlag: UInt8 = 0x80
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(amount)
-        writer.write(capture.rawValue | (details == .none ? 0 : Self.detailsFlag))
-        writer.writeOptional(description)
-        writer.writeOptional(receiptEmail)
-        writer.writeOptional(statementDescriptor)
-        writer.writeOptional(statementDescriptorSuffix)
-        writer.writeArray(metadata)
-        writer.write(holdOptions)
-        if details != .none { writer.write(details) }
+        writer.fields(amount, capture.rawValue | (details == .none ? 0 : Self.detailsFlag))
+        writer.fields(description, receiptEmail, statementDescriptor, statementDescriptorSuffix)
+        writer.fields(metadata, holdOptions)
+        if details != .none { writer.fields(details) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        amount = try reader.read()
+        amount = try reader.field()
         guard (0...Money.chargeMaximum).contains(amount.minorUnits) else {
             throw .invalid(what: "amount", offset: start)
         }
@@ -284,41 +234,35 @@ extension PaymentTerms: BinaryCodable {
             throw .invalid(what: "enumeration", offset: captureStart)
         }
         self.capture = capture
-        description = try reader.readOptionalString()
-        receiptEmail = try reader.readOptionalString()
-        statementDescriptor = try reader.readOptionalString()
-        statementDescriptorSuffix = try reader.readOptionalString()
+        description = try reader.field()
+        receiptEmail = try reader.field()
+        statementDescriptor = try reader.field()
+        statementDescriptorSuffix = try reader.field()
         metadata = try reader.readMetadata()
-        holdOptions = try reader.read()
-        details = flags & Self.detailsFlag == 0 ? .none : try reader.read()
+        holdOptions = try reader.field()
+        details = flags & Self.detailsFlag == 0 ? .none : try reader.field()
     }
 }
 
 extension Challenge: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(number)
-        writer.write(method)
-        writer.write(presence)
-        writer.writeOptional(attempt) { $0.writeIndex($1) }
-        writer.write(created)
+        writer.fields(number, method, presence, attempt)
+        writer.fields(created)
     }
 
     public convenience init(from reader: inout ByteReader) throws(DecodingError) {
         self.init(
-            number: try reader.readVarint(), method: try reader.read(), presence: try reader.read(),
-            attempt: try reader.readBool() ? try reader.readIndex() : nil,
-            created: try reader.read())
+            number: try reader.field(), method: try reader.field(), presence: try reader.field(),
+            attempt: try reader.field(Bool.self) ? try reader.readIndex() : nil,
+            created: try reader.field())
     }
 }
 
 extension PaymentFailure: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .attempt(let number):
-            writer.write(UInt8(0), number)
-        case .authentication(let method):
-            writer.write(UInt8(1))
-            writer.write(method)
+        case .attempt(let number): writer.fields(0, number)
+        case .authentication(let method): writer.fields(1, method)
         }
     }
 
@@ -326,7 +270,7 @@ extension PaymentFailure: BinaryCodable {
         let start = reader.offset
         switch try reader.readByte() {
         case 0: self = .attempt(try reader.readIndex())
-        case 1: self = .authentication(try reader.read())
+        case 1: self = .authentication(try reader.field())
         default: throw .invalid(what: "payment failure", offset: start)
         }
     }
@@ -335,41 +279,28 @@ extension PaymentFailure: BinaryCodable {
 extension PaymentStatus: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .requiresPaymentMethod(let lastFailure):
-            writer.write(UInt8(0))
-            writer.writeOptional(lastFailure)
-        case .requiresConfirmation(nil):
-            writer.write(UInt8(1))
-        case .requiresConfirmation(let challenge?):
-            writer.write(UInt8(7))
-            writer.write(challenge)
-        case .processing(let attempt):
-            writer.write(UInt8(2), attempt)
-        case .requiresCapture(let attempt):
-            writer.write(UInt8(3), attempt)
-        case .succeeded(let attempt):
-            writer.write(UInt8(4), attempt)
-        case .canceled(let at, let reason):
-            writer.write(UInt8(5))
-            writer.write(at)
-            writer.writeOptionalEnum(reason)
-        case .requiresAction(let challenge):
-            writer.write(UInt8(6))
-            writer.write(challenge)
+        case .requiresPaymentMethod(let lastFailure): writer.fields(0, lastFailure)
+        case .requiresConfirmation(nil): writer.fields(1)
+        case .requiresConfirmation(let challenge?): writer.fields(7, challenge)
+        case .processing(let attempt): writer.fields(2, attempt)
+        case .requiresCapture(let attempt): writer.fields(3, attempt)
+        case .succeeded(let attempt): writer.fields(4, attempt)
+        case .canceled(let at, let reason): writer.fields(5, at, reason?.rawValue)
+        case .requiresAction(let challenge): writer.fields(6, challenge)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: self = .requiresPaymentMethod(lastFailure: try reader.readOptional())
+        case 0: self = .requiresPaymentMethod(lastFailure: try reader.field())
         case 1: self = .requiresConfirmation(passed: nil)
         case 2: self = .processing(attempt: try reader.readIndex())
         case 3: self = .requiresCapture(attempt: try reader.readIndex())
         case 4: self = .succeeded(attempt: try reader.readIndex())
-        case 5: self = .canceled(at: try reader.read(), reason: try reader.readOptionalEnum())
-        case 6: self = .requiresAction(try reader.read())
-        case 7: self = .requiresConfirmation(passed: try reader.read(Challenge.self))
+        case 5: self = .canceled(at: try reader.field(), reason: try reader.readOptionalEnum())
+        case 6: self = .requiresAction(try reader.field())
+        case 7: self = .requiresConfirmation(passed: try reader.field(Challenge.self))
         default: throw .invalid(what: "payment status", offset: start)
         }
     }
@@ -377,20 +308,15 @@ extension PaymentStatus: BinaryCodable {
 
 extension PaymentCreated: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(id)
-        writer.write(merchant)
-        writer.write(isLive)
-        writer.write(at)
-        writer.write(terms)
-        writer.write(clientSecret)
-        writer.writeOptional(method)
+        writer.fields(id, merchant, isLive, at)
+        writer.fields(terms, clientSecret, method)
     }
 
     public convenience init(from reader: inout ByteReader) throws(DecodingError) {
         self.init(
-            id: try reader.read(), merchant: try reader.read(), isLive: try reader.readBool(),
-            at: try reader.read(), terms: try reader.read(),
-            clientSecret: try reader.readString(), method: try reader.readOptional())
+            id: try reader.field(), merchant: try reader.field(), isLive: try reader.field(),
+            at: try reader.field(), terms: try reader.field(),
+            clientSecret: try reader.field(), method: try reader.field())
     }
 }
 
@@ -401,17 +327,10 @@ extension Payment: BinaryCodable {
     private static let warnedVersion: UInt8 = 3
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(fraudWarning == nil ? Self.formatVersion : Self.warnedVersion)
-        writer.write(facts)
-        writer.writeVarint(version)
-        writer.write(status)
-        writer.writeOptional(method)
-        writer.writeArray(attempts)
-        writer.writeArray(refunds)
-        writer.writeArray(disputes)
-        writer.writeArray(effects)
-        writer.writeArray(ledger)
-        if let fraudWarning { writer.write(fraudWarning) }
+        writer.fields(fraudWarning == nil ? Self.formatVersion : Self.warnedVersion, facts, version)
+        writer.fields(status, method, attempts, refunds)
+        writer.fields(disputes, effects, ledger)
+        if let fraudWarning { writer.fields(fraudWarning) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -422,12 +341,12 @@ extension Payment: BinaryCodable {
         }
         self.init(
             PaymentParts(
-                facts: try reader.read(), version: try reader.readVarint(),
-                status: try reader.read(), method: try reader.readOptional(),
-                attempts: try reader.readArray(), refunds: try reader.readArray(),
-                disputes: try reader.readArray(), effects: try reader.readArray(),
-                ledger: try reader.readArray()))
-        if format == Self.warnedVersion { fraudWarning = try reader.read(Timestamp.self) }
+                facts: try reader.field(), version: try reader.field(),
+                status: try reader.field(), method: try reader.field(),
+                attempts: try reader.field(), refunds: try reader.field(),
+                disputes: try reader.field(), effects: try reader.field(),
+                ledger: try reader.field()))
+        if format == Self.warnedVersion { fraudWarning = try reader.field(Timestamp.self) }
         guard isConsistent else { throw .invalid(what: "payment", offset: start) }
     }
 

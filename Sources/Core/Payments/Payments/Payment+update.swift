@@ -104,7 +104,7 @@ extension Payment {
 }
 
 extension FutureUsage: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.write(rawValue) }
+    public func encode(to writer: inout ByteWriter) { writer.fields(rawValue) }
     public init(from reader: inout ByteReader) throws(DecodingError) {
         self = try reader.readEnum()
     }
@@ -114,29 +114,23 @@ extension PaymentUpdate: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         // The first form begins with 0 or 1.
         if judgement != .none { writer.fields(2, judgement) }
-        writer.writeOptional(amount)
-        writer.writeOptionalEnum(capture)
-        writer.write(description)
-        writer.write(receiptEmail)
-        writer.write(metadata)
-        writer.write(customer)
-        writer.write(shipping)
-        writer.write(futureUsage)
+        writer.fields(amount, capture?.rawValue, description, receiptEmail)
+        writer.fields(metadata, customer, shipping, futureUsage)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         var ahead = reader
         if try ahead.readByte() == 2 {
-            judgement = try ahead.read()
+            judgement = try ahead.field()
             reader = ahead
         }
-        amount = try reader.readOptional()
+        amount = try reader.field()
         capture = try reader.readOptionalEnum()
-        description = try reader.readTextUpdate()
-        receiptEmail = try reader.readTextUpdate()
-        metadata = try reader.read()
-        customer = try reader.read()
-        shipping = try reader.read()
-        futureUsage = try reader.read()
+        description = try reader.field()
+        receiptEmail = try reader.field()
+        metadata = try reader.field()
+        customer = try reader.field()
+        shipping = try reader.field()
+        futureUsage = try reader.field()
     }
 }

@@ -3,122 +3,54 @@ public import Primitives
 extension PaymentEvent: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .created(let facts):
-            writer.write(UInt8(0))
-            writer.write(facts)
+        case .created(let facts): writer.fields(0, facts)
         case .attemptStarted(let start) where start.route != nil:
-            writer.write(UInt8(28))
-            writer.write(start.scale)
-            if let route = start.route { writer.write(route) }
-            writer.write(start)
-        case .attemptStarted(let start) where start.scale == .same:
-            writer.write(UInt8(1))
-            writer.write(start)
-        case .attemptStarted(let start):
-            writer.write(UInt8(23))
-            writer.write(start.scale)
-            writer.write(start)
+            writer.fields(28, start.scale)
+            if let route = start.route { writer.fields(route) }
+            writer.fields(start)
+        case .attemptStarted(let start) where start.scale == .same: writer.fields(1, start)
+        case .attemptStarted(let start): writer.fields(23, start.scale, start)
         case .approved(let request, let approval, let amount, let options, let fee):
-            writer.write(UInt8(2))
-            writer.write(request)
-            writer.write(approval)
-            writer.writeSigned(amount)
-            writer.write(options)
-            writer.writeSigned(fee)
-        case .declined(let request, let decline, let at):
-            writer.write(UInt8(3))
-            writer.write(request)
-            writer.write(decline)
-            writer.write(at)
-        case .notSent(let request, let at):
-            writer.write(UInt8(4))
-            writer.write(request)
-            writer.write(at)
+            writer.fields(2, request, approval, amount)
+            writer.fields(options, fee)
+        case .declined(let request, let decline, let at): writer.fields(3, request, decline, at)
+        case .notSent(let request, let at): writer.fields(4, request, at)
         case .lost(let request, let reason, let reversal):
-            writer.write(UInt8(5))
-            writer.write(request)
-            writer.write(reason.rawValue)
-            writer.write(reversal)
-        case .lateApproval(let request, let reversal):
-            writer.write(UInt8(6))
-            writer.write(request)
-            writer.write(reversal)
-        case .captured(let capture):
-            writer.write(UInt8(7))
-            writer.write(capture)
+            writer.fields(5, request, reason.rawValue, reversal)
+        case .lateApproval(let request, let reversal): writer.fields(6, request, reversal)
+        case .captured(let capture): writer.fields(7, capture)
         case .canceled(let reason, let at, let reversals):
-            writer.write(UInt8(8))
-            writer.writeOptionalEnum(reason)
-            writer.write(at)
-            writer.writeArray(reversals)
-        case .refundCreated(let refund):
-            writer.write(UInt8(9))
-            writer.write(refund)
+            writer.fields(8, reason?.rawValue, at, reversals)
+        case .refundCreated(let refund): writer.fields(9, refund)
         case .effectAcknowledged(let number, let at, let isDeferred):
-            writer.write(UInt8(10), number)
-            writer.write(at)
-            writer.write(isDeferred)
+            writer.fields(10, number, at, isDeferred)
         case .effectRefused(let number, let responseCode, let at):
-            writer.write(UInt8(11), number)
-            writer.write(responseCode)
-            writer.write(at)
-        case .actionRequired(let challenge):
-            writer.write(UInt8(12))
-            writer.write(challenge)
-        case .authenticationFailed(let at):
-            writer.write(UInt8(13))
-            writer.write(at)
+            writer.fields(11, number, responseCode, at)
+        case .actionRequired(let challenge): writer.fields(12, challenge)
+        case .authenticationFailed(let at): writer.fields(13, at)
         case .incrementStarted(let attempt, let amount, let trace, let at):
-            writer.write(UInt8(14), attempt)
-            writer.writeSigned(amount)
-            writer.write(trace)
-            writer.write(at)
-        case .released(let at, let release):
-            writer.write(UInt8(15))
-            writer.write(at)
-            writer.write(release)
-        case .refundCanceled(let number, let at):
-            writer.write(UInt8(16), number)
-            writer.write(at)
+            writer.fields(14, attempt, amount, trace)
+            writer.fields(at)
+        case .released(let at, let release): writer.fields(15, at, release)
+        case .refundCanceled(let number, let at): writer.fields(16, number, at)
         case .refundConcluded(let number, let conclusion, let at):
-            writer.write(UInt8(17), number)
-            writer.write(conclusion.rawValue)
-            writer.write(at)
-        case .disputeOpened(let dispute, let fee):
-            writer.write(UInt8(18))
-            writer.write(dispute)
-            writer.writeSigned(fee)
+            writer.fields(17, number, conclusion.rawValue, at)
+        case .disputeOpened(let dispute, let fee): writer.fields(18, dispute, fee)
         case .disputeEscalated(let number, let covered, let fee, let at):
-            writer.write(UInt8(19), number)
-            writer.writeSigned(covered)
-            writer.writeSigned(fee)
-            writer.write(at)
+            writer.fields(19, number, covered, fee)
+            writer.fields(at)
         case .disputeAnswered(let number, let evidence, let isSubmitted):
-            writer.write(UInt8(20), number)
-            writer.writeArray(evidence)
-            writer.write(isSubmitted)
+            writer.fields(20, number, evidence, isSubmitted)
         case .disputeClosed(let number, let resolution, let at):
-            writer.write(UInt8(21), number)
-            writer.write(resolution.rawValue)
-            writer.write(at)
-        case .settled(let item, let at):
-            writer.write(UInt8(22))
-            writer.write(item)
-            writer.write(at)
-        case .updated(let terms, let method):
-            writer.write(UInt8(24))
-            writer.write(terms)
-            writer.writeOptional(method)
-        case .refundUpdated(let number, let metadata):
-            writer.write(UInt8(25), number)
-            writer.writeArray(metadata)
+            writer.fields(21, number, resolution.rawValue, at)
+        case .settled(let item, let at): writer.fields(22, item, at)
+        case .updated(let terms, let method): writer.fields(24, terms, method)
+        case .refundUpdated(let number, let metadata): writer.fields(25, number, metadata)
         case .disputeUpdated(let number, let metadata): writer.fields(26, number, metadata)
         case .cleared(let event): writer.fields(27, event)
         case .disputeCovered(let number, let total, let isCorrection, let at):
-            writer.write(UInt8(29), number)
-            writer.writeSigned(total)
-            writer.write(isCorrection)
-            writer.write(at)
+            writer.fields(29, number, total, isCorrection)
+            writer.fields(at)
         case .captureFailed(let at): writer.fields(30, at)
         case .challengePassed(let challenge): writer.fields(31, challenge)
         }
@@ -127,31 +59,31 @@ extension PaymentEvent: BinaryCodable {
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: self = .created(try reader.read())
-        case 1: self = .attemptStarted(try reader.read())
+        case 0: self = .created(try reader.field())
+        case 1: self = .attemptStarted(try reader.field())
         case 2:
             self = .approved(
-                try reader.read(), try reader.read(), amount: try reader.readAmount(),
-                options: try reader.read(), fee: try reader.readAmount())
-        case 3: self = .declined(try reader.read(), try reader.read(), at: try reader.read())
-        case 4: self = .notSent(try reader.read(), at: try reader.read())
+                try reader.field(), try reader.field(), amount: try reader.readAmount(),
+                options: try reader.field(), fee: try reader.readAmount())
+        case 3: self = .declined(try reader.field(), try reader.field(), at: try reader.field())
+        case 4: self = .notSent(try reader.field(), at: try reader.field())
         case 5:
-            self = .lost(try reader.read(), try reader.readEnum(), reversal: try reader.read())
-        case 6: self = .lateApproval(try reader.read(), reversal: try reader.read())
-        case 7: self = .captured(try reader.read())
+            self = .lost(try reader.field(), try reader.readEnum(), reversal: try reader.field())
+        case 6: self = .lateApproval(try reader.field(), reversal: try reader.field())
+        case 7: self = .captured(try reader.field())
         case 8:
             self = .canceled(
-                reason: try reader.readOptionalEnum(), at: try reader.read(),
-                reversals: try reader.readArray())
-        case 9: self = .refundCreated(try reader.read())
+                reason: try reader.readOptionalEnum(), at: try reader.field(),
+                reversals: try reader.field())
+        case 9: self = .refundCreated(try reader.field())
         case 10:
             self = .effectAcknowledged(
-                number: try reader.readIndex(), at: try reader.read(),
-                isDeferred: try reader.readBool())
+                number: try reader.readIndex(), at: try reader.field(),
+                isDeferred: try reader.field())
         case 11:
             self = .effectRefused(
-                number: try reader.readIndex(), responseCode: try reader.readString(),
-                at: try reader.read())
+                number: try reader.readIndex(), responseCode: try reader.field(),
+                at: try reader.field())
         case let tag: self = try PaymentEvent(laterTag: tag, at: start, &reader)
         }
     }
@@ -160,48 +92,48 @@ extension PaymentEvent: BinaryCodable {
         laterTag tag: UInt8, at start: Int, _ reader: inout ByteReader
     ) throws(DecodingError) {
         switch tag {
-        case 12: self = .actionRequired(try reader.read())
-        case 13: self = .authenticationFailed(at: try reader.read())
+        case 12: self = .actionRequired(try reader.field())
+        case 13: self = .authenticationFailed(at: try reader.field())
         case 14:
             self = .incrementStarted(
                 attempt: try reader.readIndex(), amount: try reader.readAmount(),
-                trace: try reader.read(), at: try reader.read())
-        case 15: self = .released(at: try reader.read(), release: try reader.read())
-        case 16: self = .refundCanceled(number: try reader.readIndex(), at: try reader.read())
+                trace: try reader.field(), at: try reader.field())
+        case 15: self = .released(at: try reader.field(), release: try reader.field())
+        case 16: self = .refundCanceled(number: try reader.readIndex(), at: try reader.field())
         case 17:
             self = .refundConcluded(
-                number: try reader.readIndex(), try reader.readEnum(), at: try reader.read())
-        case 18: self = .disputeOpened(try reader.read(), fee: try reader.readAmount())
+                number: try reader.readIndex(), try reader.readEnum(), at: try reader.field())
+        case 18: self = .disputeOpened(try reader.field(), fee: try reader.readAmount())
         case 19:
             self = .disputeEscalated(
                 number: try reader.readIndex(), covered: try reader.readAmount(),
-                fee: try reader.readAmount(), at: try reader.read())
+                fee: try reader.readAmount(), at: try reader.field())
         case 20:
             self = .disputeAnswered(
                 number: try reader.readIndex(), evidence: try reader.readEvidence(),
-                isSubmitted: try reader.readBool())
+                isSubmitted: try reader.field())
         case 21:
             self = .disputeClosed(
-                number: try reader.readIndex(), try reader.readEnum(), at: try reader.read())
-        case 22: self = .settled(try reader.read(), at: try reader.read())
+                number: try reader.readIndex(), try reader.readEnum(), at: try reader.field())
+        case 22: self = .settled(try reader.field(), at: try reader.field())
         case 23:
             let scale = try reader.readOtherScale()
             self = .attemptStarted(try AttemptStarted(from: &reader, scale: scale))
-        case 24: self = .updated(try reader.read(), method: try reader.readOptional())
+        case 24: self = .updated(try reader.field(), method: try reader.field())
         case 25:
             self = .refundUpdated(number: try reader.readIndex(), try reader.readMetadata())
         case 26: self = .disputeUpdated(number: try reader.readIndex(), try reader.readMetadata())
-        case 27: self = .cleared(try reader.read())
+        case 27: self = .cleared(try reader.field())
         case 28:
-            let scale: AcquirerScale = try reader.read()
-            let route: Route = try reader.read()
+            let scale: AcquirerScale = try reader.field()
+            let route: Route = try reader.field()
             self = .attemptStarted(try AttemptStarted(from: &reader, scale: scale, route: route))
         case 29:
             self = .disputeCovered(
                 number: try reader.readIndex(), total: try reader.readAmount(),
-                isCorrection: try reader.readBool(), at: try reader.read())
-        case 30: self = .captureFailed(at: try reader.read())
-        case 31: self = .challengePassed(try reader.read())
+                isCorrection: try reader.field(), at: try reader.field())
+        case 30: self = .captureFailed(at: try reader.field())
+        case 31: self = .challengePassed(try reader.field())
         default: throw .invalid(what: "payment event", offset: start)
         }
     }
@@ -210,11 +142,8 @@ extension PaymentEvent: BinaryCodable {
 extension AttemptStarted: BinaryCodable {
     /// Everything but the scale and the route.
     public func encode(to writer: inout ByteWriter) {
-        writer.writeIndex(number)
-        writer.write(trace)
-        writer.write(method)
-        writer.write(presence)
-        writer.write(at)
+        writer.fields(number, trace, method, presence)
+        writer.fields(at)
     }
 
     public convenience init(from reader: inout ByteReader) throws(DecodingError) {
@@ -225,29 +154,24 @@ extension AttemptStarted: BinaryCodable {
         from reader: inout ByteReader, scale: AcquirerScale, route: Route? = nil
     ) throws(DecodingError) {
         self.init(
-            number: try reader.readIndex(), trace: try reader.read(), method: try reader.read(),
-            presence: try reader.read(), at: try reader.read(), scale: scale, route: route)
+            number: try reader.readIndex(), trace: try reader.field(), method: try reader.field(),
+            presence: try reader.field(), at: try reader.field(), scale: scale, route: route)
     }
 }
 
 extension CaptureMade: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeIndex(attempt)
-        writer.writeSigned(amount)
-        writer.writeSigned(fee)
-        writer.write(isFinal)
-        writer.write(at)
-        writer.write(advice)
-        writer.writeOptional(release)
+        writer.fields(attempt, amount, fee, isFinal)
+        writer.fields(at, advice, release)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         attempt = try reader.readIndex()
         amount = try reader.readAmount()
         fee = try reader.readAmount()
-        isFinal = try reader.readBool()
-        at = try reader.read()
-        advice = try reader.read()
-        release = try reader.readOptional()
+        isFinal = try reader.field()
+        at = try reader.field()
+        advice = try reader.field()
+        release = try reader.field()
     }
 }

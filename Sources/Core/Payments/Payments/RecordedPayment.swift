@@ -61,7 +61,7 @@ public struct RecordedPayment: Hashable, Sendable {
     public var events: [PaymentEvent] {
         var reader = ByteReader(history?.events ?? [])
         var events: [PaymentEvent] = []
-        while reader.remainingCount > 0, let event = try? reader.read(PaymentEvent.self) {
+        while reader.remainingCount > 0, let event = try? reader.field(PaymentEvent.self) {
             events.append(event)
         }
         return events
@@ -83,7 +83,7 @@ public struct RecordedPayment: Hashable, Sendable {
         var reader = ByteReader(history.events)
         var state = history.base
         while state?.version != version, reader.remainingCount > 0 {
-            guard let event = try? reader.read(PaymentEvent.self) else { return nil }
+            guard let event = try? reader.field(PaymentEvent.self) else { return nil }
             if state == nil {
                 state = Payment(first: event)
             } else {
@@ -98,28 +98,25 @@ extension RecordedPayment: BinaryCodable {
     private static let formWithEvents: UInt8 = 2
 
     public func encode(to writer: inout ByteWriter) {
-        guard let history else { return writer.write(payment) }
-        writer.write(Self.formWithEvents)
-        writer.writeOptional(history.base)
-        writer.write(history.lastAt)
-        writer.write(history.events)
+        guard let history else { return writer.fields(payment) }
+        writer.fields(Self.formWithEvents, history.base, history.lastAt, history.events)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         var ahead = reader
         let start = reader.offset
         guard try ahead.readByte() == Self.formWithEvents else {
-            payment = try reader.read()
+            payment = try reader.field()
             return
         }
         reader = ahead
-        let base: Payment? = try reader.readOptional()
-        let lastAt: Timestamp = try reader.read()
-        let events = try reader.readBytes()
+        let base: Payment? = try reader.field()
+        let lastAt: Timestamp = try reader.field()
+        let events: [UInt8] = try reader.field()
         var rest = ByteReader(events)
         var state = base
         while rest.remainingCount > 0 {
-            let event: PaymentEvent = try rest.read()
+            let event: PaymentEvent = try rest.field()
             if state == nil {
                 state = Payment(first: event)
             } else {

@@ -66,7 +66,7 @@ extension Payment {
 
 extension Judgement: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write((approvesReview ? 4 : 0) | (report?.rawValue ?? 0))
+        writer.fields((approvesReview ? 4 : 0) | (report?.rawValue ?? 0))
     }
 
     /// `none` is never written.

@@ -96,15 +96,13 @@ public struct RuleBook: Hashable, Sendable {
 
 extension StoredRule: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(id)
-        writer.write(action.rawValue)
-        writer.write(predicate)
+        writer.fields(id, action.rawValue, predicate)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        id = try reader.read()
+        id = try reader.field()
         action = try reader.readEnum()
-        predicate = try reader.readString()
+        predicate = try reader.field()
     }
 }
 

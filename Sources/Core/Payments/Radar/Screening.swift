@@ -199,31 +199,28 @@ extension AttemptStarted {
 
 extension Screening: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeOptional(payer.address)
-        writer.writeOptional(payer.device)
+        writer.fields(payer.address, payer.device)
         writer.writeScore(payer.robotScore)
-        writer.writeOptional(decision)
+        writer.fields(decision)
     }
 
     public convenience init(from reader: inout ByteReader) throws(DecodingError) {
         let payer = Payer(
-            address: try reader.readOptionalString(), device: try reader.readOptionalString(),
+            address: try reader.field(), device: try reader.field(),
             robotScore: try reader.readScore())
-        self.init(payer, decision: try reader.readOptional())
+        self.init(payer, decision: try reader.field())
     }
 }
 
 extension RiskDecision.CheckVerdict: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(check.rawValue)
-        writer.write(action.rawValue)
-        writer.writeOptional(rule)
+        writer.fields(check.rawValue, action.rawValue, rule)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         check = try reader.readEnum()
         action = try reader.readEnum()
-        rule = try reader.readOptional()
+        rule = try reader.field()
     }
 }
 
@@ -232,14 +229,11 @@ extension RiskDecision: BinaryCodable {
     private static let afterCheckFlag: UInt8 = 0x80
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(action.rawValue | (afterCheck.isEmpty ? 0 : Self.afterCheckFlag))
-        writer.write(level.rawValue)
+        writer.fields(action.rawValue | (afterCheck.isEmpty ? 0 : Self.afterCheckFlag))
+        writer.fields(level.rawValue)
         writer.writeScore(score)
-        writer.writeVarint(UInt64(findings.rawValue))
-        writer.write(ringSize)
-        writer.writeOptional(rule)
-        writer.write(evidence)
-        if !afterCheck.isEmpty { writer.writeArray(afterCheck) }
+        writer.fields(UInt64(findings.rawValue), ringSize, rule, evidence)
+        if !afterCheck.isEmpty { writer.fields(afterCheck) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -253,16 +247,16 @@ extension RiskDecision: BinaryCodable {
         score = try reader.readScore()
         findings = Findings(rawValue: try reader.readInteger(UInt16.self))
         ringSize = try reader.readByte()
-        rule = try reader.readOptional()
-        evidence = try reader.readBytes()
-        if first & Self.afterCheckFlag != 0 { afterCheck = try reader.readArray() }
+        rule = try reader.field()
+        evidence = try reader.field()
+        if first & Self.afterCheckFlag != 0 { afterCheck = try reader.field() }
     }
 }
 
 extension ByteWriter {
     /// One byte: 0 for none, or the score and one.
     fileprivate mutating func writeScore(_ score: UInt8?) {
-        write(score.map { min($0, 100) + 1 } ?? 0)
+        fields(score.map { min($0, 100) + 1 } ?? 0)
     }
 }
 

@@ -94,75 +94,44 @@ extension BillingDetails {
     }
 }
 
-extension FieldUpdate {
-    func encode(
-        to writer: inout ByteWriter, _ body: (inout ByteWriter, Value) -> Void
-    ) {
+extension FieldUpdate: BinaryCodable, BinaryField where Value: BinaryField {
+    public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .keep: writer.write(UInt8(0))
-        case .set(nil): writer.write(UInt8(1))
-        case .set(let value?):
-            writer.write(UInt8(2))
-            body(&writer, value)
+        case .keep: writer.fields(0)
+        case .set(nil): writer.fields(1)
+        case .set(let value?): writer.fields(2, value)
         }
     }
 
-    init(
-        from reader: inout ByteReader,
-        _ body: (inout ByteReader) throws(DecodingError) -> Value
-    ) throws(DecodingError) {
+    public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
         case 0: self = .keep
         case 1: self = .set(nil)
-        case 2: self = .set(try body(&reader))
+        case 2: self = .set(try reader.field(Value.self))
         default: throw .invalid(what: "update of a field", offset: start)
         }
     }
 }
 
-extension FieldUpdate: BinaryCodable, BinaryField where Value: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) {
-        encode(to: &writer) { $0.write($1) }
-    }
-
-    public init(from reader: inout ByteReader) throws(DecodingError) {
-        try self.init(from: &reader) { (reader) throws(DecodingError) in try reader.read() }
-    }
-}
-
-extension ByteWriter {
-    mutating func write(_ update: FieldUpdate<String>) {
-        update.encode(to: &self) { $0.write($1) }
-    }
-}
-
-extension ByteReader {
-    mutating func readTextUpdate() throws(DecodingError) -> FieldUpdate<String> {
-        try FieldUpdate(from: &self) { (reader) throws(DecodingError) in try reader.readString() }
-    }
-}
-
 extension MetadataUpdate: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(clearsAll)
-        writer.writeArray(entries)
+        writer.fields(clearsAll, entries)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        clearsAll = try reader.readBool()
+        clearsAll = try reader.field()
         entries = try reader.readMetadata()
     }
 }
 
 extension ContactChange: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(part.rawValue)
-        writer.writeOptional(text)
+        writer.fields(part.rawValue, text)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         part = try reader.readEnum()
-        text = try reader.readOptionalString()
+        text = try reader.field()
     }
 }

@@ -124,25 +124,13 @@ public enum ObjectRefusal: Hashable, Sendable {
 extension MerchantRecord: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .account(let account):
-            writer.write(UInt8(0))
-            writer.write(account)
-        case .customer(let customer):
-            writer.write(UInt8(1))
-            writer.write(customer)
-        case .method(let method):
-            writer.write(UInt8(2))
-            writer.write(method)
-        case .endpoint(let endpoint):
-            writer.write(UInt8(3))
-            writer.write(endpoint)
-        case .auditLine(let line):
-            writer.write(UInt8(4))
-            writer.write(line)
+        case .account(let account): writer.fields(0, account)
+        case .customer(let customer): writer.fields(1, customer)
+        case .method(let method): writer.fields(2, method)
+        case .endpoint(let endpoint): writer.fields(3, endpoint)
+        case .auditLine(let line): writer.fields(4, line)
         case .teamMember(let member): writer.fields(40, member)
-        case .setupIntent(let intent):
-            writer.write(UInt8(5))
-            writer.write(intent)
+        case .setupIntent(let intent): writer.fields(5, intent)
         case .money(let record): writer.fields(6, record)
         case .checkout(let record): writer.fields(7, record)
         case .rules(let book): writer.fields(50, book)
@@ -152,16 +140,16 @@ extension MerchantRecord: BinaryCodable {
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: self = .account(try reader.read())
-        case 1: self = .customer(try reader.read())
-        case 2: self = .method(try reader.read())
-        case 3: self = .endpoint(try reader.read())
-        case 4: self = .auditLine(try reader.read())
-        case 40: self = .teamMember(try reader.read())
-        case 5: self = .setupIntent(try reader.read())
-        case 6: self = .money(try reader.read())
-        case 7: self = .checkout(try reader.read())
-        case 50: self = .rules(try reader.read())
+        case 0: self = .account(try reader.field())
+        case 1: self = .customer(try reader.field())
+        case 2: self = .method(try reader.field())
+        case 3: self = .endpoint(try reader.field())
+        case 4: self = .auditLine(try reader.field())
+        case 40: self = .teamMember(try reader.field())
+        case 5: self = .setupIntent(try reader.field())
+        case 6: self = .money(try reader.field())
+        case 7: self = .checkout(try reader.field())
+        case 50: self = .rules(try reader.field())
         default: throw .invalid(what: "record", offset: start)
         }
     }
@@ -170,34 +158,16 @@ extension MerchantRecord: BinaryCodable {
 extension ObjectRefusal: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .account(let refusal):
-            writer.write(UInt8(0))
-            writer.write(refusal.rawValue)
+        case .account(let refusal): writer.fields(0, refusal.rawValue)
         case .team(let refusal): writer.fields(40, refusal)
-        case .noSuchCustomer(let id):
-            writer.write(UInt8(1))
-            writer.write(id)
-        case .noSuchEndpoint(let id):
-            writer.write(UInt8(2))
-            writer.write(id)
-        case .methodHasCustomer(let id):
-            writer.write(UInt8(3))
-            writer.write(id)
-        case .methodNotAttached(let id):
-            writer.write(UInt8(4))
-            writer.write(id)
-        case .methodWasDetached(let id):
-            writer.write(UInt8(5))
-            writer.write(id)
-        case .otherCustomer(let method, let customer):
-            writer.write(UInt8(6))
-            writer.write(method)
-            writer.write(customer)
-        case .endpointsExhausted:
-            writer.write(UInt8(7))
-        case .noSuchSetup(let id):
-            writer.write(UInt8(8))
-            writer.write(id)
+        case .noSuchCustomer(let id): writer.fields(1, id)
+        case .noSuchEndpoint(let id): writer.fields(2, id)
+        case .methodHasCustomer(let id): writer.fields(3, id)
+        case .methodNotAttached(let id): writer.fields(4, id)
+        case .methodWasDetached(let id): writer.fields(5, id)
+        case .otherCustomer(let method, let customer): writer.fields(6, method, customer)
+        case .endpointsExhausted: writer.fields(7)
+        case .noSuchSetup(let id): writer.fields(8, id)
         case .money(let refusal): writer.fields(9, refusal)
         case .checkout(let refusal): writer.fields(10, refusal)
         case .rules(let refusal): writer.fields(50, refusal)
@@ -209,17 +179,17 @@ extension ObjectRefusal: BinaryCodable {
         switch try reader.readByte() {
         case 0: self = .account(try reader.readEnum())
         case 40: self = .team(try reader.field())
-        case 1: self = .noSuchCustomer(try reader.read())
-        case 2: self = .noSuchEndpoint(try reader.read())
-        case 3: self = .methodHasCustomer(try reader.read())
-        case 4: self = .methodNotAttached(try reader.read())
-        case 5: self = .methodWasDetached(try reader.read())
-        case 6: self = .otherCustomer(try reader.read(), try reader.read())
+        case 1: self = .noSuchCustomer(try reader.field())
+        case 2: self = .noSuchEndpoint(try reader.field())
+        case 3: self = .methodHasCustomer(try reader.field())
+        case 4: self = .methodNotAttached(try reader.field())
+        case 5: self = .methodWasDetached(try reader.field())
+        case 6: self = .otherCustomer(try reader.field(), try reader.field())
         case 7: self = .endpointsExhausted
-        case 8: self = .noSuchSetup(try reader.read())
-        case 9: self = .money(try reader.read())
-        case 10: self = .checkout(try reader.read())
-        case 50: self = .rules(try reader.read())
+        case 8: self = .noSuchSetup(try reader.field())
+        case 9: self = .money(try reader.field())
+        case 10: self = .checkout(try reader.field())
+        case 50: self = .rules(try reader.field())
         default: throw .invalid(what: "refusal about an object", offset: start)
         }
     }

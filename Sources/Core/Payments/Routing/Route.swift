@@ -117,21 +117,17 @@ public struct Route: Hashable, Sendable {
 
 extension Route: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(policy)
-        writer.writeOptional(rule)
-        writer.write(reason.rawValue)
-        writer.writeArray(candidates)
-        writer.writeOptional(shadow)
-        writer.writeOptionalEnum(fallback)
+        writer.fields(policy, rule, reason.rawValue, candidates)
+        writer.fields(shadow, fallback?.rawValue)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        policy = try reader.readString()
-        rule = try reader.readOptionalString()
+        policy = try reader.field()
+        rule = try reader.field()
         reason = try reader.readEnum()
-        candidates = try reader.readArray()
-        shadow = try reader.readOptionalString()
+        candidates = try reader.field()
+        shadow = try reader.field()
         fallback = try reader.readOptionalEnum()
         guard candidates.count <= Self.candidateCountMax else {
             throw .invalid(what: "route", offset: start)
@@ -141,17 +137,12 @@ extension Route: BinaryCodable {
 
 extension Route.Candidate: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(link)
-        writer.write(standing.rawValue)
-        writer.writeVarint(UInt64(approval))
-        writer.writeSigned(cost)
-        writer.writeVarint(UInt64(milliseconds))
-        writer.writeVarint(UInt64(share))
-        writer.writeVarint(UInt64(shadowShare))
+        writer.fields(link, standing.rawValue, UInt64(approval), cost)
+        writer.fields(UInt64(milliseconds), UInt64(share), UInt64(shadowShare))
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        link = try reader.readString()
+        link = try reader.field()
         standing = try reader.readEnum()
         approval = try reader.readInteger(UInt16.self)
         cost = try reader.readAmount()

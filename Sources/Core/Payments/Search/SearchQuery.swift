@@ -221,10 +221,9 @@ extension SearchQuery.Field: BinaryCodable {
     /// A place in `plain`, or 255 and a key.
     public func encode(to writer: inout ByteWriter) {
         if case .metadata(let key) = self {
-            writer.write(UInt8.max)
-            writer.write(key)
+            writer.fields(UInt8.max, key)
         } else if let place = Self.plain.firstIndex(of: self) {
-            writer.write(UInt8(place))
+            writer.fields(UInt8(place))
         }
     }
 
@@ -232,7 +231,7 @@ extension SearchQuery.Field: BinaryCodable {
         let start = reader.offset
         let place = try reader.readByte()
         if place == .max {
-            self = .metadata(try reader.readString())
+            self = .metadata(try reader.field())
         } else if Self.plain.indices.contains(Int(place)) {
             self = Self.plain[Int(place)]
         } else {
@@ -243,22 +242,20 @@ extension SearchQuery.Field: BinaryCodable {
 
 extension SearchQuery: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(needsAll)
+        writer.fields(needsAll)
         writer.writeArray(conditions) { writer, condition in
-            writer.write(condition.field)
-            writer.write(condition.comparison.rawValue)
-            writer.writeOptional(condition.value)
-            writer.write(condition.isNegated)
+            writer.fields(condition.field, condition.comparison.rawValue, condition.value)
+            writer.fields(condition.isNegated)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        needsAll = try reader.readBool()
+        needsAll = try reader.field()
         conditions = try reader.readArray { (reader) throws(DecodingError) in
             Condition(
-                try reader.read(), try reader.readEnum(), try reader.readOptionalString(),
-                isNegated: try reader.readBool())
+                try reader.field(), try reader.readEnum(), try reader.field(String?.self),
+                isNegated: try reader.field())
         }
         guard (1...Self.conditionCountMax).contains(conditions.count) else {
             throw .invalid(what: "conditions of a search", offset: start)

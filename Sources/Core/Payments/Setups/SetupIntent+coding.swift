@@ -1,86 +1,65 @@
 public import Primitives
 
 extension SetupIntentID: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.write(stem) }
-    public init(from reader: inout ByteReader) throws(DecodingError) { stem = try reader.read() }
+    public func encode(to writer: inout ByteWriter) { writer.fields(stem) }
+    public init(from reader: inout ByteReader) throws(DecodingError) { stem = try reader.field() }
 }
 
 extension SetupCreated: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(id)
-        writer.write(merchant)
-        writer.write(isLive)
-        writer.write(at)
+        writer.fields(id, merchant, isLive, at)
         // 2 is added where a session follows.
-        writer.write(UInt8(isForOffSession ? 1 : 0) + (session == nil ? 0 : 2))
-        if let session { writer.write(session) }
-        writer.writeOptional(customer)
-        writer.writeOptional(description)
-        writer.writeArray(metadata)
-        writer.write(clientSecret)
-        writer.writeOptional(method)
+        writer.fields(UInt8(isForOffSession ? 1 : 0) + (session == nil ? 0 : 2))
+        if let session { writer.fields(session) }
+        writer.fields(customer, description, metadata, clientSecret)
+        writer.fields(method)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        id = try reader.read()
-        merchant = try reader.read()
-        isLive = try reader.readBool()
-        at = try reader.read()
+        id = try reader.field()
+        merchant = try reader.field()
+        isLive = try reader.field()
+        at = try reader.field()
         let start = reader.offset
         let flags = try reader.readByte()
         guard flags < 4 else { throw .invalid(what: "usage of a setup intent", offset: start) }
         isForOffSession = flags & 1 != 0
-        if flags & 2 != 0 { session = try reader.read(SessionID.self) }
-        customer = try reader.readOptional()
-        description = try reader.readOptionalString()
+        if flags & 2 != 0 { session = try reader.field(SessionID.self) }
+        customer = try reader.field()
+        description = try reader.field()
         metadata = try reader.readMetadata()
-        clientSecret = try reader.readString()
-        method = try reader.readOptional()
+        clientSecret = try reader.field()
+        method = try reader.field()
     }
 }
 
 extension Verification: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeIndex(number)
-        writer.write(trace)
-        writer.write(method)
-        writer.write(presence)
-        writer.write(at)
+        writer.fields(number, trace, method, presence)
+        writer.fields(at)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        number = try reader.readCounter()
-        trace = try reader.read()
-        method = try reader.read()
-        presence = try reader.read()
-        at = try reader.read()
+        number = try reader.field()
+        trace = try reader.field()
+        method = try reader.field()
+        presence = try reader.field()
+        at = try reader.field()
     }
 }
 
 extension SetupIntent.Status: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .requiresPaymentMethod(nil): writer.write(UInt8(0))
-        case .requiresPaymentMethod(.authentication?): writer.write(UInt8(1))
-        case .requiresPaymentMethod(.declined(let decline)?):
-            writer.write(UInt8(2))
-            writer.write(decline)
-        case .requiresConfirmation: writer.write(UInt8(3))
-        case .requiresAction(let challenge):
-            writer.write(UInt8(4))
-            writer.write(challenge)
-        case .processing(let verification):
-            writer.write(UInt8(5))
-            writer.write(verification)
+        case .requiresPaymentMethod(nil): writer.fields(0)
+        case .requiresPaymentMethod(.authentication?): writer.fields(1)
+        case .requiresPaymentMethod(.declined(let decline)?): writer.fields(2, decline)
+        case .requiresConfirmation: writer.fields(3)
+        case .requiresAction(let challenge): writer.fields(4, challenge)
+        case .processing(let verification): writer.fields(5, verification)
         case .succeeded(let method, let networkTransactionID, let at):
-            writer.write(UInt8(6))
-            writer.write(method)
-            writer.writeOptional(networkTransactionID)
-            writer.write(at)
-        case .canceled(let reason, let at):
-            writer.write(UInt8(7))
-            writer.writeOptionalEnum(reason)
-            writer.write(at)
+            writer.fields(6, method, networkTransactionID, at)
+        case .canceled(let reason, let at): writer.fields(7, reason?.rawValue, at)
         }
     }
 
@@ -89,15 +68,15 @@ extension SetupIntent.Status: BinaryCodable {
         switch try reader.readByte() {
         case 0: self = .requiresPaymentMethod(lastFailure: nil)
         case 1: self = .requiresPaymentMethod(lastFailure: .authentication)
-        case 2: self = .requiresPaymentMethod(lastFailure: .declined(try reader.read()))
+        case 2: self = .requiresPaymentMethod(lastFailure: .declined(try reader.field()))
         case 3: self = .requiresConfirmation
-        case 4: self = .requiresAction(try reader.read())
-        case 5: self = .processing(try reader.read())
+        case 4: self = .requiresAction(try reader.field())
+        case 5: self = .processing(try reader.field())
         case 6:
             self = .succeeded(
-                try reader.read(), networkTransactionID: try reader.readOptionalString(),
-                at: try reader.read())
-        case 7: self = .canceled(reason: try reader.readOptionalEnum(), at: try reader.read())
+                try reader.field(), networkTransactionID: try reader.field(),
+                at: try reader.field())
+        case 7: self = .canceled(reason: try reader.readOptionalEnum(), at: try reader.field())
         default: throw .invalid(what: "status of a setup intent", offset: start)
         }
     }
@@ -105,34 +84,28 @@ extension SetupIntent.Status: BinaryCodable {
 
 extension SetupIntent: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(facts)
-        writer.writeVarint(version)
-        writer.writeVarint(revision)
-        writer.write(status)
-        writer.writeOptional(method)
-        writer.writeIndex(verificationCount)
+        writer.fields(facts, version, revision, status)
+        writer.fields(method, verificationCount)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        facts = try reader.read()
-        version = try reader.readVarint()
-        revision = try reader.readVarint()
-        status = try reader.read()
-        method = try reader.readOptional()
-        verificationCount = try reader.readCounter()
+        facts = try reader.field()
+        version = try reader.field()
+        revision = try reader.field()
+        status = try reader.field()
+        method = try reader.field()
+        verificationCount = try reader.field()
     }
 }
 
 extension SetupUpdate: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(customer)
-        writer.write(description)
-        writer.write(metadata)
+        writer.fields(customer, description, metadata)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        customer = try reader.read()
-        description = try reader.readTextUpdate()
-        metadata = try reader.read()
+        customer = try reader.field()
+        description = try reader.field()
+        metadata = try reader.field()
     }
 }

@@ -124,36 +124,30 @@ public struct DeliveryProgress: Hashable, Sendable {
 
 extension DeliveryProgress.Waiting: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(number)
-        writer.writeVarint(previous)
-        writer.writeIndex(attemptCount)
-        writer.write(due)
-        writer.write(begun)
+        writer.fields(number, previous, UInt64(attemptCount), due)
+        writer.fields(begun)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        number = try reader.readVarint()
-        previous = try reader.readVarint()
-        attemptCount = try reader.readCounter()
-        due = try reader.read()
-        begun = try reader.read()
+        number = try reader.field()
+        previous = try reader.field()
+        attemptCount = try reader.field()
+        due = try reader.field()
+        begun = try reader.field()
     }
 }
 
 extension DeliveryProgress: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(endpoint)
-        writer.writeVarint(next)
-        writer.writeVarint(last)
-        writer.writeArray(waiting)
-        writer.writeOptional(failingSince)
+        writer.fields(endpoint, next, last, waiting)
+        writer.fields(failingSince)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        endpoint = try reader.read()
-        next = try reader.readVarint()
-        last = try reader.readVarint()
-        waiting = try reader.readArray()
-        failingSince = try reader.readOptional()
+        endpoint = try reader.field()
+        next = try reader.field()
+        last = try reader.field()
+        waiting = try reader.field()
+        failingSince = try reader.field()
     }
 }

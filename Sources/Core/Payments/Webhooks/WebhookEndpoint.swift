@@ -127,11 +127,9 @@ public struct EndpointUpdate: Hashable, Sendable {
 extension WebhookEndpoint.State: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .enabled: writer.write(UInt8(0))
-        case .disabledByMerchant: writer.write(UInt8(1))
-        case .disabledForFailures(let at):
-            writer.write(UInt8(2))
-            writer.write(at)
+        case .enabled: writer.fields(0)
+        case .disabledByMerchant: writer.fields(1)
+        case .disabledForFailures(let at): writer.fields(2, at)
         }
     }
 
@@ -140,7 +138,7 @@ extension WebhookEndpoint.State: BinaryCodable {
         switch try reader.readByte() {
         case 0: self = .enabled
         case 1: self = .disabledByMerchant
-        case 2: self = .disabledForFailures(at: try reader.read())
+        case 2: self = .disabledForFailures(at: try reader.field())
         default: throw .invalid(what: "state of an endpoint", offset: start)
         }
     }
@@ -148,67 +146,53 @@ extension WebhookEndpoint.State: BinaryCodable {
 
 extension WebhookEndpoint: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(id)
-        writer.write(merchant)
-        writer.write(isLive)
-        writer.write(created)
-        writer.writeVarint(version)
-        writer.write(url)
-        writer.writeArray(events) { $0.write($1) }
-        writer.writeOptional(description)
-        writer.writeArray(metadata)
-        writer.write(state)
+        writer.fields(id, merchant, isLive, created)
+        writer.fields(version, url, events, description)
+        writer.fields(metadata, state)
         writer.writeArray(secrets) { writer, secret in
-            writer.write(secret.text)
-            writer.writeOptional(secret.ends)
+            writer.fields(secret.text, secret.ends)
         }
-        writer.writeOptional(apiVersion)
-        writer.write(isDeleted)
+        writer.fields(apiVersion, isDeleted)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        id = try reader.read()
-        merchant = try reader.read()
-        isLive = try reader.readBool()
-        created = try reader.read()
-        version = try reader.readVarint()
-        url = try reader.readString()
-        events = try reader.readArray { (reader) throws(DecodingError) in try reader.readString() }
-        description = try reader.readOptionalString()
+        id = try reader.field()
+        merchant = try reader.field()
+        isLive = try reader.field()
+        created = try reader.field()
+        version = try reader.field()
+        url = try reader.field()
+        events = try reader.field()
+        description = try reader.field()
         metadata = try reader.readMetadata()
-        state = try reader.read()
+        state = try reader.field()
         secrets = try reader.readArray { (reader) throws(DecodingError) in
-            Secret(text: try reader.readString(), ends: try reader.readOptional())
+            Secret(text: try reader.field(String.self), ends: try reader.field())
         }
-        apiVersion = try reader.readOptionalString()
-        isDeleted = try reader.readBool()
+        apiVersion = try reader.field()
+        isDeleted = try reader.field()
     }
 }
 
 extension EndpointUpdate: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeOptional(url)
+        writer.fields(url)
         writer.writeOptional(events) { writer, events in
-            writer.writeArray(events) { $0.write($1) }
+            writer.fields(events)
         }
-        writer.write(description)
-        writer.write(metadata)
-        writer.writeOptional(isEnabled) { $0.write($1) }
-        writer.writeOptional(secret)
-        writer.writeSigned(oldSecretMilliseconds)
+        writer.fields(description, metadata, isEnabled, secret)
+        writer.fields(oldSecretMilliseconds)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        url = try reader.readOptionalString()
+        url = try reader.field()
         events = try reader.readOptional { (reader) throws(DecodingError) in
-            try reader.readArray { (reader) throws(DecodingError) in try reader.readString() }
+            try reader.field([String].self)
         }
-        description = try reader.readTextUpdate()
-        metadata = try reader.read()
-        isEnabled = try reader.readOptional { (reader) throws(DecodingError) in
-            try reader.readBool()
-        }
-        secret = try reader.readOptionalString()
-        oldSecretMilliseconds = try reader.readSigned()
+        description = try reader.field()
+        metadata = try reader.field()
+        isEnabled = try reader.field()
+        secret = try reader.field()
+        oldSecretMilliseconds = try reader.field()
     }
 }
