@@ -150,6 +150,7 @@ let system = layer(
             linkerSettings: [
                 .unsafeFlags(["-Xlinker", "--wrap=free", "-Xlinker", "--wrap=realloc"])
             ]),
+        room("HTTPClient", [nio, nioHTTP1, nioPosix, nioSSL, nioTLS]),
     ])
 
 let server = layer(
@@ -215,20 +216,16 @@ let server = layer(
                 httpTypes, hummingbird, hummingbirdCore, hummingbirdHTTP2, logging, nio, nioHTTP1,
                 nioSSL, lifecycle,
             ]),
-        room("Webhooks", ["Environment", "Primitives", nio, nioHTTP1, nioPosix, nioSSL]),
+        room("Webhooks", ["Environment", "HTTPClient", "Primitives"]),
         room(
             "Settings",
             [
-                "Clearing", "Cluster", "Environment", "Gateway", "Keyring", "MerchantAPI", "Node",
-                "NodeTLS", "Payments", "Primitives", "Routing", "Telemetry", "Topology", "Vault",
-                "Webhooks", yams,
+                "Clearing", "Cluster", "Environment", "Gateway", "HTTPClient", "Keyring",
+                "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives", "Routing", "Telemetry",
+                "Topology", "Vault", yams,
             ]),
         room(
-            "Remote",
-            [
-                "Environment", "Primitives", "Settings", "Telemetry", "Vault", "Webhooks", nio,
-                nioHTTP1, nioPosix, nioSSL,
-            ]),
+            "Remote", ["Environment", "HTTPClient", "Primitives", "Settings", "Telemetry", "Vault"]),
         room(
             "AdminPages",
             [
@@ -393,6 +390,7 @@ let package = Package(
         tests(
             of: "Reconciliation", ["Acquirer", "AdminPages", "ISO8583", "Payments", "Primitives"]),
         tests(of: "MerchantConsole", ["Payments", "Primitives", "Requests"]),
+        tests(of: "HTTPClient", ["Environment", "NodeTLS", "Primitives", nio, nioPosix, nioSSL]),
         .testTarget(name: "TidyTests", swiftSettings: strict),
     ]
 )

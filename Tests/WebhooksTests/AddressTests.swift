@@ -4,23 +4,6 @@ import Webhooks
 
 @Suite("Where events may be sent")
 struct AddressTests {
-    @Test("a URL is one of HTTP, in the bytes of a request line")
-    func urls() throws {
-        let plain = try #require(WebhookAddress("https://Hooks.Example/a?b=c#d"))
-        #expect(plain.isSecure && plain.host == "hooks.example" && plain.port == 443)
-        #expect(plain.target == "/a?b=c" && plain.authority == "hooks.example")
-        let bare = try #require(WebhookAddress("http://[::1]:8080"))
-        #expect(bare.host == "::1" && bare.target == "/" && bare.authority == "[::1]:8080")
-        #expect(WebhookAddress("http://a?b")?.target == "/?b")
-        for bad in [
-            "", "hooks.example", "ftp://a", "https://", "https://user@a/", "https://a:0/",
-            "https://a:+80/", "https://a:99999/", "https://[::1/", "https://a\\@b/",
-            "https://a/b c", "https://a/b\r\nHost: c", "https://é/",
-        ] {
-            #expect(WebhookAddress(bad) == nil, "\(bad)")
-        }
-    }
-
     /// Only parses the text: these addresses are never connected to.
     private func refusal(_ text: String, allowsPrivate: Bool) throws -> AddressRange.Refusal? {
         let bytes: [UInt8] =

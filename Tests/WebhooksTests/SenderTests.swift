@@ -43,17 +43,17 @@ private struct RefusingPort {
     let number: UInt16
 
     init() throws {
-        var name = sockaddr_in()
-        name.sin_family = sa_family_t(AF_INET)
-        name.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
+        let descriptor = descriptor
+        let loopback = try NIOCore.SocketAddress(ipAddress: "127.0.0.1", port: 0)
+        try #require(loopback.withSockAddr { bind(descriptor, $0, socklen_t($1)) } == 0)
+        guard case .v4(let unbound) = loopback else { throw ChannelError.unknownLocalAddress }
+        var name = unbound.address
         var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-        let isBound = withUnsafeMutableBytes(of: &name) { [descriptor] bytes in
-            let address = bytes.assumingMemoryBound(to: sockaddr.self).baseAddress!
-            return bind(descriptor, address, length) == 0
-                && getsockname(descriptor, address, &length) == 0
+        let result = withUnsafeMutableBytes(of: &name) {
+            getsockname(descriptor, $0.assumingMemoryBound(to: sockaddr.self).baseAddress, &length)
         }
-        try #require(isBound)
-        number = UInt16(bigEndian: name.sin_port)
+        try #require(result == 0)
+        number = UInt16(NIOCore.SocketAddress(name).port ?? 0)
     }
 
     func close() { Glibc.close(descriptor) }

@@ -1,10 +1,9 @@
 import Environment
 import FoundationEssentials
-import NIOHTTP1
+import HTTPClient
 package import Primitives
 import Settings
 import Vault
-import Webhooks
 
 /// Objects in a bucket of S3, addressed by path and signed with Signature Version 4.
 package struct S3Store: ObjectStore {
@@ -20,7 +19,9 @@ package struct S3Store: ObjectStore {
         }
     }
 
-    private let server: HTTPConnections
+    private enum Method: String { case get = "GET", put = "PUT", delete = "DELETE" }
+
+    private let server: RetryingServer
     private let bucket: String
     /// Empty, or with a slash at its end.
     private let prefix: String
@@ -31,7 +32,7 @@ package struct S3Store: ObjectStore {
 
     /// S3 answers 400 to an upload that stalled or was damaged on its way. A node's shards share
     /// one thread for their logs, so its pauses are short.
-    private static let retries = HTTPConnections.Retries(pauseSecondsMax: 10) {
+    private static let retries = RetryingServer.Retries(pauseSecondsMax: 10) {
         [408, 429, 500, 502, 503, 504].contains($0.status)
             || $0.status == 400 && ["RequestTimeout", "BadDigest"].contains(S3Store.code(of: $0))
     }
@@ -42,7 +43,7 @@ package struct S3Store: ObjectStore {
         credentials: @escaping @Sendable () throws -> Credentials,
         now: @escaping @Sendable () -> Timestamp
     ) throws {
-        server = try HTTPConnections(
+        server = try RetryingServer(
             url: endpoint, authorities: authorities, timeout: timeout, retries: Self.retries)
         let parts = path.split(separator: "/")
         bucket = String(parts.first ?? "")
@@ -52,13 +53,13 @@ package struct S3Store: ObjectStore {
         self.now = now
     }
 
-    package func get(_ name: String) throws -> [UInt8]? { try send(.GET, prefix + name) }
+    package func get(_ name: String) throws -> [UInt8]? { try send(.get, prefix + name) }
 
     package func put(_ bytes: [UInt8], as name: String) throws {
-        _ = try send(.PUT, prefix + name, body: bytes)
+        _ = try send(.put, prefix + name, body: bytes)
     }
 
-    package func remove(_ name: String) throws { _ = try send(.DELETE, prefix + name) }
+    package func remove(_ name: String) throws { _ = try send(.delete, prefix + name) }
 
     package func list(_ folder: String) throws -> [String] {
         let start = "\(prefix)\(folder)/"
@@ -69,7 +70,7 @@ package struct S3Store: ObjectStore {
                 (token.map { [("continuation-token", $0)] } ?? []) + [
                     ("list-type", "2"), ("prefix", start),
                 ]
-            let page = try send(.GET, nil, query) ?? []
+            let page = try send(.get, nil, query) ?? []
             let next = Self.texts(of: "NextContinuationToken", in: page).first
             guard page.firstRange(of: "</ListBucketResult>".utf8) != nil,
                 next == nil || next != token
@@ -89,13 +90,13 @@ package struct S3Store: ObjectStore {
             }
     }
 
-    private static func code(of answer: HTTPConnections.Answer) -> String {
+    private static func code(of answer: HTTPAnswer) -> String {
         texts(of: "Code", in: answer.body).first?.prefix(64).filter(\.isLetter) ?? ""
     }
 
     /// S3 denies a missing object to a caller that may list only below a prefix.
     private func isMissing(_ key: String) throws -> Bool {
-        let page = try send(.GET, nil, [("list-type", "2"), ("prefix", key)]) ?? []
+        let page = try send(.get, nil, [("list-type", "2"), ("prefix", key)]) ?? []
         return page.firstRange(of: "</ListBucketResult>".utf8) != nil
             && !Self.texts(of: "Key", in: page).contains(key)
     }
@@ -104,30 +105,32 @@ package struct S3Store: ObjectStore {
     ///
     /// - Parameter query: sorted by name.
     private func send(
-        _ method: HTTPMethod, _ key: String?, _ query: [(String, String)] = [], body: [UInt8] = []
+        _ method: Method, _ key: String?, _ query: [(String, String)] = [], body: [UInt8] = []
     ) throws -> [UInt8]? {
-        let path = "\(server.address.target)/\(bucket)/\(key ?? "")".split(separator: "/").map {
+        let path = "\(server.url.target)/\(bucket)/\(key ?? "")".split(separator: "/").map {
             "/" + PercentCoding.encoded(String($0))
         }.joined()
         let text = PercentCoding.query(query)
         let answer = try server.send(
-            method, text.isEmpty ? path : "\(path)?\(text)", signed(method, path, text, body), body)
+            HTTPRequest(
+                method.rawValue, text.isEmpty ? path : "\(path)?\(text)",
+                headers: signed(method, path, text, body), body: body))
         if (200..<300).contains(answer.status) { return answer.body }
         let code = Self.code(of: answer)
-        if code == "NoSuchKey", method != .PUT { return nil }
+        if code == "NoSuchKey", method != .put { return nil }
         let refusal = "the bucket \(bucket) answers \(answer.status) \(code)"
         guard code == "AccessDenied" else { throw RemoteError(description: refusal) }
-        if method == .GET, let key, try isMissing(key) { return nil }
+        if method == .get, let key, try isMissing(key) { return nil }
         let action =
             switch method {
-            case .PUT: "PutObject"
-            case .DELETE: "DeleteObject"
+            case .put: "PutObject"
+            case .delete: "DeleteObject"
             default: key == nil ? "ListBucket" : "GetObject"
             }
         throw RemoteError(description: "\(refusal): allow s3:\(action)")
     }
 
-    private func signed(_ method: HTTPMethod, _ path: String, _ query: String, _ body: [UInt8])
+    private func signed(_ method: Method, _ path: String, _ query: String, _ body: [UInt8])
         throws -> [(String, String)]
     {
         let (credentials, civil) = (try credentials(), CivilTime(now()))
@@ -137,12 +140,12 @@ package struct S3Store: ObjectStore {
         let digest = Hexadecimal.text(sha256Digest(of: body))
         // A bucket with Object Lock takes no upload without a checksum.
         let checksum: [(String, String)] =
-            method == .PUT ? [("content-md5", Data(md5Digest(of: body)).base64EncodedString())] : []
+            method == .put ? [("content-md5", Data(md5Digest(of: body)).base64EncodedString())] : []
         let token: [(String, String)] =
             credentials.token.map { [("x-amz-security-token", $0)] } ?? []
         let headers =
             checksum + [
-                ("host", server.address.authority), ("x-amz-content-sha256", digest),
+                ("host", server.url.authority), ("x-amz-content-sha256", digest),
                 ("x-amz-date", time),
             ] + token
         let names = headers.map(\.0).joined(separator: ";")

@@ -1,16 +1,15 @@
-import NIOHTTP1
+import HTTPClient
 package import Telemetry
-import Webhooks
 
 /// Sends kept traces to a collector: OTLP over HTTP, in JSON. Every call blocks.
 package struct TraceExporter: Sendable {
-    private let server: HTTPConnections
+    private let server: RetryingServer
     private let headers: [(String, String)]
     private let cluster: String
     private let node: String
 
     /// OTLP forbids retrying other statuses. Traces that wait long are dropped from their ring.
-    private static let retries = HTTPConnections.Retries(pauseSecondsMax: 300) {
+    private static let retries = RetryingServer.Retries(pauseSecondsMax: 300) {
         [429, 502, 503, 504].contains($0.status)
     }
 
@@ -18,7 +17,7 @@ package struct TraceExporter: Sendable {
         endpoint: String, headers: [(String, String)], authorities: String?, cluster: String,
         node: String
     ) throws {
-        server = try HTTPConnections(
+        server = try RetryingServer(
             url: endpoint, authorities: authorities, timeout: .seconds(10), retries: Self.retries)
         self.headers = [("content-type", "application/json")] + headers
         self.cluster = cluster
@@ -38,8 +37,9 @@ package struct TraceExporter: Sendable {
         body.raw(#"{"resourceSpans":["#)
         for (name, spans) in byNode { body.resource(cluster: cluster, node: name, spans) }
         body.raw("]}")
-        let target = server.address.target == "/" ? "/v1/traces" : server.address.target
-        let answer = try server.send(.POST, target, headers, body.bytes)
+        let target = server.url.target == "/" ? "/v1/traces" : server.url.target
+        let answer = try server.send(
+            HTTPRequest("POST", target, headers: headers, body: body.bytes))
         guard (200..<300).contains(answer.status) else {
             throw RemoteError(description: "the collector answers \(answer.status)")
         }

@@ -1,5 +1,5 @@
 public import Environment
-import Webhooks
+import HTTPClient
 
 // How the values of a configuration file are written.
 
@@ -149,7 +149,7 @@ extension ConfigurationSection {
     func url(_ key: String) throws(CommandFailure) -> String? {
         guard has(key) else { return nil }
         return try value(key, expecting: "a URL with http:// or https://") {
-            WebhookAddress($0) == nil ? nil : $0
+            HTTPURL($0) == nil ? nil : $0
         }
     }
 }

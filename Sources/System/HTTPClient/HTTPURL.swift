@@ -1,5 +1,5 @@
-/// The parts of an endpoint's URL that a message needs.
-package struct WebhookAddress: Hashable, Sendable {
+/// The parts of a URL that a request needs.
+package struct HTTPURL: Hashable, Sendable {
     package let isSecure: Bool
     /// Without the brackets of an IPv6 address.
     package let host: String
@@ -13,11 +13,16 @@ package struct WebhookAddress: Hashable, Sendable {
         return port == (isSecure ? 443 : 80) ? host : "\(host):\(port)"
     }
 
+    /// The root of a server without TLS.
+    package init(host: String, port: Int) {
+        (isSecure, self.host, self.port, target) = (false, host, port, "/")
+    }
+
     /// Nil when the URL is not one of HTTP, names a user, or has bytes that would end its line in a
     /// request.
     package init?(_ url: String) {
         guard url.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) else { return nil }
-        guard let mark = url.range(of: "://") else { return nil }
+        guard let mark = url.firstRange(of: "://") else { return nil }
         switch url[..<mark.lowerBound].lowercased() {
         case "https": isSecure = true
         case "http": isSecure = false
@@ -49,18 +54,5 @@ package struct WebhookAddress: Hashable, Sendable {
             else { return nil }
             port = Int(number)
         }
-    }
-}
-
-extension String {
-    fileprivate func range(of text: String) -> Range<String.Index>? {
-        var start = startIndex
-        while start < endIndex {
-            if self[start...].hasPrefix(text) {
-                return start..<index(start, offsetBy: text.count)
-            }
-            formIndex(after: &start)
-        }
-        return nil
     }
 }

@@ -1,0 +1,202 @@
+package import NIOCore
+import NIOHTTP1
+import NIOPosix
+import Synchronization
+
+/// Sends requests to one server over HTTP/1.1. Each is sent once: retries are the caller's.
+package final class HTTPOrigin: Sendable {
+    /// The bound of the wait for an answer, from the connection on.
+    package enum Timeout: Sendable {
+        /// For the TLS handshake, the request and the whole answer.
+        case total(Duration)
+        /// For each pause of the server, where an answer may be as long as a ledger.
+        case silence(Duration)
+    }
+
+    package struct Options: Sendable {
+        let connectTimeout: Duration
+        let answerTimeout: Timeout
+        /// The most of a body that is held in memory.
+        let bodyByteCountMax: Int
+        /// Connections that stay open between requests; with 0, each request has its own.
+        package var idleCountMax = 0
+        /// Without it, nothing is sent to a URL of https.
+        package var tls: ClientTLS?
+        /// The 4 or 16 bytes of an address that the caller has checked. The host's name is then
+        /// not looked up, and still is the one that the certificate has to have.
+        package var address: [UInt8]?
+        /// Nil for the loops that the process shares.
+        package var loops: (any EventLoopGroup)?
+
+        package init(connectTimeout: Duration, answerTimeout: Timeout, bodyByteCountMax: Int) {
+            self.connectTimeout = connectTimeout
+            self.answerTimeout = answerTimeout
+            self.bodyByteCountMax = bodyByteCountMax
+        }
+    }
+
+    package let url: HTTPURL
+    private let options: Options
+    private let idle = Mutex<[Connection]>([])
+
+    package init(_ url: HTTPURL, _ options: Options) {
+        self.url = url
+        self.options = options
+    }
+
+    deinit {
+        for connection in idle.withLock({ $0 }) { connection.close() }
+    }
+
+    // MARK: Requests
+
+    package func send(_ request: HTTPRequest) async throws(HTTPFailure) -> HTTPAnswer {
+        try await answer(to: request, .wholeBody).outcome()
+    }
+
+    /// Does not wait for the body.
+    package func status(of request: HTTPRequest) async throws(HTTPFailure) -> Int {
+        try await answer(to: request, .head).outcome().status
+    }
+
+    /// Blocks the thread.
+    package func sendAndWait(_ request: HTTPRequest) throws(HTTPFailure) -> HTTPAnswer {
+        try answer(to: request, .wholeBody).waitForOutcome()
+    }
+
+    /// Blocks the thread, and gives it the status with each further part of the body.
+    package func stream(
+        _ request: HTTPRequest, _ onPart: (_ status: Int, _ bytes: [UInt8]) -> Void
+    ) throws(HTTPFailure) -> Int {
+        let connection = try begin(request).waitForOutcome()
+        while true {
+            let progress = try connection.wait(for: .someBody).waitForOutcome()
+            onPart(progress.answer.status, progress.answer.body)
+            guard progress.isWhole else { continue }
+            keep(connection)
+            return progress.answer.status
+        }
+    }
+
+    private func answer(
+        to request: HTTPRequest, _ want: Exchange.Want
+    ) -> EventLoopFuture<HTTPAnswer> {
+        begin(request).flatMap { connection in
+            connection.wait(for: want).map { progress in
+                if progress.isWhole { self.keep(connection) } else { connection.close() }
+                return progress.answer
+            }
+        }
+    }
+
+    private func head(of request: HTTPRequest) -> HTTPRequestHead {
+        var headers: HTTPHeaders = [
+            "Host": url.authority, "Content-Length": "\(request.body.count)",
+        ]
+        if options.idleCountMax == 0 { headers.add(name: "Connection", value: "close") }
+        headers.add(contentsOf: request.headers.filter { !headers.contains(name: $0.0) })
+        return HTTPRequestHead(
+            version: .http1_1, method: HTTPMethod(rawValue: request.method), uri: request.target,
+            headers: headers)
+    }
+
+    // MARK: Connections
+
+    /// Hands the request to a kept connection that is still open, or to a new one.
+    private func begin(_ request: HTTPRequest) -> EventLoopFuture<Connection> {
+        let head = head(of: request)
+        guard let kept = idle.withLock({ $0.popLast() }) else {
+            return connect().map { connection in
+                connection.exchange.value.begin(head, body: request.body)
+                return connection
+            }
+        }
+        return kept.channel.eventLoop.flatSubmit {
+            guard kept.exchange.value.isReady else { return self.begin(request) }
+            kept.exchange.value.begin(head, body: request.body)
+            return kept.channel.eventLoop.makeSucceededFuture(kept)
+        }
+    }
+
+    private func keep(_ connection: Connection) {
+        let isKept = idle.withLock { idle in
+            guard idle.count < options.idleCountMax else { return false }
+            idle.append(connection)
+            return true
+        }
+        if !isKept { connection.close() }
+    }
+
+    private func connect() -> EventLoopFuture<Connection> {
+        let loop = (options.loops ?? MultiThreadedEventLoopGroup.singleton).any()
+        let bootstrap = ClientBootstrap(group: loop)
+            .connectTimeout(TimeAmount(options.connectTimeout))
+            .channelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture { try self.addHandlers(to: channel) }
+            }
+        let connecting: EventLoopFuture<any Channel>
+        if let bytes = options.address {
+            guard
+                let address = try? SocketAddress(
+                    packedIPAddress: ByteBuffer(bytes: bytes), port: url.port)
+            else { return loop.makeFailedFuture(HTTPFailure.notSent(.noConnection)) }
+            connecting = bootstrap.connect(to: address)
+        } else {
+            connecting = bootstrap.connect(host: url.host, port: url.port)
+        }
+        return connecting.flatMapThrowing { try Connection($0) }
+            .flatMapErrorThrowing { _ in throw HTTPFailure.notSent(.noConnection) }
+    }
+
+    private func addHandlers(to channel: any Channel) throws {
+        let pipeline = channel.pipeline.syncOperations
+        if url.isSecure {
+            guard let tls = options.tls else { throw HTTPFailure.notSent(.noConnection) }
+            try pipeline.addHandler(tls.handler(for: url.host))
+        }
+        try pipeline.addHTTPClientHandlers()
+        try pipeline.addHandler(Exchange(options, isSecure: url.isSecure))
+    }
+}
+
+private struct Connection: Sendable {
+    let channel: any Channel
+    let exchange: NIOLoopBound<Exchange>
+
+    /// On the channel's loop.
+    init(_ channel: any Channel) throws {
+        self.channel = channel
+        exchange = NIOLoopBound(
+            try channel.pipeline.syncOperations.handler(type: Exchange.self),
+            eventLoop: channel.eventLoop)
+    }
+
+    func wait(for want: Exchange.Want) -> EventLoopFuture<Exchange.Progress> {
+        let promise = channel.eventLoop.makePromise(of: Exchange.Progress.self)
+        if channel.eventLoop.inEventLoop {
+            exchange.value.wait(for: want, promise)
+        } else {
+            channel.eventLoop.execute { exchange.value.wait(for: want, promise) }
+        }
+        return promise.futureResult
+    }
+
+    func close() { channel.close(promise: nil) }
+}
+
+extension EventLoopFuture where Value: Sendable {
+    fileprivate func outcome() async throws(HTTPFailure) -> Value {
+        do { return try await get() } catch { throw HTTPFailure(error) }
+    }
+
+    fileprivate func waitForOutcome() throws(HTTPFailure) -> Value {
+        do { return try wait() } catch { throw HTTPFailure(error) }
+    }
+}
+
+extension HTTPFailure {
+    /// An error of unknown origin may have come after the request left.
+    fileprivate init(_ error: any Error) {
+        self = error as? HTTPFailure ?? .unanswered(.broken("\(error)"))
+    }
+}
