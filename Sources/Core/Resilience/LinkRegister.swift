@@ -169,15 +169,13 @@ extension ByteReader {
 
 extension LinkRecord: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(name)
-        writer.write(standing.rawValue)
-        writer.writeVarint(epoch)
+        writer.fields(name, standing.rawValue, epoch)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        name = try reader.readString()
+        name = try reader.field()
         standing = try reader.readLinkStanding()
-        epoch = try reader.readVarint()
+        epoch = try reader.field()
     }
 }
 
@@ -185,16 +183,14 @@ extension LinkRegister: BinaryCodable {
     private static let version: UInt8 = 1
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(Self.version)
-        writer.writeVarint(epoch)
-        writer.writeArray(records)
+        writer.fields(Self.version, epoch, records)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         try reader.readVersion(Self.version)
-        epoch = try reader.readVarint()
-        records = try reader.readArray()
+        epoch = try reader.field()
+        records = try reader.field()
         guard isSound else { throw .invalid(what: "links", offset: start) }
     }
 }
@@ -207,22 +203,18 @@ extension LinkChange: BinaryCodable {
     }
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(Self.version)
-        writer.writeVarint(base)
+        writer.fields(Self.version, base)
         switch event {
-        case .stood(let name, let standing):
-            writer.write(Tag.stood)
-            writer.write(name)
-            writer.write(standing.rawValue)
+        case .stood(let name, let standing): writer.fields(Tag.stood, name, standing.rawValue)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         try reader.readVersion(Self.version)
-        base = try reader.readVarint()
+        base = try reader.field()
         let tag = reader.offset
         switch try reader.readByte() {
-        case Tag.stood: event = .stood(try reader.readString(), try reader.readLinkStanding())
+        case Tag.stood: event = .stood(try reader.field(), try reader.readLinkStanding())
         default: throw .invalid(what: "event of a link", offset: tag)
         }
     }
@@ -237,25 +229,18 @@ extension LinkCommand: BinaryCodable {
 
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .drain(let name):
-            writer.write(Tag.drain)
-            writer.write(name)
-        case .undrain(let name):
-            writer.write(Tag.undrain)
-            writer.write(name)
-        case .emptied(let name, let epoch):
-            writer.write(Tag.emptied)
-            writer.write(name)
-            writer.writeVarint(epoch)
+        case .drain(let name): writer.fields(Tag.drain, name)
+        case .undrain(let name): writer.fields(Tag.undrain, name)
+        case .emptied(let name, let epoch): writer.fields(Tag.emptied, name, epoch)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case Tag.drain: self = .drain(try reader.readString())
-        case Tag.undrain: self = .undrain(try reader.readString())
-        case Tag.emptied: self = .emptied(try reader.readString(), epoch: try reader.readVarint())
+        case Tag.drain: self = .drain(try reader.field())
+        case Tag.undrain: self = .undrain(try reader.field())
+        case Tag.emptied: self = .emptied(try reader.field(), epoch: try reader.field())
         default: throw .invalid(what: "command of a link", offset: start)
         }
     }

@@ -30,14 +30,10 @@ package enum LateApproval: Hashable, Sendable {
 
     package func encoded() -> [UInt8] {
         var writer = ByteWriter()
-        writer.write(Self.formatVersion)
+        writer.fields(Self.formatVersion)
         switch self {
-        case .remembered(let subject):
-            writer.write(Tag.remembered)
-            writer.write(subject)
-        case .unmatched(let approval):
-            writer.write(Tag.unmatched)
-            writer.write(approval)
+        case .remembered(let subject): writer.fields(Tag.remembered, subject)
+        case .unmatched(let approval): writer.fields(Tag.unmatched, approval)
         }
         return writer.bytes
     }
@@ -49,9 +45,9 @@ package enum LateApproval: Hashable, Sendable {
             try reader.readVersion(Self.formatVersion)
             switch try reader.readByte() {
             case Tag.remembered:
-                self = .remembered(try reader.read())
+                self = .remembered(try reader.field())
             case Tag.unmatched:
-                self = .unmatched(try reader.read())
+                self = .unmatched(try reader.field())
             default:
                 return nil
             }

@@ -17,19 +17,13 @@ extension LinkReply: BinaryCodable {
     package func encode(to writer: inout ByteWriter) {
         switch self {
         case .answered(let message, let session):
-            writer.write(Tag.answered)
-            writer.write(session)
-            writer.write(message.bytes)
+            writer.fields(Tag.answered, session, message.bytes)
         // Only the owner's breaker needs the reason.
-        case .notSent(.refused), .notSent(.impossible): writer.write(Tag.refused)
-        case .notSent(.elsewhere): writer.write(Tag.elsewhere)
-        case .notSent(.tooEarly(let rest)):
-            writer.write(Tag.tooEarly)
-            writer.writeSigned(rest.wholeNanoseconds)
+        case .notSent(.refused), .notSent(.impossible): writer.fields(Tag.refused)
+        case .notSent(.elsewhere): writer.fields(Tag.elsewhere)
+        case .notSent(.tooEarly(let rest)): writer.fields(Tag.tooEarly, rest.wholeNanoseconds)
         case .unanswered(let reason, let session):
-            writer.write(Tag.unanswered)
-            writer.write(reason.rawValue)
-            writer.writeOptional(session)
+            writer.fields(Tag.unanswered, reason.rawValue, session)
         }
     }
 
@@ -37,16 +31,16 @@ extension LinkReply: BinaryCodable {
         let start = reader.offset
         switch try reader.readByte() {
         case Tag.answered:
-            let session: LinkSession = try reader.read()
-            self = .answered(LinkMessage(try reader.readBytes()), session: session)
+            let session: LinkSession = try reader.field()
+            self = .answered(LinkMessage(try reader.field([UInt8].self)), session: session)
         case Tag.refused: self = .notSent(.refused)
         case Tag.elsewhere: self = .notSent(.elsewhere)
-        case Tag.tooEarly: self = .notSent(.tooEarly(.nanoseconds(try reader.readSigned())))
+        case Tag.tooEarly: self = .notSent(.tooEarly(.nanoseconds(try reader.field(Int64.self))))
         case Tag.unanswered:
             guard let reason = UnknownReason(rawValue: try reader.readByte()) else {
                 throw .invalid(what: "reason", offset: start)
             }
-            self = .unanswered(reason, session: try reader.readOptional())
+            self = .unanswered(reason, session: try reader.field())
         default: throw .invalid(what: "reply", offset: start)
         }
     }
@@ -54,37 +48,29 @@ extension LinkReply: BinaryCodable {
 
 extension LinkReport: BinaryCodable {
     package func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(term)
-        writer.write(clock)
-        writer.write(publicKey)
-        writer.writeArray(links)
+        writer.fields(term, clock.nanoseconds, publicKey, links)
     }
 
     package init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
-        term = try reader.readVarint()
+        term = try reader.field()
         clock = try reader.readInstant()
-        publicKey = try reader.readBytes()
-        links = try reader.readArray()
+        publicKey = try reader.field()
+        links = try reader.field()
     }
 }
 
 extension LinkStatus: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(name)
-        writer.write(isLive)
-        writer.write(session.rawValue)
-        writer.write(breaker.tag)
+        writer.fields(name, isLive, session.rawValue, breaker.tag)
         // Bit 0 is the first form; the higher ones are the kinds.
-        writer.write(shutKinds.reduce(UInt8(mayAdmit ? 1 : 0)) { $0 | 2 << $1.rawValue })
-        writer.write(standing.rawValue)
-        writer.writeVarint(epoch)
-        writer.writeVarint(UInt64(inFlightCount))
+        writer.fields(shutKinds.reduce(UInt8(mayAdmit ? 1 : 0)) { $0 | 2 << $1.rawValue })
+        writer.fields(standing.rawValue, epoch, UInt64(inFlightCount))
     }
 
     public init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
         let start = reader.offset
-        name = try reader.readString()
-        isLive = try reader.readBool()
+        name = try reader.field()
+        isLive = try reader.field()
         guard let session = Session(rawValue: try reader.readByte()),
             let breaker = CircuitBreaker.StateName(tag: try reader.readByte())
         else { throw .invalid(what: "link", offset: start) }
@@ -97,7 +83,7 @@ extension LinkStatus: BinaryCodable {
             throw .invalid(what: "link", offset: start)
         }
         self.standing = standing
-        epoch = try reader.readVarint()
+        epoch = try reader.field()
         inFlightCount = try reader.readInteger(Int.self)
     }
 }

@@ -39,16 +39,11 @@ package enum LinkAsk: Hashable, Sendable {
 
     package func encoded() -> [UInt8] {
         var writer = ByteWriter(capacity: 512)
-        writer.write(Self.formatVersion)
+        writer.fields(Self.formatVersion)
         switch self {
-        case .status:
-            writer.write(Tag.status)
-        case .order(let frame):
-            writer.write(Tag.order)
-            writer.write(frame)
-        case .change(let command):
-            writer.write(Tag.change)
-            writer.write(command)
+        case .status: writer.fields(Tag.status)
+        case .order(let frame): writer.fields(Tag.order, frame)
+        case .change(let command): writer.fields(Tag.change, command)
         }
         return writer.bytes
     }
@@ -62,8 +57,8 @@ package enum LinkAsk: Hashable, Sendable {
         let start = reader.offset
         switch try reader.readByte() {
         case Tag.status: self = .status
-        case Tag.order: self = .order(try reader.read())
-        case Tag.change: self = .change(try reader.read())
+        case Tag.order: self = .order(try reader.field())
+        case Tag.change: self = .change(try reader.field())
         default: throw .invalid(what: "ask", offset: start)
         }
         try reader.finish()
@@ -118,19 +113,12 @@ package enum LinkAnswer: Hashable, Sendable {
 
     package func encoded() -> [UInt8] {
         var writer = ByteWriter(capacity: 512)
-        writer.write(Self.formatVersion)
+        writer.fields(Self.formatVersion)
         switch self {
-        case .report(let report):
-            writer.write(Tag.report)
-            writer.write(report)
+        case .report(let report): writer.fields(Tag.report, report)
         case .reply(let reply, let term, let clock):
-            writer.write(Tag.reply)
-            writer.writeVarint(term)
-            writer.write(clock)
-            writer.write(reply)
-        case .changed(let refusal):
-            writer.write(Tag.changed)
-            writer.writeOptional(refusal) { $0.write($1.tag) }
+            writer.fields(Tag.reply, term, clock.nanoseconds, reply)
+        case .changed(let refusal): writer.fields(Tag.changed, refusal?.tag)
         }
         return writer.bytes
     }
@@ -141,11 +129,11 @@ package enum LinkAnswer: Hashable, Sendable {
         let start = reader.offset
         switch try reader.readByte() {
         case Tag.report:
-            self = .report(try reader.read())
+            self = .report(try reader.field())
         case Tag.reply:
-            let term = try reader.readVarint()
+            let term: UInt64 = try reader.field()
             let clock = try reader.readInstant()
-            self = .reply(try reader.read(), term: term, clock: clock)
+            self = .reply(try reader.field(), term: term, clock: clock)
         case Tag.changed:
             self = .changed(
                 try reader.readOptional { (reader) throws(Primitives.DecodingError) in
@@ -159,15 +147,9 @@ package enum LinkAnswer: Hashable, Sendable {
 
 // MARK: - Parts
 
-extension ByteWriter {
-    mutating func write(_ instant: MonotonicInstant) {
-        writeSigned(instant.nanoseconds)
-    }
-}
-
 extension ByteReader {
     mutating func readInstant() throws(Primitives.DecodingError) -> MonotonicInstant {
-        MonotonicInstant(nanoseconds: try readSigned())
+        MonotonicInstant(nanoseconds: try field(Int64.self))
     }
 }
 
@@ -196,8 +178,8 @@ extension LinkSession: BinaryCodable {
 
     package init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
         group = GroupID(try reader.readInteger(UInt32.self))
-        term = try reader.readVarint()
-        stream = try reader.readVarint()
+        term = try reader.field()
+        stream = try reader.field()
     }
 }
 
@@ -208,7 +190,7 @@ extension LinkFence: BinaryCodable {
 
     package init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
         group = GroupID(try reader.readInteger(UInt32.self))
-        term = try reader.readVarint()
+        term = try reader.field()
     }
 }
 
@@ -218,21 +200,20 @@ extension LinkSubject: BinaryCodable {
     }
 
     package init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
-        payment = try reader.read()
-        request = try reader.read()
+        payment = try reader.field()
+        request = try reader.field()
     }
 }
 
 extension SealedCard: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(method, merchant)
-        writer.write(bytes)
+        writer.fields(method, merchant, bytes)
     }
 
     public init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
-        method = try reader.read()
-        merchant = try reader.read()
-        bytes = try reader.readBytes()
+        method = try reader.field()
+        merchant = try reader.field()
+        bytes = try reader.field()
     }
 }
 
@@ -242,8 +223,8 @@ extension LinkOrder.ReversedRequest: BinaryCodable {
     }
 
     package init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
-        session = try reader.readOptional()
-        isQuiet = try reader.readBool()
+        session = try reader.field()
+        isQuiet = try reader.field()
     }
 }
 
@@ -255,46 +236,37 @@ extension LinkOrderFrame: BinaryCodable {
     }
 
     package func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(term)
-        writer.write(sendBy)
-        writer.write(fence)
-        writer.write(link)
+        writer.fields(term, sendBy.nanoseconds, fence, link)
         switch kind {
         case .request(let subject, let card, let sealedCode, let followsAuthorization):
-            writer.write(Tag.request)
-            writer.write(subject)
-            writer.write(card)
-            writer.writeOptional(sealedCode) { $0.write($1) }
-            writer.write(followsAuthorization)
+            writer.fields(Tag.request, subject, card, sealedCode)
+            writer.fields(followsAuthorization)
         case .advice(let original, let card):
-            writer.write(card == nil ? Tag.advice : Tag.adviceWithCard)
-            writer.writeOptional(original)
-            if let card { writer.write(card) }
+            writer.fields(card == nil ? Tag.advice : Tag.adviceWithCard, original)
+            if let card { writer.fields(card) }
         }
-        writer.write(message)
+        writer.fields(message)
     }
 
     package init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
-        term = try reader.readVarint()
+        term = try reader.field()
         sendBy = try reader.readInstant()
-        fence = try reader.read()
-        link = try reader.readString()
+        fence = try reader.field()
+        link = try reader.field()
         let start = reader.offset
         switch try reader.readByte() {
         case Tag.request:
-            let subject: LinkSubject = try reader.read()
-            let card: SealedCard = try reader.read()
-            let code = try reader.readOptional { (reader) throws(Primitives.DecodingError) in
-                try reader.readBytes()
-            }
+            let subject: LinkSubject = try reader.field()
+            let card: SealedCard = try reader.field()
+            let code: [UInt8]? = try reader.field()
             kind = .request(
-                subject, card, sealedCode: code, followsAuthorization: try reader.readBool())
+                subject, card, sealedCode: code, followsAuthorization: try reader.field())
         case Tag.advice:
-            kind = .advice(undoes: try reader.readOptional(), card: nil)
+            kind = .advice(undoes: try reader.field(), card: nil)
         case Tag.adviceWithCard:
-            kind = .advice(undoes: try reader.readOptional(), card: try reader.read())
+            kind = .advice(undoes: try reader.field(), card: try reader.field(SealedCard.self))
         default: throw .invalid(what: "order", offset: start)
         }
-        message = try reader.readBytes()
+        message = try reader.field()
     }
 }

@@ -97,13 +97,12 @@ private struct TransferRequest: BinaryCodable {
     }
 
     func encode(to writer: inout ByteWriter) {
-        writer.writeVarint(UInt64(shard))
-        writer.write(target)
+        writer.fields(UInt64(shard), target)
     }
 
     init(from reader: inout ByteReader) throws(DecodingError) {
         shard = try reader.readInteger(Int.self)
-        target = try reader.readString()
+        target = try reader.field()
     }
 }
 
@@ -122,17 +121,15 @@ extension TransferOutcome: BinaryCodable {
 
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .done: writer.write(Tag.done)
-        case .open: writer.write(Tag.open)
-        case .noSuchShard: writer.write(Tag.noSuchShard)
-        case .noSuchNode: writer.write(Tag.noSuchNode)
-        case .refused(.notLeading): writer.write(Tag.notLeading)
-        case .refused(.underWay): writer.write(Tag.underWay)
-        case .refused(.noVoter): writer.write(Tag.noVoter)
-        case .refused(.unreachable): writer.write(Tag.unreachable)
-        case .refused(.unfit(let reason)):
-            writer.write(Tag.unfit)
-            writer.write(reason.rawValue)
+        case .done: writer.fields(Tag.done)
+        case .open: writer.fields(Tag.open)
+        case .noSuchShard: writer.fields(Tag.noSuchShard)
+        case .noSuchNode: writer.fields(Tag.noSuchNode)
+        case .refused(.notLeading): writer.fields(Tag.notLeading)
+        case .refused(.underWay): writer.fields(Tag.underWay)
+        case .refused(.noVoter): writer.fields(Tag.noVoter)
+        case .refused(.unreachable): writer.fields(Tag.unreachable)
+        case .refused(.unfit(let reason)): writer.fields(Tag.unfit, reason.rawValue)
         }
     }
 

@@ -109,13 +109,10 @@ extension MerchantCommand {
         case .incrementPayment(let payment, let total): writer.fields(3, payment, total)
         case .capturePayment(let payment, let amount, let isFinal):
             writer.fields(4, payment, amount, isFinal)
-        case .cancelPayment(let payment, let reason):
-            writer.fields(5, payment)
-            writer.writeOptionalEnum(reason)
+        case .cancelPayment(let payment, let reason): writer.fields(5, payment, reason?.rawValue)
         case .createRefund(let payment, let charge, let amount, let reason, let metadata):
             writer.fields(6, payment, charge.map { Int64($0) }, amount)
-            writer.writeOptionalEnum(reason)
-            writer.fields(metadata)
+            writer.fields(reason?.rawValue, metadata)
         case .cancelRefund(let payment, let number): writer.fields(7, payment, Int64(number))
         case .updatePayment(let payment, let update, let method):
             writer.fields(8, payment, update)
@@ -139,7 +136,7 @@ extension MerchantCommand {
         switch try reader.readByte() {
         case 0: self = .createPaymentMethod(try NewPaymentMethod(from: &reader, code))
         case 1:
-            let terms = try reader.read(PaymentTerms.self)
+            let terms: PaymentTerms = try reader.field()
             let method = try reader.readSource(code)
             let place = reader.offset
             let confirm = try reader.readByte()
@@ -161,7 +158,7 @@ extension MerchantCommand {
         case 6:
             self = .createRefund(
                 try reader.field(),
-                charge: try reader.readBool() ? try reader.readPartNumber() : nil,
+                charge: try reader.field(Bool.self) ? try reader.readPartNumber() : nil,
                 amount: try reader.field(), reason: try reader.readOptionalEnum(),
                 metadata: try reader.field())
         case 7: self = .cancelRefund(try reader.field(), number: try reader.readPartNumber())
@@ -175,7 +172,7 @@ extension MerchantCommand {
         case 11:
             self = .confirmPayment(
                 try reader.field(), method: try reader.readSource(code),
-                try reader.read(ConfirmationContext.self))
+                try reader.field(ConfirmationContext.self))
         case 12:
             self = .authenticatePayment(
                 try reader.field(), challenge: try reader.field(), try reader.field())

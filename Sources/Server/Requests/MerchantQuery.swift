@@ -29,9 +29,7 @@ extension MerchantQuery: BinaryCodable {
         case .payment(let id): writer.fields(0, id)
         case .paymentMethod(let id): writer.fields(1, id)
         case .payments(let page): writer.fields(2, page)
-        case .key(let digest):
-            writer.fields(3)
-            writer.write(digest)
+        case .key(let digest): writer.fields(3, digest)
         case .account: writer.fields(4)
         case .customer(let id): writer.fields(5, id)
         case .endpoint(let id): writer.fields(6, id)
@@ -53,7 +51,7 @@ extension MerchantQuery: BinaryCodable {
         case 0: self = .payment(try reader.field())
         case 1: self = .paymentMethod(try reader.field())
         case 2: self = .payments(try reader.field())
-        case 3: self = .key(try reader.readBytes())
+        case 3: self = .key(try reader.field())
         case 4: self = .account
         case 5: self = .customer(try reader.field())
         case 6: self = .endpoint(try reader.field())

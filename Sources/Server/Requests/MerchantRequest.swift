@@ -108,14 +108,13 @@ extension MerchantRequest {
 
 extension IdempotencyClaim: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(keyDigest)
-        writer.write(fingerprint)
+        writer.fields(keyDigest, fingerprint)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        keyDigest = try reader.readBytes()
-        fingerprint = try reader.readBytes()
+        keyDigest = try reader.field()
+        fingerprint = try reader.field()
         // A caller's key or a minted one, and nothing in between: a caller must not take the place
         // of a minted key, nor have its own forgotten as early.
         switch (keyDigest.count, fingerprint.count) {
@@ -131,7 +130,7 @@ extension ByteReader {
 
     mutating func readRequestID() throws(DecodingError) -> String {
         let start = offset
-        let text = try readString()
+        let text: String = try field()
         guard text.utf8.count <= Self.requestIDByteCountMax else {
             throw .invalid(what: "size of a request id", offset: start)
         }

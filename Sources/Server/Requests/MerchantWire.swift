@@ -55,8 +55,7 @@ public enum MerchantAsk: Sendable {
                 isTraced: request.timeline != nil, with: request.command.verificationCode)
         case .query(let query, let asker):
             Self.begin(&body, key: asker.keyDigest)
-            body.write(Tag.query)
-            body.fields(asker.merchant, asker.isLive, query)
+            body.fields(Tag.query, asker.merchant, asker.isLive, query)
             return body.bytes
         }
     }
@@ -69,15 +68,13 @@ public enum MerchantAsk: Sendable {
         _ writer: inout ByteWriter, key: [UInt8]?, fault: OrderedFault? = nil,
         isTraced: Bool = false
     ) {
-        writer.write(formatVersion)
-        if isTraced { writer.write(Tag.traced) }
+        writer.fields(formatVersion)
+        if isTraced { writer.fields(Tag.traced) }
         if let fault {
-            writer.write(Tag.fault)
-            writer.write(fault.rawValue)
+            writer.fields(Tag.fault, fault.rawValue)
         }
         guard let key else { return }
-        writer.write(Tag.keyed)
-        writer.write(key)
+        writer.fields(Tag.keyed, key)
     }
 
     private static func message(
@@ -89,8 +86,7 @@ public enum MerchantAsk: Sendable {
             capacity: 16 + (key?.count ?? 0) + (fault?.rawValue.utf8.count ?? 0)
                 + (code?.count ?? 0) + body.count)
         begin(&writer, key: key, fault: fault, isTraced: isTraced)
-        writer.write(tag)
-        writer.writeVarint(UInt64(code?.count ?? 0))
+        writer.fields(tag, UInt64(code?.count ?? 0))
         code?.read { writer.writeRaw($0) }
         writer.writeRaw(body)
         return writer.bytes
@@ -115,14 +111,14 @@ public enum MerchantAsk: Sendable {
         if tag == Tag.traced { tag = try reader.readByte() }
         var fault: OrderedFault?
         if tag == Tag.fault {
-            fault = OrderedFault(rawValue: try reader.readString())
+            fault = OrderedFault(rawValue: try reader.field())
             guard fault != nil else { throw .invalid(what: "ordered fault", offset: start) }
             start = reader.offset
             tag = try reader.readByte()
         }
         var key: [UInt8]?
         if tag == Tag.keyed {
-            key = try reader.readBytes()
+            key = try reader.field([UInt8].self)
             guard key?.count == 32 else { throw .invalid(what: "digest of a key", offset: start) }
             start = reader.offset
             tag = try reader.readByte()
@@ -135,8 +131,8 @@ public enum MerchantAsk: Sendable {
                     deadline: deadline))
         case Tag.query:
             let asker = MerchantAsker(
-                merchant: try reader.read(), isLive: try reader.readBool(), keyDigest: key)
-            self = .query(try reader.read(), by: asker)
+                merchant: try reader.field(), isLive: try reader.field(), keyDigest: key)
+            self = .query(try reader.field(), by: asker)
         default: throw .invalid(what: "ask", offset: start)
         }
         try reader.finish()
@@ -163,14 +159,10 @@ public enum MerchantAnswer: Sendable {
     /// The binary form. It is never sensitive: cards are sealed, and codes are not stored.
     public func encoded() -> [UInt8] {
         var writer = ByteWriter(capacity: 1024)
-        writer.write(Self.formatVersion)
+        writer.fields(Self.formatVersion)
         switch self {
-        case .command(let reply):
-            writer.write(Tag.commandReply)
-            writer.write(reply)
-        case .query(let reply):
-            writer.write(Tag.queryReply)
-            writer.write(reply)
+        case .command(let reply): writer.fields(Tag.commandReply, reply)
+        case .query(let reply): writer.fields(Tag.queryReply, reply)
         }
         return writer.bytes
     }
@@ -187,8 +179,8 @@ public enum MerchantAnswer: Sendable {
         try reader.readVersion(Self.formatVersion)
         let start = reader.offset
         switch try reader.readByte() {
-        case Tag.commandReply: self = .command(try reader.read())
-        case Tag.queryReply: self = .query(try reader.read())
+        case Tag.commandReply: self = .command(try reader.field())
+        case Tag.queryReply: self = .query(try reader.field())
         default: throw .invalid(what: "answer", offset: start)
         }
         try reader.finish()

@@ -74,9 +74,9 @@ extension CommandReply: BinaryCodable {
         let start = reader.offset
         switch try reader.readByte() {
         case 0:
-            let outcome = try reader.read(Outcome.self)
+            let outcome: Outcome = try reader.field()
             guard outcome.namesItsParts else { throw .invalid(what: "outcome", offset: start) }
-            let replayOf = try reader.readBool() ? try reader.readRequestID() : nil
+            let replayOf = try reader.field(Bool.self) ? try reader.readRequestID() : nil
             self = .outcome(outcome, replayOf: replayOf)
         case 1: self = .failure(try reader.field())
         default: throw .invalid(what: "command reply", offset: start)
@@ -100,9 +100,7 @@ extension QueryReply: BinaryCodable {
         case .parts(let parts, let hasMore): writer.fields(10, hasMore, parts)
         case .transactions(let transactions, let hasMore): writer.fields(11, transactions, hasMore)
         case .report(let report): writer.fields(40, report)
-        case .contents(let bytes):
-            writer.fields(12)
-            writer.write(bytes)
+        case .contents(let bytes): writer.fields(12, bytes)
         case .checkout(let view): writer.fields(13, view)
         }
     }
@@ -113,25 +111,25 @@ extension QueryReply: BinaryCodable {
         case 0: self = .payment(try reader.field())
         case 1: self = .paymentMethod(try reader.field())
         case 2:
-            let hasMore = try reader.readBool()
+            let hasMore: Bool = try reader.field()
             self = .payments(try reader.readPage(), hasMore: hasMore)
         case 3: self = .noSuchCursor(try reader.field())
         case 4: self = .failure(try reader.field())
         case 5: self = .key(try reader.field())
         case 6: self = .object(try reader.field())
         case 7:
-            let hasMore = try reader.readBool()
+            let hasMore: Bool = try reader.field()
             self = .objects(try reader.readPage(), hasMore: hasMore)
         case 8: self = .noSuchObject
         case 40: self = .report(try reader.field())
         case 9:
-            let hasMore = try reader.readBool()
+            let hasMore: Bool = try reader.field()
             self = .events(try reader.readPage(), hasMore: hasMore)
         case 10:
-            let hasMore = try reader.readBool()
+            let hasMore: Bool = try reader.field()
             self = .parts(try reader.readPage(), hasMore: hasMore)
-        case 11: self = .transactions(try reader.readPage(), hasMore: try reader.readBool())
-        case 12: self = .contents(try reader.readBytes())
+        case 11: self = .transactions(try reader.readPage(), hasMore: try reader.field())
+        case 12: self = .contents(try reader.field())
         case 13: self = .checkout(try reader.field())
         default: throw .invalid(what: "query reply", offset: start)
         }
@@ -155,8 +153,8 @@ extension GatewayFailure: BinaryCodable {
             case .closed: 10
             case .adopted: 11
             }
-        writer.write(tag)
-        if case .adopted(let id) = self { writer.write(id) }
+        writer.fields(tag)
+        if case .adopted(let id) = self { writer.fields(id) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -199,12 +197,12 @@ extension Outcome {
 extension ByteReader {
     fileprivate mutating func readPage<Item: BinaryCodable>() throws(DecodingError) -> [Item] {
         let start = offset
-        let count = try readVarint()
+        let count: UInt64 = try field()
         guard count <= pageLimits.upperBound else {
             throw .invalid(what: "count of a page", offset: start)
         }
         var items: [Item] = []
-        for _ in 0..<count { items.append(try read()) }
+        for _ in 0..<count { items.append(try field()) }
         return items
     }
 }

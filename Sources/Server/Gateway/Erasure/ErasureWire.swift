@@ -55,32 +55,25 @@ public enum ErasureState: Hashable, Sendable {
 extension ErasureState: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .searching: writer.write(UInt8(0))
-        case .unknown: writer.write(UInt8(1))
-        case .attached(let customer):
-            writer.write(UInt8(2))
-            writer.write(customer)
-        case .waiting(let ids):
-            writer.write(UInt8(3))
-            writer.writeArray(ids) { $0.write($1) }
+        case .searching: writer.fields(0)
+        case .unknown: writer.fields(1)
+        case .attached(let customer): writer.fields(2, customer)
+        case .waiting(let ids): writer.fields(3, ids)
         case .erased(let cardCount, let rowCount, let links, let files):
-            writer.write(UInt8(files.isEmpty ? 4 : 5))
-            writer.writeVarint(UInt64(cardCount))
-            writer.writeVarint(UInt64(rowCount))
-            writer.writeArray(links) { $0.write($1) }
-            if !files.isEmpty { writer.writeArray(files) { $0.write($1) } }
+            writer.fields(files.isEmpty ? 4 : 5, UInt64(cardCount), UInt64(rowCount), links)
+            if !files.isEmpty { writer.fields(files) }
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         func text(_ reader: inout ByteReader) throws(DecodingError) -> String {
-            try reader.readString()
+            try reader.field(String.self)
         }
         let tag = try reader.readByte()
         switch tag {
         case 0: self = .searching
         case 1: self = .unknown
-        case 2: self = .attached(try reader.read())
+        case 2: self = .attached(try reader.field())
         case 3: self = .waiting(try reader.readArray(text))
         case 4, 5:
             self = .erased(

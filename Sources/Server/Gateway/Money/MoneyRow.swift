@@ -149,9 +149,7 @@ extension MoneyRow: BinaryCodable {
         case .cursor(let cursor): writer.fields(3, cursor)
         case .progress(let progress): writer.fields(4, progress)
         case .break(let found): writer.fields(5, found)
-        case .piece(let file, let number, let bytes):
-            writer.fields(6, file, number)
-            writer.write(bytes)
+        case .piece(let file, let number, let bytes): writer.fields(6, file, number, bytes)
         case .submission(let submission): writer.fields(7, submission)
         }
     }
@@ -165,7 +163,7 @@ extension MoneyRow: BinaryCodable {
         case 3: self = .cursor(try reader.field())
         case 4: self = .progress(try reader.field())
         case 5: self = .break(try reader.field())
-        case 6: self = .piece(try reader.field(), try reader.field(), try reader.readBytes())
+        case 6: self = .piece(try reader.field(), try reader.field(), try reader.field())
         case 7: self = .submission(try reader.field())
         default: throw .invalid(what: "row about money", offset: start)
         }

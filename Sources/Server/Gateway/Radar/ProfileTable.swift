@@ -108,9 +108,9 @@ package struct ProfileTable: Sendable {
         var writer = ByteWriter(capacity: 160)
         if let key = slots[place].key {
             writer.writeFixed(key.owner)
-            writer.write(key.subject.rawValue)
+            writer.fields(key.subject.rawValue)
             writer.writeFixed(key.digest)
-            writer.write(slots[place].profile)
+            writer.fields(slots[place].profile)
         }
         // By the day, so that the store's index of expiry seldom changes.
         let day = slots[place].profile.changedAt.milliseconds / 86_400_000
@@ -148,7 +148,7 @@ extension ProfileTable.Stored {
         guard let slot = Int(row.id), let owner = try? reader.readFixed(UInt64.self),
             let subject = (try? reader.readByte()).flatMap({ Subject(rawValue: $0) }),
             let digest = try? reader.readFixed(UInt64.self),
-            let profile = try? reader.read(Profile.self)
+            let profile = try? reader.field(Profile.self)
         else { return nil }
         self.init(
             slot: slot, key: ProfileTable.Key(owner: owner, subject: subject, digest: digest),

@@ -21,9 +21,8 @@ public struct RadarRow: Hashable, Sendable {
 
 extension RadarRow: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(kind.rawValue)
-        writer.fields(id, owner, created)
-        writer.write(bytes)
+        writer.fields(kind.rawValue, id, owner, created)
+        writer.fields(bytes)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -33,7 +32,7 @@ extension RadarRow: BinaryCodable {
         id = try reader.field()
         owner = try reader.field()
         created = try reader.field()
-        bytes = try reader.readBytes()
+        bytes = try reader.field()
     }
 }
 

@@ -260,46 +260,40 @@ extension GatewayAggregate: ShardAggregate {
         switch self {
         case .payment(let recorded):
             let payment = recorded.payment
-            writer.write(recorded)
+            writer.fields(recorded)
             owner = objectOwner(payment.merchant, isLive: payment.isLive)
             created = payment.created.milliseconds
             version = payment.version
             isOpen = payment.hasUnfinishedWork
         case .method(let method):
-            writer.write(method)
+            writer.fields(method)
             owner = objectOwner(method.merchant, isLive: method.isLive, of: method.customer)
             created = method.created.milliseconds
             version = method.version - 1
         case .idempotency(let record, let merchant):
-            writer.write(merchant)
-            writer.write(record)
+            writer.fields(merchant, record)
             owner = merchant.description
             created = record.created.milliseconds
             if case .inFlight = record.state { isOpen = true }
         case .books(let balances, let name):
-            writer.write(name)
-            writer.write(balances)
+            writer.fields(name, balances)
             owner = ""
         case .shard(let facts):
-            writer.writeVarint(facts.nextTraceSequence)
-            writer.write(facts.stamp)
-            if let lead = facts.testLead { writer.writeSigned(lead) }
-            if facts.era > 0 { writer.write(facts.era) }
+            writer.fields(facts.nextTraceSequence, facts.stamp)
+            if let lead = facts.testLead { writer.fields(lead) }
+            if facts.era > 0 { writer.fields(facts.era) }
             owner = ""
         case .attempt(let place), .place(let place):
-            writer.write(place.payment)
-            writer.writeVarint(UInt64(place.number))
-            writer.write(place.created)
-            if !place.owner.isEmpty { writer.write(place.owner) }
+            writer.fields(place.payment, UInt64(place.number), place.created)
+            if !place.owner.isEmpty { writer.fields(place.owner) }
             owner = place.owner
             created = place.created.milliseconds
         case .due(let object, let time):
-            writer.write(object.stem)
-            writer.writeOptional(time)
+            writer.fields(object.stem, time)
             owner = object.hasTestClock ? ExpiringObject.testList : ""
             created = time?.milliseconds ?? AggregateKey.notDue
         case .record(let record):
-            writer.write(record)
+            writer.fields(record)
             // Lists leave out deleted objects.
             owner = record.listOwner
             created = record.created.milliseconds
@@ -310,32 +304,30 @@ extension GatewayAggregate: ShardAggregate {
                 isOpen = true
             }
         case .feed(let page):
-            writer.write(page)
+            writer.fields(page)
             owner = ""
             created = page.lastAt.milliseconds
         case .eventCopy(let copy):
-            writer.write(copy.record)
-            writer.writeOptional(copy.before)
-            writer.write(copy.at)
+            writer.fields(copy.record, copy.before, copy.at)
             owner = ""
             created = copy.at.milliseconds
         case .delivery(let progress):
-            writer.write(progress)
+            writer.fields(progress)
             owner = ""
         case .money(let row):
-            writer.write(row)
+            writer.fields(row)
             (owner, created, isOpen) = row.columns
         case .totals(let totals):
-            writer.write(totals)
+            writer.fields(totals)
             (owner, created) = (totals.owner.listText, totals.hour)
         case .auditPlace(let place):
-            writer.write(place)
+            writer.fields(place)
             (owner, created) = ("\(place.merchant)", Int64(clamping: place.request))
         case .radar(let row):
-            writer.write(row)
+            writer.fields(row)
             (owner, created) = (row.owner, row.created)
         case .backup(let row):
-            writer.write(row)
+            writer.fields(row)
             owner = ""
         }
         return AggregateRow(
@@ -347,20 +339,20 @@ extension GatewayAggregate: ShardAggregate {
         var reader = ByteReader(row.payload)
         switch row.key.kind {
         case .payment:
-            self = .payment(try reader.read())
+            self = .payment(try reader.field())
         case .method:
-            self = .method(try reader.read())
+            self = .method(try reader.field())
         case .idempotency, .mintedIdempotency:
-            let merchant = try reader.read(MerchantID.self)
-            self = .idempotency(try reader.read(), merchant: merchant)
+            let merchant: MerchantID = try reader.field()
+            self = .idempotency(try reader.field(), merchant: merchant)
         case .books:
-            let owner = try reader.readString()
-            self = .books(try reader.read(), owner: owner)
+            let owner: String = try reader.field()
+            self = .books(try reader.field(), owner: owner)
         case .shard:
             var facts = ShardFacts()
-            facts.nextTraceSequence = try reader.readVarint()
-            facts.stamp = try reader.read()
-            if reader.remainingCount > 0 { facts.testLead = try reader.readSigned() }
+            facts.nextTraceSequence = try reader.field()
+            facts.stamp = try reader.field()
+            if reader.remainingCount > 0 { facts.testLead = try reader.field(Int64.self) }
             if reader.remainingCount > 0 { facts.era = try reader.readByte() % EventID.eraCount }
             self = .shard(facts)
         case .attempt:
@@ -369,36 +361,36 @@ extension GatewayAggregate: ShardAggregate {
             self = .place(try PaymentIndexEntry(from: &reader))
         case .fileDue:
             self = .due(
-                .file(try reader.read(), isLive: row.owner.isEmpty), at: try reader.readOptional())
+                .file(try reader.field(), isLive: row.owner.isEmpty), at: try reader.field())
         case .sessionDue:
             self = .due(
-                .session(try reader.read(), isLive: row.owner.isEmpty),
-                at: try reader.readOptional())
+                .session(try reader.field(), isLive: row.owner.isEmpty),
+                at: try reader.field())
         case .due where row.owner == ExpiringObject.testList:
-            self = .due(.testPayment(try reader.read()), at: try reader.readOptional())
+            self = .due(.testPayment(try reader.field()), at: try reader.field())
         case .due:
-            self = .due(.payment(try reader.read()), at: try reader.readOptional())
+            self = .due(.payment(try reader.field()), at: try reader.field())
         case .setupDue:
-            self = .due(.setupIntent(try reader.read()), at: try reader.readOptional())
+            self = .due(.setupIntent(try reader.field()), at: try reader.field())
         case .account, .customer, .endpoint, .auditLine, .setupIntent, .payout, .plan, .file,
             .session, .paymentLink:
-            self = .record(try reader.read())
+            self = .record(try reader.field())
         case .feed, .feedPage:
-            self = .feed(try reader.read())
+            self = .feed(try reader.field())
         case .eventCopy:
             self = .eventCopy(
                 EventCopy(
-                    record: try reader.read(), before: try reader.readOptional(),
-                    at: try reader.read()))
+                    record: try reader.field(), before: try reader.field(),
+                    at: try reader.field()))
         case .delivery:
-            self = .delivery(try reader.read())
+            self = .delivery(try reader.field())
         case .transaction, .share, .purse, .cursor, .progress, .clearingBreak, .piece, .submission:
-            self = .money(try reader.read())
-        case .backup: self = .backup(try reader.read())
-        case .teamMember, .ruleBook: self = .record(try reader.read())
-        case .totals: self = .totals(try reader.read())
-        case .auditPlace: self = .auditPlace(try reader.read())
-        case let kind where RadarRow.holds(kind): self = .radar(try reader.read())
+            self = .money(try reader.field())
+        case .backup: self = .backup(try reader.field())
+        case .teamMember, .ruleBook: self = .record(try reader.field())
+        case .totals: self = .totals(try reader.field())
+        case .auditPlace: self = .auditPlace(try reader.field())
+        case let kind where RadarRow.holds(kind): self = .radar(try reader.field())
         default:
             throw .invalid(what: "aggregate kind", offset: 0)
         }
@@ -409,9 +401,9 @@ extension GatewayAggregate: ShardAggregate {
 extension PaymentIndexEntry {
     fileprivate init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
         self.init(
-            payment: try reader.read(), number: try reader.readInteger(Int.self),
-            created: try reader.read(),
-            owner: reader.remainingCount > 0 ? try reader.readString() : "")
+            payment: try reader.field(), number: try reader.readInteger(Int.self),
+            created: try reader.field(),
+            owner: reader.remainingCount > 0 ? try reader.field(String.self) : "")
     }
 }
 

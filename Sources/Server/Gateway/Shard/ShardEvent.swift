@@ -91,13 +91,12 @@ public struct RowName: Hashable, Sendable, BinaryCodable {
     }
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(kind)
-        writer.write(id)
+        writer.fields(kind, id)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         kind = try reader.readByte()
-        id = try reader.readString()
+        id = try reader.field()
     }
 }
 
@@ -133,7 +132,7 @@ public struct ShardEntry: Hashable, Sendable {
     package static func stamp(of payload: [UInt8]) throws(DecodingError) -> Timestamp {
         var reader = ByteReader(payload)
         try reader.readVersion(formatVersion)
-        return try reader.read()
+        return try reader.field()
     }
 
     /// The id of the first request whose command the entry begins or ends.
@@ -162,9 +161,7 @@ extension ShardEntry: BinaryCodable {
     }
 
     public func encode(to writer: inout ByteWriter) {
-        writer.write(Self.formatVersion)
-        writer.write(stamp)
-        writer.writeArray(events)
+        writer.fields(Self.formatVersion, stamp, events)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -172,67 +169,49 @@ extension ShardEntry: BinaryCodable {
         guard version == Self.formatVersion else {
             throw .unsupportedVersion(found: UInt64(version), offset: 0)
         }
-        stamp = try reader.read()
-        events = try reader.readArray()
+        stamp = try reader.field()
+        events = try reader.field()
     }
 }
 
 extension PaymentScope: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(payment)
-        writer.write(merchant)
-        writer.write(isLive)
-        writer.write(currency)
-        writer.writeOptional(link)
+        writer.fields(payment, merchant, isLive, currency)
+        writer.fields(link)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        payment = try reader.read()
-        merchant = try reader.read()
-        isLive = try reader.readBool()
-        currency = try reader.read()
-        link = try reader.readOptionalString()
+        payment = try reader.field()
+        merchant = try reader.field()
+        isLive = try reader.field()
+        currency = try reader.field()
+        link = try reader.field()
     }
 }
 
 extension KeyFacts: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(merchant)
-        writer.write(claim)
-        writer.write(requestID)
+        writer.fields(merchant, claim, requestID)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        merchant = try reader.read()
-        claim = try reader.read()
-        requestID = try reader.readString()
+        merchant = try reader.field()
+        claim = try reader.field()
+        requestID = try reader.field()
     }
 }
 
 extension OutcomeReference: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .payment:
-            writer.write(UInt8(0))
-        case .declined(let attempt):
-            writer.write(UInt8(1))
-            writer.writeVarint(UInt64(attempt))
-        case .refund(let number):
-            writer.write(UInt8(2))
-            writer.writeVarint(UInt64(number))
-        case .paymentMethod(let id):
-            writer.write(UInt8(3))
-            writer.write(id)
-        case .refused(let refusal):
-            writer.write(UInt8(4))
-            writer.write(refusal)
+        case .payment: writer.fields(0)
+        case .declined(let attempt): writer.fields(1, UInt64(attempt))
+        case .refund(let number): writer.fields(2, UInt64(number))
+        case .paymentMethod(let id): writer.fields(3, id)
+        case .refused(let refusal): writer.fields(4, refusal)
         case .incrementDeclined(let attempt, let number):
-            writer.write(UInt8(5))
-            writer.writeVarint(UInt64(attempt))
-            writer.writeVarint(UInt64(number))
-        case .record(let record):
-            writer.write(UInt8(6))
-            writer.write(record)
+            writer.fields(5, UInt64(attempt), UInt64(number))
+        case .record(let record): writer.fields(6, record)
         }
     }
 
@@ -242,13 +221,13 @@ extension OutcomeReference: BinaryCodable {
         case 0: self = .payment
         case 1: self = .declined(attempt: try reader.readInteger(Int.self))
         case 2: self = .refund(number: try reader.readInteger(Int.self))
-        case 3: self = .paymentMethod(try reader.read())
-        case 4: self = .refused(try reader.read())
+        case 3: self = .paymentMethod(try reader.field())
+        case 4: self = .refused(try reader.field())
         case 5:
             self = .incrementDeclined(
                 attempt: try reader.readInteger(Int.self),
                 number: try reader.readInteger(Int.self))
-        case 6: self = .record(try reader.read())
+        case 6: self = .record(try reader.field())
         default: throw .invalid(what: "outcome reference", offset: start)
         }
     }
@@ -257,40 +236,17 @@ extension OutcomeReference: BinaryCodable {
 extension ShardEvent: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .payment(let scope, let base, let events):
-            writer.write(UInt8(0))
-            writer.write(scope)
-            writer.writeVarint(base)
-            writer.writeArray(events)
-        case .methodCreated(let method):
-            writer.write(UInt8(1))
-            writer.write(method)
-        case .keyClaimed(let facts, let awaited):
-            writer.write(UInt8(2))
-            writer.write(facts)
-            writer.write(awaited)
+        case .payment(let scope, let base, let events): writer.fields(0, scope, base, events)
+        case .methodCreated(let method): writer.fields(1, method)
+        case .keyClaimed(let facts, let awaited): writer.fields(2, facts, awaited)
         case .keyCompleted(let facts, let reference, let payment):
-            writer.write(UInt8(3))
-            writer.write(facts)
-            writer.write(reference)
-            writer.writeOptional(payment)
-        case .clockCorrected:
-            writer.write(UInt8(4))
-        case .eventsKept:
-            writer.write(UInt8(5))
-        case .recordChanged(let record, let type):
-            writer.write(UInt8(6))
-            writer.write(record)
-            writer.writeOptional(type) { $0.write($1.rawValue) }
-        case .delivered(let progress):
-            writer.write(UInt8(7))
-            writer.writeArray(progress)
-        case .cardsResealed(let cards):
-            writer.write(UInt8(8))
-            writer.writeArray(cards)
-        case .erased(let rows):
-            writer.write(UInt8(9))
-            writer.writeArray(rows)
+            writer.fields(3, facts, reference, payment)
+        case .clockCorrected: writer.fields(4)
+        case .eventsKept: writer.fields(5)
+        case .recordChanged(let record, let type): writer.fields(6, record, type?.rawValue)
+        case .delivered(let progress): writer.fields(7, progress)
+        case .cardsResealed(let cards): writer.fields(8, cards)
+        case .erased(let rows): writer.fields(9, rows)
         case .testClock(let lead): writer.fields(10, lead)
         case .stored(let rows): writer.fields(11, rows)
         case .balanceAvailable(let balance): writer.fields(12, balance)
@@ -309,18 +265,18 @@ extension ShardEvent: BinaryCodable {
         switch try reader.readByte() {
         case 0:
             self = .payment(
-                try reader.read(), base: try reader.readVarint(), events: try reader.readArray())
-        case 1: self = .methodCreated(try reader.read())
-        case 2: self = .keyClaimed(try reader.read(), awaited: try reader.read())
+                try reader.field(), base: try reader.field(), events: try reader.field())
+        case 1: self = .methodCreated(try reader.field())
+        case 2: self = .keyClaimed(try reader.field(), awaited: try reader.field())
         case 3:
             self = .keyCompleted(
-                try reader.read(), try reader.read(), payment: try reader.readOptional())
+                try reader.field(), try reader.field(), payment: try reader.field())
         case 4: self = .clockCorrected
         case 5: self = .eventsKept
-        case 6: self = .recordChanged(try reader.read(), told: try reader.readOptionalEnum())
-        case 7: self = .delivered(try reader.readArray())
-        case 8: self = .cardsResealed(try reader.readArray())
-        case 9: self = .erased(try reader.readArray())
+        case 6: self = .recordChanged(try reader.field(), told: try reader.readOptionalEnum())
+        case 7: self = .delivered(try reader.field())
+        case 8: self = .cardsResealed(try reader.field())
+        case 9: self = .erased(try reader.field())
         case 10: self = .testClock(lead: try reader.field())
         case 11: self = .stored(try reader.field())
         case 12: self = .balanceAvailable(try reader.field())

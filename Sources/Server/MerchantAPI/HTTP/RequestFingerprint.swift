@@ -24,22 +24,16 @@ enum RequestFingerprint {
     ) async throws(APIError) -> IdempotencyClaim {
         // The first text keeps digests of one use from being taken for those of another.
         var keyMessage = ByteWriter(capacity: 128)
-        keyMessage.write("sunny idempotency key 1")
-        keyMessage.write(subject.caller.merchant)
-        keyMessage.write(subject.caller.isLive)
-        keyMessage.write(key)
+        keyMessage.fields("sunny idempotency key 1", subject.caller.merchant, subject.caller.isLive)
+        keyMessage.fields(key)
 
         var message = ByteWriter(capacity: 480)
-        message.write("sunny request fingerprint 1")
-        message.write(subject.caller.merchant)
-        message.write(subject.caller.isLive)
-        message.write(subject.method)
-        message.writeArray(subject.segments) { $0.write($1) }
+        message.fields("sunny request fingerprint 1", subject.caller.merchant)
+        message.fields(subject.caller.isLive, subject.method, subject.segments)
         for entry in parameters.entries
         where !CardDraft.verificationCodeNames.contains(entry.name) {
             let isNumber = CardDraft.numberNames.contains(entry.name)
-            message.writeArray(entry.path) { $0.write($1) }
-            message.write(isNumber ? cardFingerprint ?? "" : entry.value)
+            message.fields(entry.path, isNumber ? cardFingerprint ?? "" : entry.value)
         }
         let digests = await tokenizer.keyedDigests(
             of: [keyMessage.bytes, message.bytes], for: subject.caller.merchant, deadline: deadline)

@@ -19,31 +19,25 @@ public enum Enrollment: Sendable, BinaryCodable {
 
     public static func ask(jurisdiction: String, publicKey: [UInt8]) -> [UInt8] {
         var writer = ByteWriter()
-        writer.write(jurisdiction)
-        writer.write(publicKey)
+        writer.fields(jurisdiction, publicKey)
         return writer.bytes
     }
 
     public func encode(to writer: inout ByteWriter) {
         switch self {
         case .granted(let key, let keyring):
-            writer.write(true)
-            writer.write(key.publicKey)
-            writer.write(key.wrappedKey)
-            writer.write(keyring)
-        case .refused(let reason):
-            writer.write(false)
-            writer.write(reason)
+            writer.fields(true, key.publicKey, key.wrappedKey, keyring)
+        case .refused(let reason): writer.fields(false, reason)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        if try reader.readBool() {
+        if try reader.field(Bool.self) {
             let key = ExportedKey(
-                publicKey: try reader.readBytes(), wrappedKey: try reader.readBytes())
-            self = .granted(key, try reader.read())
+                publicKey: try reader.field(), wrappedKey: try reader.field())
+            self = .granted(key, try reader.field())
         } else {
-            self = .refused(try reader.readString())
+            self = .refused(try reader.field())
         }
     }
 }
@@ -58,7 +52,9 @@ extension Node {
 
     private func enrollment(_ ask: [UInt8], of guest: NodeIdentity) async -> Enrollment {
         var reader = ByteReader(ask)
-        guard let wanted = try? reader.readString(), let publicKey = try? reader.readBytes() else {
+        guard let wanted = try? reader.field(String.self),
+            let publicKey = try? reader.field([UInt8].self)
+        else {
             return .refused("the request cannot be read")
         }
         // A certificate names a region, and a region is in one jurisdiction.

@@ -90,12 +90,12 @@ actor RequestDigests: LoopActor, AskHandler {
 
     private static func encode(_ parts: [[UInt8]]) -> [UInt8] {
         var writer = ByteWriter()
-        writer.writeArray(parts) { $0.write($1) }
+        writer.fields(parts)
         return writer.bytes
     }
 
     private static func decode(_ bytes: [UInt8]) -> [[UInt8]]? {
         var reader = ByteReader(bytes)
-        return try? reader.readArray { reader throws(DecodingError) in try reader.readBytes() }
+        return try? reader.field([[UInt8]].self)
     }
 }

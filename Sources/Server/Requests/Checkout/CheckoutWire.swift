@@ -51,7 +51,8 @@ extension CheckoutSubject: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        self = try reader.readBool() ? .link(try reader.field()) : .session(try reader.field())
+        self =
+            try reader.field(Bool.self) ? .link(try reader.field()) : .session(try reader.field())
     }
 }
 

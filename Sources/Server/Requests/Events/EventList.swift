@@ -21,7 +21,7 @@ public struct EventList: PagedList {
     /// Numbers count from 1, and leave room to count on.
     public static func readPosition(from reader: inout ByteReader) throws(DecodingError) -> UInt64 {
         let start = reader.offset
-        let number = try reader.readVarint()
+        let number: UInt64 = try reader.field()
         guard (1..<(1 << 62)).contains(number) else {
             throw .invalid(what: "number of an event", offset: start)
         }

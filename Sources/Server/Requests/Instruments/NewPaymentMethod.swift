@@ -42,8 +42,7 @@ extension NewPaymentMethod {
 
     /// Writes everything but the verification code.
     func encode(to writer: inout ByteWriter) {
-        writer.fields(id, instrument)
-        writer.write(sealedCard)
+        writer.fields(id, instrument, sealedCard)
         writer.fields(billing, metadata)
     }
 
@@ -53,7 +52,7 @@ extension NewPaymentMethod {
         id = try reader.field()
         instrument = try reader.field()
         let start = reader.offset
-        sealedCard = try reader.readBytes()
+        sealedCard = try reader.field()
         guard sealedCard.count <= Self.sealedByteCountMax else {
             throw .invalid(what: "size of a sealed card", offset: start)
         }
@@ -78,7 +77,7 @@ extension ByteWriter {
 
 extension ByteReader {
     mutating func readSource(_ code: SensitiveBytes?) throws(DecodingError) -> MethodSource? {
-        guard try readBool() else { return nil }
+        guard try field(Bool.self) else { return nil }
         let start = offset
         switch try readByte() {
         case 0: return .stored(try field())

@@ -63,9 +63,7 @@ extension MoneyCommand: BinaryCodable {
         case .plan(let schedule, let account): writer.fields(3, schedule, account)
         case .beginFile(let name, let format, let byteCount):
             writer.fields(4, name, format, byteCount)
-        case .fillFile(let id, let piece, let bytes):
-            writer.fields(5, id, piece)
-            writer.write(bytes)
+        case .fillFile(let id, let piece, let bytes): writer.fields(5, id, piece, bytes)
         case .finishFile(let id): writer.fields(6, id)
         }
     }
@@ -83,7 +81,7 @@ extension MoneyCommand: BinaryCodable {
             self = .beginFile(
                 name: try reader.field(), try reader.field(), byteCount: try reader.field())
         case 5:
-            self = .fillFile(try reader.field(), piece: try reader.field(), try reader.readBytes())
+            self = .fillFile(try reader.field(), piece: try reader.field(), try reader.field())
         case 6: self = .finishFile(try reader.field())
         default: throw .invalid(what: "command about money", offset: start)
         }

@@ -5,22 +5,21 @@ public import Risk
 extension RiskDecision {
     package mutating func keep(_ assessment: Assessment, _ run: CardTesting?) {
         var writer = ByteWriter(capacity: 128)
-        writer.write(assessment)
-        writer.writeOptional(run)
+        writer.fields(assessment, run)
         evidence = writer.takeBytes()
     }
 
     /// The features, the models' hashes and margins, and the reasons.
     public var assessment: Assessment? {
         var reader = ByteReader(evidence)
-        return try? reader.read(Assessment.self)
+        return try? reader.field(Assessment.self)
     }
 
     /// The run of card testing that the attempt belongs to.
     public var run: CardTesting? {
         var reader = ByteReader(evidence)
-        guard (try? reader.read(Assessment.self)) != nil else { return nil }
-        return try? reader.readOptional()
+        guard (try? reader.field(Assessment.self)) != nil else { return nil }
+        return try? reader.field()
     }
 
     /// The decision in lines for an operator, without personal data.

@@ -36,8 +36,7 @@ public struct SearchPage: Hashable, Sendable {
 
 extension SearchPage: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.write(kind.rawValue)
-        writer.fields(query, Int64(limit))
+        writer.fields(kind.rawValue, query, Int64(limit))
         writer.writeOptional(cursor) { $0.fields($1.stem, Int64($1.number)) }
     }
 
@@ -50,7 +49,7 @@ extension SearchPage: BinaryCodable {
         query = try reader.field()
         limit = try reader.readPageLimit()
         cursor =
-            try reader.readBool()
+            try reader.field(Bool.self)
             ? Cursor(stem: try reader.field(), number: try reader.readPartNumber()) : nil
     }
 }

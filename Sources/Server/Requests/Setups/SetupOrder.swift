@@ -59,9 +59,7 @@ public struct SetupOrder: Sendable {
         case .confirm(let id, let context): writer.fields(2, id, context)
         case .authenticate(let id, let challenge, let authentication):
             writer.fields(3, id, challenge, authentication)
-        case .cancel(let id, let reason):
-            writer.fields(4, id)
-            writer.writeOptionalEnum(reason)
+        case .cancel(let id, let reason): writer.fields(4, id, reason?.rawValue)
         }
         writer.write(source: method)
     }

@@ -181,11 +181,10 @@ extension Topology {
     fileprivate func renumbered(_ epoch: UInt64) -> Topology? {
         var reader = ByteReader(encoded)
         var writer = ByteWriter()
-        guard let version = try? reader.readByte(), (try? reader.readVarint()) != nil,
+        guard let version = try? reader.readByte(), (try? reader.field(UInt64.self)) != nil,
             let rest = try? reader.readRaw(reader.remainingCount)
         else { return nil }
-        writer.write(version)
-        writer.writeVarint(epoch)
+        writer.fields(version, epoch)
         writer.writeRaw(Array(rest))
         return try? Topology(encoded: writer.bytes)
     }
