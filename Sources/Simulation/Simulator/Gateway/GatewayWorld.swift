@@ -3,6 +3,7 @@ import Chaos
 import Cluster
 import Environment
 import Gateway
+import Links
 import MerchantAPI
 import Node
 import Payments
@@ -37,6 +38,9 @@ final class GatewayWorld {
     let hooks: SimulatedHooks
     /// Set before the start, in a world with settlement.
     var folders: SimulatedFolders?
+    /// Set before the start, in a world with another processor than the acquirer.
+    var otherLink: LinkOptions?
+    var connectors = ConnectorRegistry.builtIn
     let acquirerJournal: AcquirerJournal
     private(set) var host: AcquirerHost?
 
@@ -173,8 +177,8 @@ final class GatewayWorld {
 
     private var settings: SimulatedNode.Settings {
         SimulatedNode.Settings(
-            link: link(), merchant: merchant, secretKey: secretKey, otherMerchants: otherMerchants,
-            holdSeconds: holdSeconds,
+            link: otherLink ?? link(), connectors: connectors, merchant: merchant,
+            secretKey: secretKey, otherMerchants: otherMerchants, holdSeconds: holdSeconds,
             balanceLimit: balanceLimit, links: links, keepsLogFor: keepsLogFor, hooks: hooks,
             folders: folders)
     }

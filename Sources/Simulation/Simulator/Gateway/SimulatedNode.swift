@@ -2,6 +2,7 @@ import Cluster
 import Environment
 import Gateway
 import Keyring
+import Links
 import MerchantAPI
 import Node
 import Payments
@@ -19,6 +20,7 @@ final class SimulatedNode: @unchecked Sendable {
     /// The common settings of a world's nodes.
     struct Settings {
         let link: LinkOptions
+        let connectors: ConnectorRegistry
         let merchant: MerchantID
         let secretKey: String
         let otherMerchants: [(id: MerchantID, secretKey: String)]
@@ -280,6 +282,7 @@ final class SimulatedNode: @unchecked Sendable {
                     jurisdiction: plan.jurisdiction(
                         ofShard: merchant.stem.slot.shard(of: shardCount), of: shardCount))
             }, segmentByteCount: 512 << 10)
+        configuration.connectors = settings.connectors
         configuration.gateway.testHoldSeconds = settings.holdSeconds
         configuration.gateway.balanceLimits[settings.merchant, isLive: false] =
             settings.balanceLimit
