@@ -101,13 +101,15 @@ let core = layer(
         .target(name: "CChecksum"),
         room("Primitives", ["CChecksum"]),
         room("Payments", ["Primitives"]),
-        room("Clearing", ["Payments", "Primitives"]),
+        room("Connectors", ["Payments", "Primitives"]),
+        room("ISO8583", ["Primitives"]),
+        room("ISO8583Connector", ["Connectors", "ISO8583", "Payments", "Primitives"]),
+        room("Clearing", ["ISO8583Connector", "Payments", "Primitives"]),
         room("Raft", ["Primitives"]),
         room("Liveness", ["Primitives"]),
         room("Gossip", ["Primitives", heap]),
         room("Linearizability", ["Primitives"]),
         room("Resilience", ["Primitives"]),
-        room("ISO8583", ["Primitives"]),
         room("PeerWire", ["Primitives"]),
         room("Topology", ["Primitives"]),
         room("Renewal", ["Primitives"]),
@@ -115,8 +117,6 @@ let core = layer(
         room("Routing", ["Payments", "Primitives"]),
         room("Risk", ["Primitives"]),
         room("Rules"),
-        room("Connectors", ["Payments", "Primitives"]),
-        room("ISO8583Connector", ["Connectors", "ISO8583", "Payments", "Primitives"]),
     ])
 
 let system = layer(
@@ -229,10 +229,10 @@ let server = layer(
         room(
             "AdminPages",
             [
-                "Archive", "Clearing", "Cluster", "Environment", "Gateway", "Keyring",
-                "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Payments", "Primitives",
-                "Renewal", "Resilience", "Risk", "Routing", "Settings", "Telemetry", "Topology",
-                "Vault",
+                "Archive", "Clearing", "Cluster", "Environment", "Gateway", "ISO8583Connector",
+                "Keyring", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Payments",
+                "Primitives", "Renewal", "Resilience", "Risk", "Routing", "Settings", "Telemetry",
+                "Topology", "Vault",
             ]),
     ])
 
@@ -257,8 +257,8 @@ let simulation = layer(
             [
                 "Acquirer", "Archive", "BackOffice", "Bank", "CSwiftHooks", "Chaos", "Clearing",
                 "Cluster", "Environment", "Gateway", "ISO8583", "Keyring", "Linearizability",
-                "MerchantAPI", "Node", "Payments", "Primitives", "Resilience", "SQLiteDisk",
-                "StateStore", "Telemetry", "Topology", "Vault", deque, heap,
+                "Links", "MerchantAPI", "Node", "Payments", "Primitives", "Resilience",
+                "SQLiteDisk", "StateStore", "Telemetry", "Topology", "Vault", deque, heap,
             ]),
     ])
 
@@ -267,7 +267,10 @@ let commandLine = layer(
     [
         room(
             "Reconciliation",
-            ["Acquirer", "AdminPages", "Clearing", "ISO8583", "Payments", "Primitives", grdb]),
+            [
+                "Acquirer", "AdminPages", "Clearing", "ISO8583", "ISO8583Connector", "Payments",
+                "Primitives", grdb,
+            ]),
         program(
             "sunny",
             [
@@ -362,8 +365,8 @@ let package = Package(
             of: "Gateway",
             [
                 "CAllocations", "Cluster", "Connectors", "Environment", "ISO8583", "Links", "Node",
-                "Payments", "Primitives", "Resilience", "Risk", "Rules", "Simulator", "StateStore",
-                "Vault",
+                "Payments", "Primitives", "Requests", "Resilience", "Risk", "Rules", "Simulator",
+                "StateStore", "Vault",
             ]),
         tests(of: "MerchantAPI", ["Environment", "Payments", "Primitives", "Requests"]),
         tests(
@@ -377,8 +380,8 @@ let package = Package(
         tests(
             of: "Simulator",
             [
-                "Cluster", "Environment", "Journal", "Linearizability", "PeerWire", "Primitives",
-                "Raft", "StateStore",
+                "Cluster", "Connectors", "Environment", "Journal", "Linearizability", "Links",
+                "MerchantAPI", "Payments", "PeerWire", "Primitives", "Raft", "StateStore",
             ]),
         tests(
             of: "Settings",
@@ -391,6 +394,7 @@ let package = Package(
             of: "Reconciliation", ["Acquirer", "AdminPages", "ISO8583", "Payments", "Primitives"]),
         tests(of: "MerchantConsole", ["Payments", "Primitives", "Requests"]),
         tests(of: "HTTPClient", ["Environment", "NodeTLS", "Primitives", nio, nioPosix, nioSSL]),
+        tests(of: "ISO8583Connector", ["Payments", "Primitives"]),
         .testTarget(name: "TidyTests", swiftSettings: strict),
     ]
 )

@@ -4,6 +4,7 @@ import ISO8583
 import Links
 import Payments
 import Primitives
+import Requests
 import Resilience
 import Testing
 

@@ -155,14 +155,17 @@ extension WireSamples {
 
     static let declined = walked(
         payment, .confirm(method: nil),
-        .answered(.authorization(attempt: 0), .declined(Decline(responseCode: "51"))))
+        .answered(
+            .authorization(attempt: 0),
+            .declined(Decline(reason: .insufficientFunds, responseCode: "51"))))
 
     static let held = walked(
         payment, .confirm(method: nil),
         .answered(.authorization(attempt: 0), .approved(code: "A1B2C3", .pass)),
         .increment(total: 1500),
         .answered(
-            .increment(attempt: 0, number: 0), .declined(Decline(responseCode: "51"))))
+            .increment(attempt: 0, number: 0),
+            .declined(Decline(reason: .insufficientFunds, responseCode: "51"))))
 
     static let refunded = walked(
         payment, .confirm(method: nil),

@@ -157,7 +157,8 @@ struct OutcomeTests {
             Samples.flexible,
             [
                 .increment(total: 1500),
-                .answered(increment, .declined(Decline(responseCode: "51"))),
+                .answered(
+                    increment, .declined(Decline(reason: .insufficientFunds, responseCode: "51"))),
             ])
         let response = await answer(
             .incrementDeclined(payment, attempt: 0, number: 0),

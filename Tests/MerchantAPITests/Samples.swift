@@ -86,7 +86,9 @@ enum Samples {
         created(),
         [
             .confirm(method: nil),
-            .answered(.authorization(attempt: 0), .declined(Decline(responseCode: "51"))),
+            .answered(
+                .authorization(attempt: 0),
+                .declined(Decline(reason: .insufficientFunds, responseCode: "51"))),
         ])
     /// A refund of 400 that the acquirer acknowledged, and one of 100 that it did not yet.
     static let refunded = after(

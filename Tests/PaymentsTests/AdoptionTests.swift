@@ -82,7 +82,8 @@ private struct Life {
                     : .answered(
                         request,
                         luck == 0
-                            ? .declined(Decline(responseCode: "05")) : .approved(code: "", .absent))
+                            ? .declined(Decline(reason: .generic, responseCode: "05"))
+                            : .approved(code: "", .absent))
             )
         }
         while let payment = states.last, let effect = payment.nextEffect {

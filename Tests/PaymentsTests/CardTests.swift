@@ -138,24 +138,6 @@ struct CardTests {
 
 @Suite("Declines")
 struct DeclineTests {
-    @Test("every response code has the reason of the table")
-    func mapping() {
-        let table: [(String, Decline.Reason)] = [
-            ("05", .generic), ("01", .doNotHonor), ("04", .doNotHonor), ("07", .doNotHonor),
-            ("13", .invalidAmount), ("14", .incorrectNumber), ("15", .incorrectNumber),
-            ("41", .lostCard), ("43", .stolenCard), ("51", .insufficientFunds),
-            ("54", .expiredCard), ("57", .transactionNotAllowed), ("58", .transactionNotAllowed),
-            ("62", .transactionNotAllowed), ("59", .fraudulent), ("61", .velocityExceeded),
-            ("65", .velocityExceeded), ("1A", .authenticationRequired), ("82", .incorrectCVC),
-            ("N7", .incorrectCVC), ("91", .issuerNotAvailable), ("92", .issuerNotAvailable),
-            ("96", .processingError), ("", .generic), ("ZZ", .generic), ("051", .generic),
-        ]
-        for (code, reason) in table {
-            #expect(Decline(responseCode: code).reason == reason, "\(code)")
-            #expect(Decline(responseCode: code).responseCode == code)
-        }
-    }
-
     @Test("people are not told that a card was lost, stolen or suspected")
     func discretion() {
         for reason in [Decline.Reason.lostCard, .stolenCard, .fraudulent, .doNotHonor] {

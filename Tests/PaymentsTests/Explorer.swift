@@ -153,7 +153,10 @@ struct Explorer {
                 .unanswered(request, .timedOut),
             ]
             if payment.version <= bounds.challengeCountMax {
-                inputs.append(.answered(request, .declined(Decline(responseCode: "1A"))))
+                inputs.append(
+                    .answered(
+                        request,
+                        .declined(Decline(reason: .authenticationRequired, responseCode: "1A"))))
             }
             if bounds.captureCountMax > 1 {
                 inputs.append(.answered(request, .approved(code: "P", .pass, amount: 1)))

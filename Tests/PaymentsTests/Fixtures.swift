@@ -24,7 +24,7 @@ enum Fixture {
     static let visa = snapshot(lastFour: "4242", brand: .visa)
     static let mastercard = snapshot(lastFour: "4444", brand: .mastercard)
     static let approval = AcquirerAnswer.approved(code: "A1B2C3", .pass)
-    static let decline = Decline(responseCode: "51")
+    static let decline = Decline(reason: .insufficientFunds, responseCode: "51")
 
     static func snapshot(lastFour: String, brand: CardBrand) -> PaymentMethodSnapshot {
         PaymentMethodSnapshot(

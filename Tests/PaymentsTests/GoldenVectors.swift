@@ -102,7 +102,7 @@ extension Walk {
 }
 
 extension GoldenVectors {
-    private static let soft = Decline(responseCode: "1A")
+    private static let soft = Decline(reason: .authenticationRequired, responseCode: "1A")
 
     /// Every row of the table at the head of `Payment.swift`, and every refusal of a merchant.
     static let walks: [GoldenWalk] = [

@@ -154,7 +154,7 @@ struct HoldTests {
                 .reversal(.authorization(attempt: 0)),
                 .reversal(.increment(attempt: 0, number: 0)),
             ])
-        #expect(Set(walk.payment.effects.map(\.trace.stan)).count == 2)
+        #expect(Set(walk.payment.effects.map(\.trace.sequence)).count == 2)
     }
 
     @Test("of which a part was taken is released, and the payment stays paid")
@@ -185,7 +185,8 @@ struct HoldTests {
 
 @Suite("A challenge")
 struct ChallengeTests {
-    private static let soft = AcquirerAnswer.declined(Decline(responseCode: "1A"))
+    private static let soft = AcquirerAnswer.declined(
+        Decline(reason: .authenticationRequired, responseCode: "1A"))
     private static let asked = Walk(.automatic).after(
         .confirm(method: nil), .answered(.authorization(attempt: 0), soft))
 

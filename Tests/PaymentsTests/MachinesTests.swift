@@ -89,7 +89,9 @@ struct SetupIntentTests {
                 try run(.confirm(method: nil, ConfirmationContext(), authenticates: true))
             } else {
                 try run(Self.confirm)
-                try run(.declined(number: 0, Decline(responseCode: "1A")))
+                try run(
+                    .declined(
+                        number: 0, Decline(reason: .authenticationRequired, responseCode: "1A")))
             }
             guard case .requiresAction(let challenge) = run.intent.status else {
                 Issue.record("\(run.intent.status)")
@@ -107,42 +109,5 @@ struct SetupIntentTests {
             try late(.cancel(reason: .abandoned))
             #expect(late.intent.status.name == .canceled)
         }
-    }
-}
-
-@Suite("Retries")
-struct RetryPolicyTests {
-    private let now = Fixture.start
-
-    private func allows(
-        _ brand: CardBrand = .visa, hoursAgo: [Int64], code: String = "51", amount: Int64 = 100
-    ) -> Bool {
-        let declines = hoursAgo.map {
-            PastDecline(
-                at: now.advanced(byMilliseconds: -$0 * 3_600_000), amount: 100, responseCode: code)
-        }
-        return RetryPolicy.allowsAttempt(brand, amount: amount, after: declines, at: now)
-    }
-
-    @Test("are forbidden by the issuer, or until the data are corrected")
-    func never() {
-        for code in ["04", "14", "41", "43", "R0", "R1", "R3"] {
-            #expect(!RetryPolicy.allowsRetry(after: code))
-            #expect(!allows(hoursAgo: [100], code: code))
-        }
-        #expect(!RetryPolicy.allowsRetry(after: "54") && allows(hoursAgo: [1], code: "54"))
-        #expect(RetryPolicy.allowsRetry(after: "91") && RetryPolicy.allowsRetry(after: "05"))
-    }
-
-    @Test("end at the scheme's limits, within their windows")
-    func limits() {
-        let twenty = [Int64](repeating: 24, count: 20)
-        #expect(!allows(hoursAgo: twenty))
-        #expect(allows(hoursAgo: Array(twenty.dropLast())))
-        #expect(allows(hoursAgo: twenty.map { $0 + 30 * 24 }))
-        let ten = [Int64](repeating: 1, count: 10)
-        #expect(!allows(.mastercard, hoursAgo: ten))
-        #expect(allows(.mastercard, hoursAgo: ten, amount: 99))
-        #expect(!allows(.mastercard, hoursAgo: [Int64](repeating: 48, count: 35)))
     }
 }

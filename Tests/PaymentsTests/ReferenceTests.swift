@@ -113,7 +113,11 @@ struct ReferenceTests {
     private static func answer(_ part: Int, _ amount: Int64) -> AcquirerAnswer {
         switch part {
         case 0: .approved(code: "A1B2C3", .pass, amount: amount > 15 ? amount - 15 : nil)
-        case 1: .declined(Decline(responseCode: amount > 10 ? "1A" : "51"))
+        case 1:
+            .declined(
+                amount > 10
+                    ? Decline(reason: .authenticationRequired, responseCode: "1A")
+                    : Decline(reason: .insufficientFunds, responseCode: "51"))
         default: Fixture.approval
         }
     }

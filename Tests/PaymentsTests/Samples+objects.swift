@@ -113,7 +113,10 @@ extension Samples {
             [], [.actionRequired(challenge)],
             [.actionRequired(challenge), .authenticationFailed(at: at)],
             [.verificationStarted(verification)],
-            [.verificationStarted(verification), .declined(Decline(responseCode: "51"), at: at)],
+            [
+                .verificationStarted(verification),
+                .declined(Decline(reason: .insufficientFunds, responseCode: "51"), at: at),
+            ],
             [
                 .verificationStarted(verification),
                 .verified(networkTransactionID: "016150703802094", at: at),

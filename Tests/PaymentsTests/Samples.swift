@@ -61,7 +61,8 @@ enum Samples {
         clientSecret: "s3cr3t", method: method)
 
     static let increments: [Increment] = [
-        Increment.State.pending, .approved(approval), .declined(Decline(responseCode: "51")),
+        Increment.State.pending, .approved(approval),
+        .declined(Decline(reason: .insufficientFunds, responseCode: "51")),
         .notSent, .reversing(.timedOut), .reversed(.connectionLost),
     ].enumerated().map {
         Increment(number: $0, trace: trace, amount: 10, created: at, state: $1)
@@ -91,7 +92,8 @@ enum Samples {
 
     static let attemptStates: [Attempt.State] = [
         .pending, .authorized(hold), .authorized(emptyHold), .captured(hold),
-        .declined(Decline(responseCode: "51")), .notSent, .reversing(.timedOut),
+        .declined(Decline(reason: .insufficientFunds, responseCode: "51")), .notSent,
+        .reversing(.timedOut),
         .reversing(.connectionLost), .reversed(.mismatchedAnswer), .voided(emptyHold),
     ]
 
@@ -165,7 +167,9 @@ enum Samples {
         .approved(
             .authorization(attempt: 0), approval, amount: 1099, options: Fixture.allOptions,
             fee: 59),
-        .declined(.authorization(attempt: 1), Decline(responseCode: "51"), at: at),
+        .declined(
+            .authorization(attempt: 1), Decline(reason: .insufficientFunds, responseCode: "51"),
+            at: at),
         .notSent(.authorization(attempt: 2), at: at),
         .lost(.increment(attempt: 3, number: 1), .timedOut, reversal: trace),
         .lateApproval(.authorization(attempt: 4), reversal: trace),
@@ -223,7 +227,9 @@ enum Samples {
         .answered(.authorization(attempt: 0), .approved(code: "A1B2C3", .unavailable)),
         .answered(
             .increment(attempt: 0, number: 2), .approved(code: "A1B2C3", .absent, amount: 5)),
-        .answered(.authorization(attempt: 61), .declined(Decline(responseCode: "51"))),
+        .answered(
+            .authorization(attempt: 61),
+            .declined(Decline(reason: .insufficientFunds, responseCode: "51"))),
         .notSent(.authorization(attempt: 1)),
         .unanswered(.authorization(attempt: 2), .mismatchedAnswer),
         .approvedLate(.authorization(attempt: 3)), .effectAcknowledged(number: 200),

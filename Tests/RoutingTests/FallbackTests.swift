@@ -40,13 +40,13 @@ private struct Paying {
         (candidate.approval, candidate.cost, candidate.share) = (9000, 45, 10_000)
         let route = Route(
             policy: "p", rule: "r", reason: .only, candidates: [candidate], shadow: "s",
-            fallback: payment.fallbackCause ?? .declined)
+            fallback: payment.fallbackCause == nil ? .declined : payment.permittedFallbackCause)
         return payment.decideFallback(in: context(link, route), traces: &traces)
     }
 }
 
 private func declined(_ code: String) -> PaymentCommand {
-    .answered(first, .declined(Decline(responseCode: code)))
+    .answered(first, .declined(Decline(reason: .generic, responseCode: code)))
 }
 
 @Suite("Fallbacks")

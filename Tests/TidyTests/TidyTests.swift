@@ -27,6 +27,16 @@ struct TidyTests {
         #expect(files.flatMap { Checks.systemImports($0) } == [])
     }
 
+    @Test("payments, links and the gateway import no protocol of processors")
+    func processors() {
+        let neutral: Set = ["Payments", "Connectors", "Links", "Gateway"]
+        let importers = files.filter { file in
+            neutral.contains(file.room ?? "") && file.has(".swift")
+                && SwiftText(file.text).imports.contains { $0.module.hasPrefix("ISO8583") }
+        }
+        #expect(importers.map(\.path) == [])
+    }
+
     @Test("each C module has one Swift importer")
     func foreignModules() {
         #expect(Checks.foreignModules(files) == [])

@@ -1,6 +1,7 @@
 import Acquirer
 import AdminPages
 import ISO8583
+import ISO8583Connector
 import Payments
 
 /// The journal of one acquirer, indexed for reconciliation, with the rows that were not matched

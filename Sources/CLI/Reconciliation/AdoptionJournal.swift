@@ -1,6 +1,7 @@
 package import Clearing
 import Foundation
 import GRDB
+import ISO8583Connector
 import Payments
 package import Primitives
 

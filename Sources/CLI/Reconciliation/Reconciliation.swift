@@ -1,6 +1,7 @@
 public import Acquirer
 public import AdminPages
 import ISO8583
+import ISO8583Connector
 
 /// Compares our payments with the acquirers' journals. It changes nothing.
 ///

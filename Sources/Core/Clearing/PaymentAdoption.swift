@@ -1,3 +1,4 @@
+import ISO8583Connector
 public import Payments
 public import Primitives
 
@@ -81,7 +82,7 @@ public struct PaymentAdoption {
         let answer: AcquirerAnswer =
             movement.isApproved
             ? .approved(code: movement.approvalCode, .absent)
-            : .declined(Decline(responseCode: movement.responseCode))
+            : .declined(Decline(iso8583: movement.responseCode))
         try decide(.answered(request, answer), as: movement)
     }
 

@@ -1,3 +1,4 @@
+import ISO8583Connector
 public import Payments
 import Primitives
 

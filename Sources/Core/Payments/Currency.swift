@@ -36,7 +36,7 @@ public struct Currency: Hashable, Comparable, Sendable {
 
     /// The code in lower case, as the API writes it: `usd`.
     public var code: String { Self.table[Int(row)].code }
-    /// The ISO 4217 number, as DE 49 carries it: 840.
+    /// The ISO 4217 number: 840.
     public var number: Int { Self.table[Int(row)].number }
     /// How many decimal places ISO 4217 gives the minor unit: 2 for `usd`, 0 for `jpy`, 3 for
     /// `kwd`.
@@ -56,7 +56,7 @@ public struct Currency: Hashable, Comparable, Sendable {
     /// it; without an entry there, the smallest amount there is.
     public var chargeMinimum: Int64 { Self.table[Int(row)].minimum ?? amountStep }
 
-    /// The largest amount that a charge may have, in the API's units: DE 4 has to hold it.
+    /// The largest amount that a charge may have, in the API's units: acquirers take twelve digits.
     public var chargeMaximum: Int64 {
         Money.chargeMaximum / Int64.powerOfTen(max(0, exponent - apiExponent))
     }

@@ -16,7 +16,7 @@ public struct Money: Hashable, Sendable {
         Money(minorUnits: minorUnits - minorUnits % currency.amountStep, currency: currency)
     }
 
-    /// The largest amount of one payment: twelve digits, as the API and DE 4 have them.
+    /// The largest amount of one payment: twelve digits, as the API and acquirers have them.
     public static let chargeMaximum: Int64 = 999_999_999_999
 
     /// The same in a cluster of version 1, whose nodes read no larger one.

@@ -1,3 +1,4 @@
+import ISO8583Connector
 public import Payments
 
 /// A payment for reconciliation: a line of `/admin/payments`. It has no card data and no secret.

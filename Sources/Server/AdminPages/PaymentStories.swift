@@ -1,4 +1,5 @@
 import Gateway
+import ISO8583Connector
 package import Node
 import Payments
 import Primitives

@@ -72,7 +72,8 @@ import Testing
             [("payment_intents/\($0)/capture", "amount_to_capture=1000")]
         }
         #expect(outcome.payment.status == "succeeded")
-        try #require(outcome.actions == ["hold 1099", "capture 1000", "capture 1000", "release 99"])
+        try #require(
+            outcome.actions == ["hold 1099", "capture 1000", "capture 1000", "release 99"])
         #expect(outcome.requests[1].key == outcome.requests[2].key)
     }
 

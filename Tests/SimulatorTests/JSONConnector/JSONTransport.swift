@@ -1,6 +1,7 @@
 import Connectors
 import Environment
 import Links
+import Payments
 import Primitives
 import Synchronization
 

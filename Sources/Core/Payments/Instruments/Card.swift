@@ -178,7 +178,7 @@ public struct CardExpiry: Hashable, Sendable {
         return (year, month) < (civil.year, civil.month)
     }
 
-    /// The four digits of DE 14: year, then month.
+    /// Four digits: year, then month.
     public var yearMonthDigits: String {
         let value = year % 100 * 100 + month
         return String(repeating: "0", count: 4 - String(value).count) + String(value)

@@ -47,7 +47,7 @@ public struct AcquirerScale: Hashable, Sendable {
     public enum Fault: Error, Hashable, Sendable {
         /// A fraction of the acquirer's unit would be lost.
         case inexact
-        /// DE 4 has twelve digits.
+        /// An amount has at most twelve digits.
         case tooLarge
     }
 

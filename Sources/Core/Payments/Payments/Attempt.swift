@@ -2,9 +2,9 @@ public import Primitives
 
 /// A request that an acquirer approves, declines, or leaves unanswered.
 public enum AcquirerRequest: Hashable, Sendable {
-    /// 0100 or 0200 for the whole amount.
+    /// A hold or a sale of the whole amount.
     case authorization(attempt: Int)
-    /// 0100 for an increment of the hold.
+    /// An increment of the hold.
     case increment(attempt: Int, number: Int)
 
     public var attempt: Int {
@@ -28,7 +28,7 @@ public enum UnknownReason: Hashable, Sendable {
 
 /// An issuer's approval.
 public struct Approval: Hashable, Sendable {
-    /// DE 38, six characters, possibly blank.
+    /// The issuer's authorization code; possibly blank.
     public let code: String
     public let at: Timestamp
     /// The issuer's check of the card verification code.

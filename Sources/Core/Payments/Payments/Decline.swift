@@ -11,52 +11,13 @@ public struct Decline: Hashable, Sendable {
     }
 
     public let reason: Reason
-    /// The acquirer's DE 39 in two characters; empty when no acquirer answered.
+    /// The card scheme's code, as the connector gives it; empty when no acquirer answered.
     public let responseCode: String
 
     public init(reason: Reason, responseCode: String = "") {
         self.reason = reason
         self.responseCode = responseCode
     }
-
-    /// The decline that an acquirer's response code means (ISO 8583:1987 DE 39, and the schemes'
-    /// later additions).
-    public init(responseCode: String) {
-        let reason: Reason =
-            switch responseCode {
-            case "05": .generic
-            case "01", "04", "07": .doNotHonor
-            case "13": .invalidAmount
-            case "14", "15": .incorrectNumber
-            case "41": .lostCard
-            case "43": .stolenCard
-            case "51": .insufficientFunds
-            case "54": .expiredCard
-            case "57", "58", "62": .transactionNotAllowed
-            case "59": .fraudulent
-            case "61", "65": .velocityExceeded
-            case "1A": .authenticationRequired
-            case "82", "N7": .incorrectCVC
-            case "91", "92": .issuerNotAvailable
-            case "96": .processingError
-            default: .generic
-            }
-        self.init(reason: reason, responseCode: responseCode)
-    }
-
-    /// The same for one request. Mastercard has no 1A, and asks for authentication with 65; once
-    /// the cardholder is authenticated, 65 is the limit that it is for other schemes.
-    public init(responseCode: String, instrument: Instrument, presence: ConfirmationContext) {
-        let isMastercards = instrument.brand == .mastercard || instrument.brand == .maestro
-        if responseCode == "65", isMastercards, presence.authentication == nil {
-            self.init(reason: .authenticationRequired, responseCode: responseCode)
-        } else {
-            self.init(responseCode: responseCode)
-        }
-    }
-
-    /// The response code for routing and retries: 1A for any scheme's demand to authenticate.
-    public var routingCode: String { reason == .authenticationRequired ? "1A" : responseCode }
 }
 
 extension Decline.Reason {

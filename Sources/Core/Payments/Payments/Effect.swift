@@ -6,13 +6,13 @@ public import Primitives
 /// until they are answered. An effect behind an open one was certainly never sent.
 public struct Effect: Hashable, Sendable {
     public enum Kind: Hashable, Sendable {
-        /// 0420: releases everything that the request may hold.
+        /// Releases everything that the request may hold.
         case reversal(AcquirerRequest)
-        /// 0420 with DE 95: releases the part that was not captured; `captured` stays.
+        /// Releases the part that was not captured; `captured` stays.
         case partialReversal(attempt: Int, captured: Int64)
-        /// 0220: captures the amount of the attempt's capture `number`.
+        /// Captures the amount of the attempt's capture `number`.
         case capture(attempt: Int, number: Int, amount: Int64)
-        /// 0220 with the refund's processing code.
+        /// Pays back the amount of the refund `number`.
         case refund(number: Int)
     }
 

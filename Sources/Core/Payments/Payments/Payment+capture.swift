@@ -117,7 +117,7 @@ extension Payment {
         guard hold.captures.isEmpty else {
             return .released(at: context.now, release: trace(for: number, context, &traces))
         }
-        // Each approved increment is a hold of its own at the host, under its own STAN.
+        // Each approved increment is a hold of its own at the acquirer, under its own trace.
         var reversals = [trace(for: number, context, &traces)]
         for increment in hold.increments where increment.isApproved {
             reversals.append(trace(for: number, context, &traces))

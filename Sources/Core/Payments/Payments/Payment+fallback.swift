@@ -4,7 +4,7 @@ import Primitives
 //
 //   the last attempt                     fallback
 //   -----------------------------------  -----------------------------------------------
-//   declined                             if the schemes allow a retry of the same request
+//   declined                             yes, but `Routing` applies the schemes' rules
 //   certainly not sent                   yes, unless the gateway blocked it
 //   reversed, and that is acknowledged   yes, unless the gateway blocked it
 //   anything else                        no: money may be held
@@ -17,7 +17,7 @@ extension Payment {
         else { return nil }
         switch attempts[number].state {
         case .declined(let decline):
-            return RetryPolicy.allowsRetry(after: decline.routingCode) ? .declined : nil
+            return decline.responseCode.isEmpty ? nil : .declined
         case .notSent:
             return attempts[number].isBlocked ? nil : .notSent
         case .reversed:

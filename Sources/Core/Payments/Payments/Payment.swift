@@ -34,8 +34,8 @@ public import Primitives
 //  requiresAction         authenticated, manual      challengePassed          requiresConfirmation
 //  requiresConfirmation   expiry of that proof       authenticationFailed     requiresPaymentMethod
 //  requiresAction         not authenticated, expire  authenticationFailed     requiresPaymentMethod
-//  processing             approved (0200)            approved                 succeeded
-//  processing             approved (0100)            approved                 requiresCapture
+//  processing             approved (sale)            approved                 succeeded
+//  processing             approved (hold)            approved                 requiresCapture
 //  processing             declined                   declined                 requiresPaymentMethod
 //  processing             issuer asks cardholder     declined actionRequired  requiresAction
 //  processing             not sent                   notSent                  requiresPaymentMethod

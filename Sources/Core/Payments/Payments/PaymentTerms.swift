@@ -15,7 +15,7 @@ public struct HoldOptions: Hashable, Sendable {
     public let allowsIncrements: Bool
     /// Several captures, all but the last not final.
     public let allowsMulticapture: Bool
-    /// A partial approval (DE 39 = 10) counts instead of being reversed.
+    /// A partial approval counts instead of being reversed.
     public let allowsPartialApproval: Bool
     private let percent: UInt8
     /// The lifetime of the hold in seconds, 1 to `Hold.lifetimeSeconds`.

@@ -2,13 +2,13 @@ public import Primitives
 
 /// The kinds of attempt that an acquirer may treat differently.
 public enum PaymentKind: UInt8, Sendable, CaseIterable {
-    /// 0200.
+    /// Charged at once.
     case sale = 0
-    /// 0100.
+    /// Captured later.
     case hold
-    /// Either message, with a proof of 3-D Secure.
+    /// Either, with a proof of 3-D Secure.
     case authenticated
-    /// Either message, begun by the merchant with a stored card.
+    /// Either, begun by the merchant with a stored card.
     case recurring
 
     public init(_ capture: CaptureMethod, _ presence: ConfirmationContext) {

@@ -59,8 +59,8 @@ extension RegionLinks {
 
     /// The route of a fallback from the payment's last attempt; nil when there is to be none.
     package func fallback(of payment: Payment, at now: Timestamp) -> (link: String, route: Route)? {
-        guard let policy = parts.routing?.policy(of: payment.id), let cause = payment.fallbackCause,
-            let last = payment.attempts.last
+        guard let policy = parts.routing?.policy(of: payment.id),
+            let cause = payment.permittedFallbackCause, let last = payment.attempts.last
         else { return nil }
         let tried = payment.latestLinks
         guard tried.count <= policy.fallbackCountMax,

@@ -1,3 +1,4 @@
+public import Payments
 public import Primitives
 
 // The schemes' rules for retries of a declined payment: breaking them costs fees.
@@ -77,5 +78,18 @@ public enum RetryPolicy {
             // The other schemes publish no lower bound: Visa's is kept for all.
             return count(within: period) { _ in true } < visaCountMax
         }
+    }
+}
+
+extension Decline {
+    /// The response code for routing and retries: 1A for any scheme's demand to authenticate.
+    public var routingCode: String { reason == .authenticationRequired ? "1A" : responseCode }
+}
+
+extension Payment {
+    /// The `fallbackCause`, unless the schemes forbid a retry of the same request.
+    public var permittedFallbackCause: Route.FallbackCause? {
+        guard case .declined(let decline)? = attempts.last?.state else { return fallbackCause }
+        return RetryPolicy.allowsRetry(after: decline.routingCode) ? fallbackCause : nil
     }
 }
