@@ -3,12 +3,13 @@ import Payments
 
 // The cases of peer messages, without their values. A new case of a type does not
 // compile here, and once it has its name here, a test fails until it is among the samples.
+// `RecordWireTests` does the same for the kinds of records and their edits.
 
 enum CommandCase: CaseIterable {
     case createPaymentMethod, createPayment, confirmPayment, incrementPayment, capturePayment
     case cancelPayment, createRefund, cancelRefund, updatePayment, updateRefund
-    case account, createCustomer, updateCustomer, deleteCustomer, attachMethod, detachMethod
-    case updateMethod, createEndpoint, updateEndpoint, deleteEndpoint, resendEvent, log, team
+    case account, createCustomer, updateCustomer, attachMethod, detachMethod
+    case edit, resendEvent, log, team
     case confirmPaymentPresent, authenticatePayment, setUp, answerDispute, money, checkout, rules
 
     init(_ command: MerchantCommand) {
@@ -37,13 +38,9 @@ enum CommandCase: CaseIterable {
             case .account: .account
             case .createCustomer: .createCustomer
             case .updateCustomer: .updateCustomer
-            case .deleteCustomer: .deleteCustomer
+            case .edit: .edit
             case .attachMethod: .attachMethod
             case .detachMethod: .detachMethod
-            case .updateMethod: .updateMethod
-            case .createEndpoint: .createEndpoint
-            case .updateEndpoint: .updateEndpoint
-            case .deleteEndpoint: .deleteEndpoint
             case .resendEvent: .resendEvent
             case .log: .log
             case .team: .team
@@ -86,10 +83,8 @@ enum SourceCase: CaseIterable {
 
 enum QueryCase: CaseIterable {
     case payment, paymentMethod, newest, after, before
-    case key, account, customer, endpoint, customers, methods, endpoints, charges, refunds
-    case customerPayments, event, events, accounts, auditLines, search, setupIntent
-    case setupIntents, payouts, files, disputes, fraudWarnings, money, checkout
-    case teamMembers, console, ruleBooks, reviews
+    case key, account, record, objects, charges, refunds, customerPayments, event, events, search
+    case disputes, fraudWarnings, money, checkout, console, reviews
 
     init(_ query: MerchantQuery) {
         switch query {
@@ -97,22 +92,8 @@ enum QueryCase: CaseIterable {
         case .paymentMethod: self = .paymentMethod
         case .key: self = .key
         case .account: self = .account
-        case .customer: self = .customer
-        case .endpoint: self = .endpoint
-        case .objects(let page):
-            self =
-                switch page.kind {
-                case .customers: .customers
-                case .methods: .methods
-                case .endpoints: .endpoints
-                case .accounts: .accounts
-                case .auditLines: .auditLines
-                case .teamMembers: .teamMembers
-                case .setupIntents: .setupIntents
-                case .payouts: .payouts
-                case .files: .files
-                case .ruleBooks: .ruleBooks
-                }
+        case .record: self = .record
+        case .objects: self = .objects
         case .parts(let page):
             self =
                 switch page.kind {
@@ -129,7 +110,6 @@ enum QueryCase: CaseIterable {
         case .search: self = .search
         case .money: self = .money
         case .checkout: self = .checkout
-        case .setupIntent: self = .setupIntent
         case .payments(let page):
             self =
                 switch page.cursor {

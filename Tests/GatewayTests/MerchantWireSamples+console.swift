@@ -49,7 +49,7 @@ extension WireSamples {
             .events(of: Samples.payment(1), from: 1, through: 2),
         ]
         let team = ObjectPage(
-            kind: .teamMembers, limit: 1, cursor: nil, createdFrom: nil, createdThrough: nil)
+            kind: .all(.teamMember), limit: 1, cursor: nil, createdFrom: nil, createdThrough: nil)
         return queries.map { ("console", .console($0)) } + [("teamMembers", .objects(team))]
     }()
 

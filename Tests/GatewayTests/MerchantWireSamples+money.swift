@@ -35,7 +35,7 @@ extension WireSamples {
         ]
         var all = queries.map(MerchantQuery.money)
         for (objects, parts) in zip(
-            [ObjectPage.Kind.payouts, .files], [PartPage.Kind.disputes, .fraudWarnings])
+            [RecordList.all(.payout), .all(.file)], [PartList.disputes, .fraudWarnings])
         {
             all.append(
                 .objects(

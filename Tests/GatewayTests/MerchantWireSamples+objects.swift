@@ -78,13 +78,13 @@ extension WireSamples {
                 .createCustomer(customers, method: .new(newMethod(code: "735")))
             ),
             ("updateCustomer", .updateCustomer(customer.id, customers)),
-            ("deleteCustomer", .deleteCustomer(customer.id)),
+            ("deleteCustomer", .edit(.deleteCustomer(customer.id))),
             ("attachMethod", .attachMethod(.stored(Samples.method.id), to: customer.id)),
             ("detachMethod", .detachMethod(Samples.method.id)),
-            ("updateMethod", .updateMethod(Samples.method.id, methods)),
-            ("createEndpoint", .createEndpoint(new)),
-            ("updateEndpoint", .updateEndpoint(endpoint.id, endpoints)),
-            ("deleteEndpoint", .deleteEndpoint(endpoint.id)),
+            ("updateMethod", .edit(.updateMethod(Samples.method.id, methods))),
+            ("createEndpoint", .edit(.createEndpoint(new))),
+            ("updateEndpoint", .edit(.updateEndpoint(endpoint.id, endpoints))),
+            ("deleteEndpoint", .edit(.deleteEndpoint(endpoint.id))),
             ("resendEvent", .resendEvent(300, to: endpoint.id)),
             ("log", .log(auditLine.entry)),
         ]
@@ -126,10 +126,11 @@ extension WireSamples {
     static let objectQueries: [(name: String, query: MerchantQuery)] = [
         ("key", .key([UInt8](0..<32))), ("account", .account),
         ("customer", .customer(customer.id)), ("endpoint", .endpoint(endpoint.id)),
-        ("customers", list(.customers, nil)),
+        ("customers", list(.all(.customer), nil)),
         ("methods", list(.methods(of: customer.id), .after(stem))),
-        ("endpoints", list(.endpoints, .before(stem))),
-        ("accounts", list(.accounts, nil)), ("auditLines", list(.auditLines, .after(stem))),
+        ("endpoints", list(.all(.endpoint), .before(stem))),
+        ("accounts", list(.all(.account), nil)),
+        ("auditLines", list(.all(.auditLine), .after(stem))),
         ("charges", list(.charges, nil)),
         ("refunds", list(.refunds, .after(PartID(payment: payment, number: 61)))),
         (
@@ -138,7 +139,7 @@ extension WireSamples {
         ),
         ("event", .event(300)),
         ("search", .search(search)), ("setupIntent", .setupIntent(SetupIntentID(stem: stem))),
-        ("setupIntents", list(.setupIntents, nil)),
+        ("setupIntents", list(.all(.setupIntent), nil)),
         (
             "events",
             .events(

@@ -27,7 +27,8 @@ extension WireSamples {
             "ruleBooks",
             .objects(
                 ObjectPage(
-                    kind: .ruleBooks, limit: 1, cursor: nil, createdFrom: nil, createdThrough: nil))
+                    kind: .all(.ruleBook), limit: 1, cursor: nil, createdFrom: nil,
+                    createdThrough: nil))
         ),
         (
             "reviews",

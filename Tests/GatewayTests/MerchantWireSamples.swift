@@ -201,7 +201,7 @@ extension WireSamples {
         .chargeDisputed, .nothingCaptured, .alreadySettled,
         .settlementMismatch(expected: 500, found: -500),
         .insufficientBalance(requested: 5, available: -5), .unexpectedPayoutStatus(.paid),
-        .object(.noSuchCustomer(customer.id)),
+        .object(.noSuchRecord(RecordID(.customer, customer.id.stem))),
     ]
 
     static let failures: [GatewayFailure] = [

@@ -59,7 +59,7 @@ struct CheckoutTests {
             #expect(admit(ended, "a") == .failure(.notOpen))
             #expect(ended.expiring(.untried) == .failure(.notOpen))
             #expect(ended.following(Self.paid) == nil)
-            #expect(CheckoutRecord.session(ended).endsPayments)
+            #expect(ended.header.outlivesRestore)
         }
     }
 

@@ -140,7 +140,8 @@ extension Samples {
         [
             AccountRefusal.exists, .missing, .noSuchKey, .keyHasEnded, .tooManyKeys, .keyIsTaken,
         ].map { .account($0) } + [
-            .noSuchCustomer(customer.id), .noSuchEndpoint(endpoint.id),
+            .noSuchRecord(RecordID(.customer, customer.id.stem)),
+            .noSuchRecord(RecordID(.endpoint, endpoint.id.stem)),
             .methodHasCustomer(Fixture.visa.id), .methodNotAttached(Fixture.visa.id),
             .methodWasDetached(Fixture.visa.id), .otherCustomer(Fixture.visa.id, customer.id),
             .endpointsExhausted,

@@ -48,8 +48,8 @@ private enum Export: String {
         switch self {
         case .refunds: return parts(.refunds, "re_")
         case .disputes: return parts(.disputes, "dp_")
-        case .customers: return objects(.customers, cursor { CustomerID($0)?.stem })
-        case .payouts: return objects(.payouts, cursor { PayoutID($0)?.stem })
+        case .customers: return objects(.all(.customer), cursor { CustomerID($0)?.stem })
+        case .payouts: return objects(.all(.payout), cursor { PayoutID($0)?.stem })
         case .payments:
             return cursor { PaymentID($0) }.map { id in
                 .payments(

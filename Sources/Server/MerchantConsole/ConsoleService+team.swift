@@ -29,7 +29,7 @@ extension ConsoleService {
         var team: [TeamMember] = []
         while true {
             let page = ObjectPage(
-                kind: .teamMembers, limit: 100, cursor: team.last.map { .after($0.id.stem) },
+                kind: .all(.teamMember), limit: 100, cursor: team.last.map { .after($0.id.stem) },
                 createdFrom: nil, createdThrough: nil)
             guard
                 case .objects(let records, let hasMore) = try await service.ask(

@@ -102,7 +102,7 @@ extension Node {
         for shard in hosts.indices {
             let slot = Slot(Self.slots(of: shard, of: hosts.count).lowerBound)!
             let asked = MerchantID(stem: IdentifierStem(slot: slot, random: random))
-            guard let records = await records(.accounts, of: asked) else { return nil }
+            guard let records = await records(.account, of: asked) else { return nil }
             for case .account(let account) in records { found.append(account) }
         }
         return found
@@ -125,7 +125,7 @@ extension Node {
     /// The end of the log, the oldest line first; nil when its shard does not answer.
     public func auditLines(last count: Int = .max) async -> [AuditLine]? {
         guard cluster.version.supports(.accounts) else { return [] }
-        return await records(.auditLines, of: .operators, count: count)?.reversed().auditLines
+        return await records(.auditLine, of: .operators, count: count)?.reversed().auditLines
     }
 
     /// The same for the lines that follow one.
@@ -137,26 +137,25 @@ extension Node {
         let next = line + UInt64(wanted) + 1
         guard next <= end else {
             let older = await records(
-                .auditLines, of: .operators, after: AuditLine.stem(of: end), count: wanted - 1)
+                .auditLine, of: .operators, after: AuditLine.stem(of: end), count: wanted - 1)
             return older.map { $0.reversed().auditLines + newest }
         }
         return await records(
-            .auditLines, of: .operators, after: AuditLine.stem(of: next), count: wanted)?
+            .auditLine, of: .operators, after: AuditLine.stem(of: next), count: wanted)?
             .reversed().auditLines
     }
 
     /// A list from its beginning or from behind an object, newest first.
     func records(
-        _ kind: ObjectPage.Kind, of merchant: MerchantID, after start: IdentifierStem? = nil,
+        _ kind: RecordKind, of merchant: MerchantID, after start: IdentifierStem? = nil,
         count: Int = .max
     ) async -> [MerchantRecord]? {
         var found: [MerchantRecord] = []
         let asker = MerchantAsker(merchant: merchant, isLive: false)
         while found.count < count {
             let page = ObjectPage(
-                kind: kind, limit: min(100, count - found.count),
-                cursor: (found.last?.stem ?? start).map { .after($0) }, createdFrom: nil,
-                createdThrough: nil)
+                kind: .all(kind), limit: min(100, count - found.count),
+                cursor: (found.last?.stem ?? start).map { .after($0) })
             let reply = await router.answer(
                 .objects(page), by: asker, deadline: loop.now + Self.accountDeadline)
             guard case .objects(let records, let hasMore) = reply else { return nil }
@@ -175,15 +174,3 @@ extension Sequence<MerchantRecord> {
 
 /// A shard did not answer in time.
 public struct AccountFailure: Error {}
-
-extension MerchantRecord {
-    /// The id of its row.
-    fileprivate var stem: IdentifierStem? {
-        switch self {
-        case .account(let account): account.id.stem
-        case .auditLine(let line): line.stem
-        case .teamMember(let member): member.id.stem
-        case .customer, .method, .endpoint, .setupIntent, .money, .checkout, .rules: nil
-        }
-    }
-}

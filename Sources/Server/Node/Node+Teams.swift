@@ -19,7 +19,7 @@ extension Node {
     package func team(of merchant: MerchantID) async throws(TeamFailure) -> [TeamMember] {
         try requireTeams()
         guard case .success(let account) = await account(merchant),
-            let records = await records(.teamMembers, of: merchant)
+            let records = await records(.teamMember, of: merchant)
         else { throw .unavailable }
         guard account != nil else { throw .noSuchMerchant }
         return records.reversed().compactMap { record in

@@ -10,17 +10,23 @@ public enum MerchantQuery: Sendable {
     /// The owner of a key, by its SHA-256.
     case key([UInt8])
     case account
-    case customer(CustomerID)
-    case endpoint(EndpointID)
+    /// For kinds with a tag `query`. A deleted record is found too.
+    case record(RecordID)
     case objects(ObjectPage)
     case parts(PartPage)
     case event(UInt64)
     case events(EventPage)
     case search(SearchPage)
     case console(ConsoleQuery)
-    case setupIntent(SetupIntentID)
     case money(MoneyQuery)
     case checkout(CheckoutQuery)
+
+    public static func customer(_ id: CustomerID) -> Self { .record(RecordID(.customer, id.stem)) }
+    public static func endpoint(_ id: EndpointID) -> Self { .record(RecordID(.endpoint, id.stem)) }
+
+    public static func setupIntent(_ id: SetupIntentID) -> Self {
+        .record(RecordID(.setupIntent, id.stem))
+    }
 }
 
 extension MerchantQuery: BinaryCodable {
@@ -31,15 +37,13 @@ extension MerchantQuery: BinaryCodable {
         case .payments(let page): writer.fields(2, page)
         case .key(let digest): writer.fields(3, digest)
         case .account: writer.fields(4)
-        case .customer(let id): writer.fields(5, id)
-        case .endpoint(let id): writer.fields(6, id)
+        case .record(let id): writer.fields(id.kind.tag { $0.query }, id.stem)
         case .objects(let page): writer.fields(7, page)
         case .event(let number): writer.fields(8, number)
         case .events(let page): writer.fields(9, page)
         case .parts(let page): writer.fields(10, page)
         case .console(let query): writer.fields(40, query)
         case .search(let page): writer.fields(11, page)
-        case .setupIntent(let id): writer.fields(12, id)
         case .money(let query): writer.fields(13, query)
         case .checkout(let query): writer.fields(14, query)
         }
@@ -53,18 +57,19 @@ extension MerchantQuery: BinaryCodable {
         case 2: self = .payments(try reader.field())
         case 3: self = .key(try reader.field())
         case 4: self = .account
-        case 5: self = .customer(try reader.field())
-        case 6: self = .endpoint(try reader.field())
         case 7: self = .objects(try reader.field())
         case 8: self = .event(try reader.field())
         case 9: self = .events(try reader.field())
         case 10: self = .parts(try reader.field())
         case 40: self = .console(try reader.field())
         case 11: self = .search(try reader.field())
-        case 12: self = .setupIntent(try reader.field())
         case 13: self = .money(try reader.field())
         case 14: self = .checkout(try reader.field())
-        default: throw .invalid(what: "query", offset: start)
+        case let tag:
+            guard let kind = RecordKind(tag: tag, in: { $0.query }) else {
+                throw .invalid(what: "query", offset: start)
+            }
+            self = .record(RecordID(kind, try reader.field()))
         }
     }
 }

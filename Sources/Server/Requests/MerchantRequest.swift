@@ -24,6 +24,8 @@ public struct MerchantRequest: Sendable {
     /// Nil while traces are off.
     public var timeline: Timeline?
 
+    public var owner: MerchantMode { MerchantMode(merchant: merchant, isLive: isLive) }
+
     /// Whether the node that sends it has seen records in use.
     package var usesRecords: Bool {
         if case .object = command { return true }

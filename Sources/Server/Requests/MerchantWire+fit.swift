@@ -100,15 +100,13 @@ extension MerchantQuery {
             page.cursor?.position == id
         case (.key, .key), (.noSuchObject, .objects), (.noSuchObject, .events):
             true
-        case (.object(nil), .account), (.object(nil), .customer), (.object(nil), .endpoint),
-            (.object(nil), .setupIntent):
-            true
-        case (.object(let record?), .account), (.object(let record?), .customer),
-            (.object(let record?), .endpoint), (.object(let record?), .setupIntent):
-            isAbout(record) && owner.has(record)
+        case (.object(let record), .account):
+            record.map { $0.kind == .account && owner.has($0) } ?? true
+        case (.object(let record), .record(let id)):
+            record.map { $0.id == id && owner.has($0) } ?? true
         case (.objects(let records, _), .objects(let page)):
             records.count <= page.limit
-                && records.allSatisfy { page.kind == .accounts || owner.has($0) }
+                && records.allSatisfy { page.kind == .all(.account) || owner.has($0) }
         case (.object(let record), .console): record.map { owner.has($0) } ?? true
         case (.report(.totals(let hours)), .console(.totals)):
             hours.allSatisfy { $0.owner.merchant == owner.merchant }
@@ -142,18 +140,6 @@ extension MerchantQuery {
             }
         default:
             false
-        }
-    }
-}
-
-extension MerchantQuery {
-    private func isAbout(_ record: MerchantRecord) -> Bool {
-        switch (self, record) {
-        case (.account, .account): true
-        case (.customer(let id), .customer(let customer)): customer.id == id
-        case (.endpoint(let id), .endpoint(let endpoint)): endpoint.id == id
-        case (.setupIntent(let id), .setupIntent(let intent)): intent.facts.id == id
-        default: false
         }
     }
 }
@@ -211,9 +197,8 @@ extension MerchantQuery {
         case .parts(let page): page.isBefore
         case .money(.transactions(let page)): page.isBefore
         case .checkout(.list(let page)): page.isBefore
-        case .payment, .paymentMethod, .key, .money, .account, .customer, .endpoint, .event,
-            .search, .checkout, .console,
-            .setupIntent:
+        case .payment, .paymentMethod, .key, .money, .account, .record, .event, .search, .checkout,
+            .console:
             false
         }
     }

@@ -275,3 +275,18 @@ extension Account: BinaryCodable {
         followsFiles = try reader.field()
     }
 }
+
+extension Account: StoredRecord {
+    public static var kind: RecordKind { .account }
+
+    public init?(record: MerchantRecord) {
+        guard case .account(let found) = record else { return nil }
+        self = found
+    }
+
+    public var header: RecordHeader {
+        RecordHeader(
+            stem: id.stem, owner: MerchantMode(merchant: id, isLive: false), created: created,
+            version: version, outlivesRestore: true)
+    }
+}

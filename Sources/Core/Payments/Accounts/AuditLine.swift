@@ -123,3 +123,18 @@ extension AuditLine: BinaryCodable {
         entry = try reader.field()
     }
 }
+
+extension AuditLine: StoredRecord {
+    public static var kind: RecordKind { .auditLine }
+
+    public init?(record: MerchantRecord) {
+        guard case .auditLine(let found) = record else { return nil }
+        self = found
+    }
+
+    public var header: RecordHeader {
+        RecordHeader(
+            stem: stem, owner: MerchantMode(merchant: .operators, isLive: false), created: at,
+            version: 1)
+    }
+}

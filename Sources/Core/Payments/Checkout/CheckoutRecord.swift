@@ -78,21 +78,6 @@ public enum CheckoutRecord: Hashable, Sendable {
         case .link(let link): link.created
         }
     }
-
-    var version: UInt64 {
-        switch self {
-        case .session(let session): session.version
-        case .link(let link): link.version
-        }
-    }
-
-    /// Whether a restore must not undo it, as the page would take money again.
-    public var endsPayments: Bool {
-        switch self {
-        case .session(let session): session.status != .open
-        case .link(let link): !link.isActive
-        }
-    }
 }
 
 /// Reasons to reject a command about a session or a link.
@@ -152,5 +137,20 @@ extension CheckoutRecord: BinaryCodable {
         case 1: self = .link(try reader.field())
         default: throw .invalid(what: "record of a checkout", offset: start)
         }
+    }
+}
+
+extension PaymentLink: StoredRecord {
+    public static var kind: RecordKind { .paymentLink }
+
+    public init?(record: MerchantRecord) {
+        guard case .checkout(.link(let found)) = record else { return nil }
+        self = found
+    }
+
+    public var header: RecordHeader {
+        RecordHeader(
+            stem: id.stem, owner: owner, created: created, version: version,
+            metadata: terms.metadata, outlivesRestore: !isActive)
     }
 }

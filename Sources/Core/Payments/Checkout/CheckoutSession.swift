@@ -327,3 +327,21 @@ extension CheckoutSession: BinaryCodable {
         isErased = try reader.field()
     }
 }
+
+extension CheckoutSession: StoredRecord {
+    public static var kind: RecordKind { .session }
+
+    public init?(record: MerchantRecord) {
+        guard case .checkout(.session(let found)) = record else { return nil }
+        self = found
+    }
+
+    /// A session that has ended outlives a restore, as its page would take money again.
+    public var header: RecordHeader {
+        RecordHeader(
+            stem: id.stem, owner: owner, created: created, version: version,
+            metadata: terms.metadata, outlivesRestore: status != .open,
+            person: DataSubject(
+                customer: terms.customer, objects: [id.stem, intent] + cards.map { $0.stem }))
+    }
+}

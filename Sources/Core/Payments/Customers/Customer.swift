@@ -124,3 +124,19 @@ extension CustomerUpdate: BinaryCodable {
         defaultMethod = try reader.field()
     }
 }
+
+extension Customer: StoredRecord {
+    public static var kind: RecordKind { .customer }
+
+    public init?(record: MerchantRecord) {
+        guard case .customer(let found) = record else { return nil }
+        self = found
+    }
+
+    public var header: RecordHeader {
+        RecordHeader(
+            stem: id.stem, owner: MerchantMode(merchant: merchant, isLive: isLive),
+            created: created, version: version, metadata: details?.metadata ?? [],
+            isDeleted: details == nil, person: DataSubject(customer: id, objects: []))
+    }
+}

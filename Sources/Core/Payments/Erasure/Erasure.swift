@@ -123,7 +123,7 @@ extension PaymentEvent {
 }
 
 extension SetupIntent {
-    fileprivate var erased: SetupIntent {
+    var erased: SetupIntent {
         var copy = self
         copy.facts = SetupCreated(
             id: facts.id, merchant: facts.merchant, isLive: facts.isLive, at: facts.at,
@@ -143,19 +143,6 @@ extension SetupIntent {
         case .requiresPaymentMethod, .requiresConfirmation, .canceled: break
         }
         return copy
-    }
-}
-
-extension MerchantRecord {
-    public var erased: MerchantRecord {
-        switch self {
-        case .customer(let customer): .customer(customer.erased)
-        case .method(let method): .method(method.erased)
-        case .setupIntent(let intent): .setupIntent(intent.erased)
-        case .checkout(.session(let session)): .checkout(.session(session.erased))
-        case .money(.file(let file)): .money(.file(file.erased))
-        case .account, .endpoint, .auditLine, .teamMember, .money, .checkout(.link), .rules: self
-        }
     }
 }
 

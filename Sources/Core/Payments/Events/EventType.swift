@@ -35,104 +35,73 @@ public enum EventType: UInt8, CaseIterable, Sendable {
     case reviewOpened = 160
     case reviewClosed
 
-    public var name: String {
-        switch self {
-        case .paymentCreated: "payment_intent.created"
-        case .paymentRequiresAction: "payment_intent.requires_action"
-        case .paymentFailed: "payment_intent.payment_failed"
-        case .paymentSucceeded: "payment_intent.succeeded"
-        case .paymentCapturableUpdated: "payment_intent.amount_capturable_updated"
-        case .paymentCanceled: "payment_intent.canceled"
-        case .paymentProcessing: "payment_intent.processing"
-        case .chargeSucceeded: "charge.succeeded"
-        case .chargeFailed: "charge.failed"
-        case .chargeCaptured: "charge.captured"
-        case .chargeUpdated: "charge.updated"
-        case .chargeRefunded: "charge.refunded"
-        case .chargeExpired: "charge.expired"
-        case .chargeRefundUpdated: "charge.refund.updated"
-        case .refundCreated: "refund.created"
-        case .refundUpdated: "refund.updated"
-        case .refundFailed: "refund.failed"
-        case .customerCreated: "customer.created"
-        case .customerUpdated: "customer.updated"
-        case .customerDeleted: "customer.deleted"
-        case .methodAttached: "payment_method.attached"
-        case .methodDetached: "payment_method.detached"
-        case .methodUpdated: "payment_method.updated"
-        case .setupCreated: "setup_intent.created"
-        case .setupRequiresAction: "setup_intent.requires_action"
-        case .setupSucceeded: "setup_intent.succeeded"
-        case .setupFailed: "setup_intent.setup_failed"
-        case .setupCanceled: "setup_intent.canceled"
-        case .endpointDisabled: "webhook_endpoint.disabled"
-        case .disputeCreated: "charge.dispute.created"
-        case .disputeUpdated: "charge.dispute.updated"
-        case .disputeClosed: "charge.dispute.closed"
-        case .fundsWithdrawn: "charge.dispute.funds_withdrawn"
-        case .fundsReinstated: "charge.dispute.funds_reinstated"
-        case .fraudWarningCreated: "radar.early_fraud_warning.created"
-        case .payoutCreated: "payout.created"
-        case .payoutUpdated: "payout.updated"
-        case .payoutPaid: "payout.paid"
-        case .payoutFailed: "payout.failed"
-        case .payoutCanceled: "payout.canceled"
-        case .payoutReconciled: "payout.reconciliation_completed"
-        case .balanceAvailable: "balance.available"
-        case .fileCreated: "file.created"
-        case .sessionCompleted: "checkout.session.completed"
-        case .sessionExpired: "checkout.session.expired"
-        case .linkCreated: "payment_link.created"
-        case .linkUpdated: "payment_link.updated"
-        case .reviewOpened: "review.opened"
-        case .reviewClosed: "review.closed"
-        }
-    }
-
     /// The object that the event shows.
     public enum Subject: Sendable {
         case payment, charge, refund, dispute, fraudWarning, review, record
     }
 
-    public var subject: Subject {
-        switch self {
-        case .paymentCreated, .paymentRequiresAction, .paymentFailed, .paymentSucceeded,
-            .paymentCapturableUpdated, .paymentCanceled, .paymentProcessing:
-            .payment
-        case .chargeSucceeded, .chargeFailed, .chargeCaptured, .chargeUpdated, .chargeRefunded,
-            .chargeExpired:
-            .charge
-        case .chargeRefundUpdated, .refundCreated, .refundUpdated, .refundFailed: .refund
-        case .customerCreated, .customerUpdated, .customerDeleted, .methodAttached,
-            .methodDetached, .methodUpdated, .setupCreated, .setupRequiresAction, .setupSucceeded,
-            .setupFailed, .setupCanceled, .endpointDisabled, .payoutCreated, .payoutUpdated,
-            .payoutPaid, .payoutFailed, .payoutCanceled, .balanceAvailable, .fileCreated,
-            .payoutReconciled, .sessionCompleted, .sessionExpired, .linkCreated, .linkUpdated:
-            .record
-        case .disputeCreated, .disputeUpdated, .disputeClosed, .fundsWithdrawn, .fundsReinstated:
-            .dispute
-        case .fraudWarningCreated: .fraudWarning
-        case .reviewOpened, .reviewClosed: .review
-        }
-    }
+    /// The versions of its object that an event shows.
+    private enum Shown { case state, change, deletion }
 
-    /// Whether the event shows what its object was before.
-    public var isChange: Bool {
+    public var name: String { row.name }
+    public var subject: Subject { row.subject }
+    /// Whether the event also shows the earlier values of its object.
+    public var isChange: Bool { row.shown == .change }
+    /// Whether the event shows its object as it was before.
+    public var isDeletion: Bool { row.shown == .deletion }
+
+    private var row: (name: String, subject: Subject, shown: Shown) {
         switch self {
-        case .chargeUpdated, .chargeRefunded, .chargeRefundUpdated, .refundUpdated,
-            .customerUpdated, .methodUpdated, .methodDetached, .disputeUpdated, .payoutUpdated,
-            .linkUpdated:
-            true
-        case .paymentCreated, .paymentRequiresAction, .paymentFailed, .paymentSucceeded,
-            .paymentCapturableUpdated, .paymentCanceled, .chargeSucceeded, .chargeFailed,
-            .chargeCaptured, .chargeExpired, .refundCreated, .refundFailed, .customerCreated,
-            .customerDeleted, .methodAttached, .setupCreated, .setupRequiresAction,
-            .setupSucceeded, .setupFailed, .setupCanceled, .endpointDisabled, .disputeCreated,
-            .disputeClosed, .fundsWithdrawn, .fundsReinstated, .fraudWarningCreated, .payoutCreated,
-            .payoutPaid, .payoutFailed, .payoutCanceled, .balanceAvailable, .fileCreated,
-            .payoutReconciled, .sessionCompleted, .sessionExpired, .linkCreated, .reviewOpened,
-            .reviewClosed, .paymentProcessing:
-            false
+        case .paymentCreated: ("payment_intent.created", .payment, .state)
+        case .paymentRequiresAction: ("payment_intent.requires_action", .payment, .state)
+        case .paymentFailed: ("payment_intent.payment_failed", .payment, .state)
+        case .paymentSucceeded: ("payment_intent.succeeded", .payment, .state)
+        case .paymentCapturableUpdated:
+            ("payment_intent.amount_capturable_updated", .payment, .state)
+        case .paymentCanceled: ("payment_intent.canceled", .payment, .state)
+        case .paymentProcessing: ("payment_intent.processing", .payment, .state)
+        case .chargeSucceeded: ("charge.succeeded", .charge, .state)
+        case .chargeFailed: ("charge.failed", .charge, .state)
+        case .chargeCaptured: ("charge.captured", .charge, .state)
+        case .chargeUpdated: ("charge.updated", .charge, .change)
+        case .chargeRefunded: ("charge.refunded", .charge, .change)
+        case .chargeExpired: ("charge.expired", .charge, .state)
+        case .chargeRefundUpdated: ("charge.refund.updated", .refund, .change)
+        case .refundCreated: ("refund.created", .refund, .state)
+        case .refundUpdated: ("refund.updated", .refund, .change)
+        case .refundFailed: ("refund.failed", .refund, .state)
+        case .customerCreated: ("customer.created", .record, .state)
+        case .customerUpdated: ("customer.updated", .record, .change)
+        case .customerDeleted: ("customer.deleted", .record, .deletion)
+        case .methodAttached: ("payment_method.attached", .record, .state)
+        case .methodDetached: ("payment_method.detached", .record, .change)
+        case .methodUpdated: ("payment_method.updated", .record, .change)
+        case .setupCreated: ("setup_intent.created", .record, .state)
+        case .setupRequiresAction: ("setup_intent.requires_action", .record, .state)
+        case .setupSucceeded: ("setup_intent.succeeded", .record, .state)
+        case .setupFailed: ("setup_intent.setup_failed", .record, .state)
+        case .setupCanceled: ("setup_intent.canceled", .record, .state)
+        case .endpointDisabled: ("webhook_endpoint.disabled", .record, .state)
+        case .disputeCreated: ("charge.dispute.created", .dispute, .state)
+        case .disputeUpdated: ("charge.dispute.updated", .dispute, .change)
+        case .disputeClosed: ("charge.dispute.closed", .dispute, .state)
+        case .fundsWithdrawn: ("charge.dispute.funds_withdrawn", .dispute, .state)
+        case .fundsReinstated: ("charge.dispute.funds_reinstated", .dispute, .state)
+        case .fraudWarningCreated: ("radar.early_fraud_warning.created", .fraudWarning, .state)
+        case .payoutCreated: ("payout.created", .record, .state)
+        case .payoutUpdated: ("payout.updated", .record, .change)
+        case .payoutPaid: ("payout.paid", .record, .state)
+        case .payoutFailed: ("payout.failed", .record, .state)
+        case .payoutCanceled: ("payout.canceled", .record, .state)
+        case .payoutReconciled: ("payout.reconciliation_completed", .record, .state)
+        case .balanceAvailable: ("balance.available", .record, .state)
+        case .fileCreated: ("file.created", .record, .state)
+        case .sessionCompleted: ("checkout.session.completed", .record, .state)
+        case .sessionExpired: ("checkout.session.expired", .record, .state)
+        case .linkCreated: ("payment_link.created", .record, .state)
+        case .linkUpdated: ("payment_link.updated", .record, .change)
+        case .reviewOpened: ("review.opened", .review, .state)
+        case .reviewClosed: ("review.closed", .review, .state)
         }
     }
 }

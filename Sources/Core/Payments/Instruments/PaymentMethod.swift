@@ -325,3 +325,29 @@ extension PaymentMethodUpdate: BinaryCodable {
         expiryYear = try reader.field(Int64?.self).map { Int(truncatingIfNeeded: $0) }
     }
 }
+
+extension PaymentMethod: StoredRecord {
+    public static var kind: RecordKind { .method }
+
+    public init?(record: MerchantRecord) {
+        guard case .method(let found) = record else { return nil }
+        self = found
+    }
+
+    public var header: RecordHeader {
+        RecordHeader(
+            stem: id.stem, owner: MerchantMode(merchant: merchant, isLive: isLive),
+            created: created, version: version, metadata: metadata,
+            outlivesRestore: owner == .detached,
+            person: DataSubject(customer: customer, objects: [id.stem]))
+    }
+}
+
+extension PaymentMethod {
+    /// The next version of a customer's method; the same one where nothing changes.
+    func edited(by update: PaymentMethodUpdate) throws(Refusal) -> PaymentMethod {
+        guard customer != nil else { throw .object(.methodNotAttached(id)) }
+        let next = applying(update)
+        return next.snapshot == snapshot && next.metadata == metadata ? self : next
+    }
+}

@@ -200,3 +200,17 @@ extension Balance: BinaryCodable {
         funds = try reader.field()
     }
 }
+
+extension Balance: StoredRecord {
+    public static var kind: RecordKind { .balance }
+
+    public init?(record: MerchantRecord) {
+        guard case .money(.balance(let found)) = record else { return nil }
+        self = found
+    }
+
+    public var header: RecordHeader {
+        RecordHeader(
+            stem: nil, owner: owner, created: Timestamp(milliseconds: 0), version: 1)
+    }
+}

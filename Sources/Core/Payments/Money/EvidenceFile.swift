@@ -111,3 +111,18 @@ extension EvidenceFile: BinaryCodable {
         expires = try reader.field()
     }
 }
+
+extension EvidenceFile: StoredRecord {
+    public static var kind: RecordKind { .file }
+
+    public init?(record: MerchantRecord) {
+        guard case .money(.file(let found)) = record else { return nil }
+        self = found
+    }
+
+    public var header: RecordHeader {
+        RecordHeader(
+            stem: id.stem, owner: owner, created: created, version: version,
+            isDeleted: state != .stored)
+    }
+}

@@ -27,23 +27,6 @@ public enum MoneyRecord: Hashable, Sendable {
         case .balance(let balance): balance.owner
         }
     }
-
-    var created: Timestamp {
-        switch self {
-        case .payout(let payout): payout.terms.created
-        case .file(let file): file.created
-        case .plan, .balance: Timestamp(milliseconds: 0)
-        }
-    }
-
-    var version: UInt64 {
-        switch self {
-        case .payout(let payout): payout.version
-        case .plan(let plan): plan.version
-        case .file(let file): file.version
-        case .balance: 1
-        }
-    }
 }
 
 /// Reasons to reject a command about a payout, a file or evidence.

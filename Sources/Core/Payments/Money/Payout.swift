@@ -243,3 +243,18 @@ extension Payout: BinaryCodable {
         ledger = try reader.field()
     }
 }
+
+extension Payout: StoredRecord {
+    public static var kind: RecordKind { .payout }
+
+    public init?(record: MerchantRecord) {
+        guard case .money(.payout(let found)) = record else { return nil }
+        self = found
+    }
+
+    public var header: RecordHeader {
+        RecordHeader(
+            stem: id.stem, owner: terms.owner, created: terms.created, version: version,
+            metadata: metadata, isOpen: isOpen)
+    }
+}

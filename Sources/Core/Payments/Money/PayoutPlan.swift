@@ -132,3 +132,18 @@ extension PayoutPlan: BinaryCodable {
         accounts = try reader.field()
     }
 }
+
+extension PayoutPlan: StoredRecord {
+    public static var kind: RecordKind { .plan }
+
+    public init?(record: MerchantRecord) {
+        guard case .money(.plan(let found)) = record else { return nil }
+        self = found
+    }
+
+    public var header: RecordHeader {
+        RecordHeader(
+            stem: nil, owner: owner, created: Timestamp(milliseconds: 0), version: version,
+            outlivesRestore: true)
+    }
+}

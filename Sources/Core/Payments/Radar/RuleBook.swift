@@ -138,3 +138,17 @@ extension RuleBook: BinaryCodable {
         rules = try reader.field()
     }
 }
+
+extension RuleBook: StoredRecord {
+    public static var kind: RecordKind { .ruleBook }
+
+    public init?(record: MerchantRecord) {
+        guard case .rules(let found) = record else { return nil }
+        self = found
+    }
+
+    public var header: RecordHeader {
+        RecordHeader(
+            stem: nil, owner: owner, created: created, version: version)
+    }
+}

@@ -388,3 +388,22 @@ public struct SetupIntent: Hashable, Sendable {
         version += 1
     }
 }
+
+extension SetupIntent: StoredRecord {
+    public static var kind: RecordKind { .setupIntent }
+
+    public init?(record: MerchantRecord) {
+        guard case .setupIntent(let found) = record else { return nil }
+        self = found
+    }
+
+    public var header: RecordHeader {
+        let isProcessing = if case .processing = status { true } else { false }
+        let cards = [method, facts.method].compactMap { $0?.id.stem }
+        return RecordHeader(
+            stem: facts.id.stem,
+            owner: MerchantMode(merchant: facts.merchant, isLive: facts.isLive), created: facts.at,
+            version: revision, metadata: facts.metadata, isOpen: isProcessing,
+            person: DataSubject(customer: facts.customer, objects: [facts.id.stem] + cards))
+    }
+}

@@ -147,3 +147,18 @@ public struct ConsoleSession: Hashable, Sendable {
         now < created.advanced(byMilliseconds: Self.freshness)
     }
 }
+
+extension TeamMember: StoredRecord {
+    public static var kind: RecordKind { .teamMember }
+
+    public init?(record: MerchantRecord) {
+        guard case .teamMember(let found) = record else { return nil }
+        self = found
+    }
+
+    public var header: RecordHeader {
+        RecordHeader(
+            stem: id.stem, owner: MerchantMode(merchant: merchant, isLive: false), created: created,
+            version: version, isDeleted: state == .removed, outlivesRestore: true)
+    }
+}

@@ -196,3 +196,19 @@ extension EndpointUpdate: BinaryCodable {
         oldSecretMilliseconds = try reader.field()
     }
 }
+
+extension WebhookEndpoint: StoredRecord {
+    public static var kind: RecordKind { .endpoint }
+
+    public init?(record: MerchantRecord) {
+        guard case .endpoint(let found) = record else { return nil }
+        self = found
+    }
+
+    public var header: RecordHeader {
+        RecordHeader(
+            stem: id.stem, owner: MerchantMode(merchant: merchant, isLive: isLive),
+            created: created, version: version, metadata: metadata, isDeleted: isDeleted,
+            isOpen: isEnabled, outlivesRestore: true)
+    }
+}

@@ -205,15 +205,11 @@ actor Adopter: LoopActor {
 }
 
 extension ShardEvent {
-    /// Whether a restore must not undo it: keys, teams, secrets, bank accounts, withdrawn consent.
+    /// Whether a restore must not undo it.
     var outlivesRestore: Bool {
         switch self {
-        case .erased, .recordChanged(.account, _), .recordChanged(.endpoint, _),
-            .recordChanged(.money(.plan), _), .recordChanged(.teamMember, _):
-            true
-        case .recordChanged(.method(let method), _): method.owner == .detached
-        case .recordChanged(.checkout(let record), _): record.endsPayments
-        case .recordChanged(let record, _): record.isDeleted
+        case .erased: true
+        case .recordChanged(let record, _): record.header.outlivesRestore || record.isDeleted
         default: false
         }
     }

@@ -64,10 +64,6 @@ public struct Restoration: Hashable, Sendable {
     }
 }
 
-extension AggregateKind {
-    static let backup = AggregateKind(rawValue: 35)
-}
-
 extension AggregateKey {
     static func backup(_ id: String, in group: GroupID) -> AggregateKey {
         AggregateKey(group: group, kind: .backup, id: id)

@@ -3,22 +3,13 @@ import Payments
 import Primitives
 import StateStore
 
-// The rows of sessions and links, and the answers that a replica gives out of them.
-
-extension AggregateKind {
-    static let session = AggregateKind(rawValue: 36)
-    static let paymentLink = AggregateKind(rawValue: 37)
-    /// As `due`, for sessions.
-    static let sessionDue = AggregateKind(rawValue: 38)
-}
+// Reads sessions and links from a replica.
 
 extension CheckoutSubject {
-    func key(in group: GroupID) -> AggregateKey {
+    fileprivate var id: RecordID {
         switch self {
-        case .session(let id):
-            AggregateKey(group: group, kind: .session, name: AggregateName(id.stem))
-        case .link(let id):
-            AggregateKey(group: group, kind: .paymentLink, name: AggregateName(id.stem))
+        case .session(let id): RecordID(.session, id.stem)
+        case .link(let id): RecordID(.paymentLink, id.stem)
         }
     }
 }
@@ -26,17 +17,13 @@ extension CheckoutSubject {
 extension Replica where Machine == GatewayMachine {
     /// Nil also for that of another merchant or mode.
     func record(_ subject: CheckoutSubject, of owner: MerchantMode) async -> CheckoutRecord? {
-        guard case .record(.checkout(let record))? = await fetch(subject.key(in: group)),
-            record.owner == owner
-        else { return nil }
+        guard case .checkout(let record)? = await record(subject.id), record.owner == owner else {
+            return nil
+        }
         return record
     }
 
-    func session(_ id: SessionID) async -> CheckoutSession? {
-        let key = CheckoutSubject.session(id).key(in: group)
-        guard case .record(.checkout(.session(let session)))? = await fetch(key) else { return nil }
-        return session
-    }
+    func session(_ id: SessionID) async -> CheckoutSession? { await stored(id.stem) }
 
     func link(_ id: PaymentLinkID, of owner: MerchantMode) async -> PaymentLink? {
         if case .link(let link)? = await record(.link(id), of: owner) { link } else { nil }

@@ -62,7 +62,7 @@ struct SessionSteps {
         }
         var customer = session.terms.customer
         if let customer, await replica.customer(customer)?.details == nil {
-            return .failure(.object(.noSuchCustomer(customer)))
+            return .failure(.object(.noSuchRecord(RecordID(.customer, customer.stem))))
         }
         if customer == nil, session.terms.createsCustomer {
             var details = Customer.Details()

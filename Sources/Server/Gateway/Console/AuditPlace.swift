@@ -16,10 +16,6 @@ extension AggregateKey {
     static func auditPlace(_ line: UInt64, in group: GroupID) -> AggregateKey {
         AggregateKey(group: group, kind: .auditPlace, id: AuditLine.stem(of: line).text)
     }
-
-    static func auditLine(_ line: UInt64, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .auditLine, id: AuditLine.stem(of: line).text)
-    }
 }
 
 extension OperatorRequest {
@@ -40,13 +36,9 @@ extension OperatorRequest {
 extension Replica where Machine == GatewayMachine {
     /// The newest line of the audit log.
     func lastAuditLine() async -> AuditLine? {
-        let page = ObjectPage(
-            kind: .auditLines, limit: 1, cursor: nil, createdFrom: nil, createdThrough: nil)
-        guard
-            case .auditLine(let line)? =
-                await list(page, merchant: .operators, isLive: false)?.first
-        else { return nil }
-        return line
+        let page = ObjectPage(kind: .all(.auditLine), limit: 1)
+        let lines = await list(page, of: MerchantMode(merchant: .operators, isLive: false))
+        return lines?.first.flatMap { AuditLine(record: $0) }
     }
 
     /// The place of a new line in its merchant's list; nil for a line about no merchant.

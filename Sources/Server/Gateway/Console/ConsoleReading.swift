@@ -3,18 +3,6 @@ import Payments
 import Primitives
 import StateStore
 
-extension AggregateKind {
-    static let teamMember = AggregateKind(rawValue: 40)
-    static let totals = AggregateKind(rawValue: 41)
-    static let auditPlace = AggregateKind(rawValue: 42)
-}
-
-extension AggregateKey {
-    static func teamMember(_ id: TeamMemberID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .teamMember, name: AggregateName(id.stem))
-    }
-}
-
 extension Replica where Machine == GatewayMachine {
     func answer(_ query: ConsoleQuery, by asker: MerchantAsker) async -> QueryReply {
         func reply(_ member: TeamMember?) -> QueryReply { .object(member.map { .teamMember($0) }) }
@@ -56,7 +44,7 @@ extension Replica where Machine == GatewayMachine {
     func team(of merchant: MerchantID, only id: TeamMemberID? = nil) async -> [TeamMember] {
         let rows: [GatewayAggregate?] =
             if let id {
-                [await fetch(.teamMember(id, in: group))]
+                [await fetch(.record(RecordID(.teamMember, id.stem), in: group))]
             } else {
                 await list(
                     AggregateQuery(
@@ -118,9 +106,7 @@ extension Replica where Machine == GatewayMachine {
     }
 
     private func auditLine(_ number: UInt64?) async -> AuditLine? {
-        guard let number,
-            case .record(.auditLine(let line))? = await fetch(.auditLine(number, in: group))
-        else { return nil }
-        return line
+        guard let number else { return nil }
+        return await stored(AuditLine.stem(of: number))
     }
 }

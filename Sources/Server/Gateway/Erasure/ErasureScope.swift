@@ -31,11 +31,10 @@ struct ErasureScope: Sendable {
         }
     }
 
-    /// The kinds with personal data. Customer and cards go first, so that no payment begins.
-    static let kinds: [AggregateKind] = [
-        .customer, .method, .session, .setupIntent, .payment, .file, .eventCopy, .idempotency,
-        .mintedIdempotency,
-    ]
+    /// The kinds with personal data, in the order of their erasure.
+    static let kinds: [AggregateKind] =
+        RecordKind.allCases.filter(\.schema.isPersonal).map { AggregateKind($0) }
+        + [.payment, .eventCopy, .idempotency, .mintedIdempotency]
 
     let customer: CustomerID?
     /// Earlier copies of these may not name the customer yet.
@@ -52,9 +51,11 @@ struct ErasureScope: Sendable {
                 }
                 if files.contains(file.id), !file.name.isEmpty { findings.fileRows.append(key) }
             }
-            guard let (owner, ids) = aggregate.person,
-                owner == nil ? ids.contains(where: objects.contains) : owner == customer
-            else { continue }
+            guard let person = aggregate.person else { continue }
+            let (owner, ids) = (person.customer, person.objects)
+            guard owner == nil ? ids.contains(where: objects.contains) : owner == customer else {
+                continue
+            }
             // All cards of a session are one person's.
             if owner != nil || key.kind == .session { findings.objects.formUnion(ids) }
             if aggregate.erased != aggregate { findings.rows.append(key) }
@@ -75,21 +76,18 @@ struct ErasureScope: Sendable {
     }
 }
 
-/// The customer of an object, and the ids of itself and its cards.
-private typealias Person = (customer: CustomerID?, ids: [IdentifierStem])
-
 extension Payment {
     /// An open dispute needs its evidence.
     fileprivate var needsCard: Bool {
         hasUnfinishedWork || openHold != nil || disputes.contains { $0.status.isOpen }
     }
 
-    fileprivate var person: Person {
+    fileprivate var person: DataSubject {
         var cards = attempts.map(\.method.id) + [method?.id, facts.method?.id].compactMap { $0 }
         if case .requiresPaymentMethod(.authentication(let failed)?) = status {
             cards.append(failed.id)
         }
-        return (terms.details.customer, [id.stem] + cards.map(\.stem))
+        return DataSubject(customer: terms.details.customer, objects: [id.stem] + cards.map(\.stem))
     }
 }
 
@@ -103,32 +101,14 @@ extension RecordedPayment {
     }
 }
 
-extension MerchantRecord {
-    fileprivate var person: Person? {
-        switch self {
-        case .customer(let customer): (customer.id, [])
-        case .method(let method): (method.customer, [method.id.stem])
-        case .setupIntent(let intent):
-            (
-                intent.facts.customer,
-                [intent.facts.id.stem, intent.method?.id.stem, intent.facts.method?.id.stem]
-                    .compactMap { $0 }
-            )
-        case .checkout(.session(let session)):
-            (session.terms.customer, [session.id.stem, session.intent] + session.cards.map(\.stem))
-        case .account, .endpoint, .auditLine, .teamMember, .money, .checkout(.link), .rules: nil
-        }
-    }
-}
-
 extension Outcome {
-    fileprivate var person: Person? {
+    fileprivate var person: DataSubject? {
         switch self {
         case .payment(let payment), .declined(let payment, _), .refund(let payment, _),
             .incrementDeclined(let payment, _, _):
             payment.person
-        case .paymentMethod(let method): MerchantRecord.method(method).person
-        case .record(let record): record.person
+        case .paymentMethod(let method): method.header.person
+        case .record(let record): record.header.person
         case .refused(_, let payment): payment?.person
         }
     }
@@ -148,12 +128,12 @@ extension GatewayAggregate {
         return if case .money(.file(let file))? = record { file } else { nil }
     }
 
-    fileprivate var person: Person? {
+    fileprivate var person: DataSubject? {
         switch self {
         case .payment(let recorded): recorded.payment.person
-        case .method(let method): MerchantRecord.method(method).person
-        case .record(let record): record.person
-        case .eventCopy(let copy): copy.record.person
+        case .method(let method): method.header.person
+        case .record(let record): record.header.person
+        case .eventCopy(let copy): copy.record.header.person
         case .idempotency(let record, _):
             if case .completed(let outcome) = record.state { outcome.person } else { nil }
         case .books, .backup, .shard, .attempt, .due, .feed, .delivery, .place, .money, .totals,

@@ -3,8 +3,7 @@ import Payments
 import Primitives
 import StateStore
 
-// What merchants are told of: each event gets the next number in the feed of its merchant and mode,
-// in the order of the log.
+// Events: each gets the next number in the feed of its merchant and mode, in the order of the log.
 
 /// The facts of an entry that all of its events share.
 struct EntryContext {
@@ -130,12 +129,7 @@ extension GatewayMachine {
     ) {
         let group = context.group
         let key = AggregateKey.record(record, in: group)
-        let before: MerchantRecord? =
-            switch record.version == 1 ? nil : table[key] {
-            case .record(let record): record
-            case .method(let method): .method(method)
-            default: nil
-            }
+        let before = record.version == 1 ? nil : table[key]?.record
         var record = record
         // The session may have been erased since the decision.
         if case .checkout(.session(let old))? = before, old.isErased { record = record.erased }
@@ -166,14 +160,14 @@ extension GatewayMachine {
         _ context: EntryContext, _ table: inout AggregateTable<GatewayAggregate>
     ) {
         let group = context.group
-        let owner = MerchantMode(record)
+        let owner = record.owner
         let number =
             if case .feed(let page) = table[.feed(owner, in: group)] { page.next } else {
                 UInt64(1)
             }
         let copy = EventCopy(
             record: record.shownInEvents,
-            before: type.isChange || type == .customerDeleted ? before?.shownInEvents : nil,
+            before: type.isChange || type.isDeletion ? before?.shownInEvents : nil,
             at: context.stamp)
         table.set(.eventCopy(owner, number, in: group), .eventCopy(copy))
         let line = EventLine(
@@ -189,10 +183,6 @@ extension MerchantMode {
 
     init(_ scope: PaymentScope) {
         self.init(merchant: scope.merchant, isLive: scope.isLive)
-    }
-
-    init(_ record: MerchantRecord) {
-        self.init(merchant: record.merchant, isLive: record.isLive)
     }
 }
 

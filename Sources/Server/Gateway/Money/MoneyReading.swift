@@ -10,25 +10,11 @@ extension Replica where Machine == GatewayMachine {
         await fetch(AggregateKey(group: group, kind: kind, id: id))
     }
 
-    func payout(_ id: PayoutID) async -> Payout? {
-        guard case .record(.money(.payout(let payout)))? = await fetch(.payout, id.stem.text) else {
-            return nil
-        }
-        return payout
-    }
-
-    func file(_ id: FileID) async -> EvidenceFile? {
-        guard case .record(.money(.file(let file)))? = await fetch(.file, id.stem.text) else {
-            return nil
-        }
-        return file
-    }
+    func payout(_ id: PayoutID) async -> Payout? { await stored(id.stem) }
+    func file(_ id: FileID) async -> EvidenceFile? { await stored(id.stem) }
 
     func plan(of owner: MerchantMode) async -> PayoutPlan {
-        guard case .record(.money(.plan(let plan)))? = await fetch(.plan, owner.text) else {
-            return PayoutPlan(owner: owner)
-        }
-        return plan
+        await stored(of: owner) ?? PayoutPlan(owner: owner)
     }
 
     func cursor(of source: String) async -> ClearingCursor {

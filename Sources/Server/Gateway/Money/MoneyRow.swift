@@ -60,23 +60,6 @@ public struct Submission: Hashable, Sendable {
     var isSent = false
 }
 
-extension AggregateKind {
-    static let transaction = AggregateKind(rawValue: 21)
-    static let share = AggregateKind(rawValue: 22)
-    static let purse = AggregateKind(rawValue: 23)
-    static let cursor = AggregateKind(rawValue: 24)
-    static let progress = AggregateKind(rawValue: 25)
-    static let clearingBreak = AggregateKind(rawValue: 26)
-    static let piece = AggregateKind(rawValue: 27)
-    static let submission = AggregateKind(rawValue: 28)
-    static let payout = AggregateKind(rawValue: 29)
-    static let plan = AggregateKind(rawValue: 30)
-    static let file = AggregateKind(rawValue: 31)
-    static let fileDue = AggregateKind(rawValue: 32)
-    static let disputePlace = AggregateKind(rawValue: 33)
-    static let warningPlace = AggregateKind(rawValue: 34)
-}
-
 extension AggregateKey {
     static func purse(_ owner: MerchantMode, _ currency: Currency, in group: GroupID)
         -> AggregateKey
@@ -86,19 +69,6 @@ extension AggregateKey {
 
     static func piece(_ number: Int, of file: FileID, in group: GroupID) -> AggregateKey {
         AggregateKey(group: group, kind: .piece, id: "\(file.stem.text):\(number)")
-    }
-}
-
-extension MoneyRecord {
-    func key(in group: GroupID) -> AggregateKey {
-        switch self {
-        case .payout(let payout):
-            AggregateKey(group: group, kind: .payout, name: AggregateName(payout.id.stem))
-        case .plan(let plan): AggregateKey(group: group, kind: .plan, id: plan.owner.text)
-        case .file(let file):
-            AggregateKey(group: group, kind: .file, name: AggregateName(file.id.stem))
-        case .balance: preconditionFailure("a balance has no row")
-        }
     }
 }
 

@@ -111,7 +111,7 @@ extension Treasury {
             guard let file = await treasury.replica.file(id) else { return true }
             guard await treasury.openPayments(of: file).isEmpty else { return false }
             // As an erased row, which a restore to an earlier moment erases again.
-            let row = RowName(MoneyRecord.file(file).key(in: treasury.group))
+            let row = RowName(.record(RecordID(.file, id.stem), in: treasury.group))
             return await treasury.shard.proposeCertainly([.erased([row])]) ? true : nil
         }
     }

@@ -43,10 +43,6 @@ actor ModelKeeper: LoopActor {
     }
 }
 
-extension AggregateKind {
-    fileprivate static let models = AggregateKind(rawValue: 55)
-}
-
 extension Replica where Machine == GatewayMachine {
     /// Empty also where this release cannot read the models: payments then go by rules.
     func modelShelf() async -> ModelShelf {

@@ -13,7 +13,7 @@ public struct RadarRow: Hashable, Sendable {
     let bytes: [UInt8]
 
     static func holds(_ kind: AggregateKind) -> Bool {
-        kind == .profile || (55...59).contains(kind.rawValue)
+        kind == .profile || kind == .models || RowKind.reservedForModels.contains(kind.rawValue)
     }
 
     func key(in group: GroupID) -> AggregateKey { AggregateKey(group: group, kind: kind, id: id) }
@@ -36,18 +36,6 @@ extension RadarRow: BinaryCodable {
     }
 }
 
-extension AggregateKind {
-    static let profile = AggregateKind(rawValue: 50)
-    static let ruleBook = AggregateKind(rawValue: 51)
-    static let reviewPlace = AggregateKind(rawValue: 52)
-}
-
-extension AggregateKey {
-    static func ruleBook(_ owner: MerchantMode, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .ruleBook, id: owner.text)
-    }
-}
-
 extension Replica where Machine == GatewayMachine {
     func radarRow(_ kind: AggregateKind, _ id: String) async -> RadarRow? {
         let key = AggregateKey(group: group, kind: kind, id: id)
@@ -55,12 +43,7 @@ extension Replica where Machine == GatewayMachine {
         return row
     }
 
-    func ruleBook(of owner: MerchantMode) async -> RuleBook? {
-        guard case .record(.rules(let book))? = await fetch(.ruleBook(owner, in: group)) else {
-            return nil
-        }
-        return book
-    }
+    func ruleBook(of owner: MerchantMode) async -> RuleBook? { await stored(of: owner) }
 }
 
 extension GatewayMachine {

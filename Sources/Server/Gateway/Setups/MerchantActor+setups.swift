@@ -284,7 +284,7 @@ extension MerchantActor {
 
 extension Result where Failure == Refusal {
     fileprivate static func noSuch(_ id: SetupIntentID) -> Self {
-        .failure(.object(.noSuchSetup(id)))
+        .failure(.object(.noSuchRecord(RecordID(.setupIntent, id.stem))))
     }
 }
 

@@ -52,7 +52,7 @@ public enum GatewayMachine: ShardMachine {
             case .recordChanged(let record, let type):
                 let key = AggregateKey.record(record, in: group)
                 if record.version == 1 { keys.created.append(key) } else { keys.known.append(key) }
-                if type != nil { keys.known.append(.feed(MerchantMode(record), in: group)) }
+                if type != nil { keys.known.append(.feed(record.owner, in: group)) }
                 if case .money(.payout(let payout)) = record {
                     keys.known += Self.keys(of: payout.terms, group)
                 }
@@ -164,11 +164,7 @@ public enum GatewayMachine: ShardMachine {
     }
 
     private static func version(of aggregate: GatewayAggregate?) -> UInt64 {
-        switch aggregate {
-        case .record(let record): record.version
-        case .method(let method): method.version
-        default: 0
-        }
+        aggregate?.record?.version ?? 0
     }
 
     // MARK: Evolving

@@ -249,7 +249,8 @@ actor MerchantActor: LoopActor {
     ) async -> Refusal? {
         guard let customer else { return nil }
         let found = await self.customer(customer, request)
-        return found?.details == nil ? .object(.noSuchCustomer(customer)) : nil
+        return found?.details == nil
+            ? .object(.noSuchRecord(RecordID(.customer, customer.stem))) : nil
     }
 
     /// The issuer is told who initiates a payment with a customer's stored card, and how it was

@@ -32,6 +32,15 @@ public enum GatewayAggregate: Hashable, Sendable {
     indirect case totals(HourTotals)
     indirect case auditPlace(AuditPlace)
     indirect case radar(RadarRow)
+
+    /// The record of the row. Methods are records too, in rows of an older form.
+    var record: MerchantRecord? {
+        switch self {
+        case .record(let record): record
+        case .method(let method): .method(method)
+        default: nil
+        }
+    }
 }
 
 /// An object of which something ends by itself: a hold, a challenge, a file or a session.
@@ -103,32 +112,6 @@ public struct ShardFacts: Hashable, Sendable {
     public init() {}
 }
 
-extension AggregateKind {
-    static let payment = AggregateKind(rawValue: 1)
-    static let method = AggregateKind(rawValue: 2)
-    static let idempotency = AggregateKind(rawValue: 3)
-    package static let books = AggregateKind(rawValue: 4)
-    static let shard = AggregateKind(rawValue: 5)
-    /// Records of minted keys, which expire after a minute and not a day.
-    static let mintedIdempotency = AggregateKind(rawValue: 6)
-    static let attempt = AggregateKind(rawValue: 7)
-    static let due = AggregateKind(rawValue: 8)
-    static let account = AggregateKind(rawValue: 9)
-    static let customer = AggregateKind(rawValue: 10)
-    static let endpoint = AggregateKind(rawValue: 11)
-    /// The last page of a feed, which grows.
-    static let feed = AggregateKind(rawValue: 12)
-    static let feedPage = AggregateKind(rawValue: 13)
-    static let eventCopy = AggregateKind(rawValue: 14)
-    static let delivery = AggregateKind(rawValue: 15)
-    static let refundPlace = AggregateKind(rawValue: 16)
-    static let customerPayment = AggregateKind(rawValue: 17)
-    static let auditLine = AggregateKind(rawValue: 18)
-    static let setupIntent = AggregateKind(rawValue: 19)
-    /// As `due`, for setup intents.
-    static let setupDue = AggregateKind(rawValue: 20)
-}
-
 extension AggregateKey {
     static func payment(_ id: PaymentID, in group: GroupID) -> AggregateKey {
         AggregateKey(group: group, kind: .payment, name: AggregateName(id.stem))
@@ -174,35 +157,21 @@ extension AggregateKey {
         books(MerchantMode(scope), scope.currency, in: group)
     }
 
-    static func account(_ id: MerchantID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .account, name: AggregateName(id.stem))
+    static func record(_ id: RecordID, in group: GroupID) -> AggregateKey {
+        AggregateKey(group: group, kind: AggregateKind(id.kind), name: AggregateName(id.stem))
     }
 
-    static func customer(_ id: CustomerID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .customer, name: AggregateName(id.stem))
-    }
-
-    static func endpoint(_ id: EndpointID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .endpoint, name: AggregateName(id.stem))
+    /// For a kind of which each owner has one.
+    static func record(
+        _ kind: RecordKind, of owner: MerchantMode, in group: GroupID
+    ) -> AggregateKey {
+        precondition(kind != .balance, "a balance has no row")
+        return AggregateKey(group: group, kind: AggregateKind(kind), id: owner.text)
     }
 
     static func record(_ record: MerchantRecord, in group: GroupID) -> AggregateKey {
-        switch record {
-        case .account(let account): .account(account.id, in: group)
-        case .customer(let customer): .customer(customer.id, in: group)
-        case .method(let method): .method(method.id, in: group)
-        case .endpoint(let endpoint): .endpoint(endpoint.id, in: group)
-        case .auditLine(let line): .auditLine(line.number, in: group)
-        case .teamMember(let member): .teamMember(member.id, in: group)
-        case .setupIntent(let intent): .setupIntent(intent.facts.id, in: group)
-        case .money(let record): record.key(in: group)
-        case .checkout(let record): CheckoutSubject(record).key(in: group)
-        case .rules(let book): .ruleBook(book.owner, in: group)
-        }
-    }
-
-    static func setupIntent(_ id: SetupIntentID, in group: GroupID) -> AggregateKey {
-        AggregateKey(group: group, kind: .setupIntent, name: AggregateName(id.stem))
+        record.id.map { .record($0, in: group) }
+            ?? .record(record.kind, of: record.owner, in: group)
     }
 
     static func feed(_ owner: MerchantMode, in group: GroupID) -> AggregateKey {
@@ -294,15 +263,10 @@ extension GatewayAggregate: ShardAggregate {
             created = time?.milliseconds ?? AggregateKey.notDue
         case .record(let record):
             writer.fields(record)
-            // Lists leave out deleted objects.
-            owner = record.listOwner
-            created = record.created.milliseconds
-            version = record.version
-            if case .endpoint(let endpoint) = record { isOpen = endpoint.isEnabled }
-            if case .money(.payout(let payout)) = record { isOpen = payout.isOpen }
-            if case .setupIntent(let intent) = record, case .processing = intent.status {
-                isOpen = true
-            }
+            let header = record.header
+            owner = header.isDeleted ? "" : RecordList.all(record.kind).column(for: header.owner)
+            (created, version) = (header.created.milliseconds, header.version)
+            isOpen = header.isOpen
         case .feed(let page):
             writer.fields(page)
             owner = ""
@@ -337,11 +301,9 @@ extension GatewayAggregate: ShardAggregate {
 
     public init(row: AggregateRow) throws(Primitives.DecodingError) {
         var reader = ByteReader(row.payload)
-        switch row.key.kind {
+        switch RowKind(rawValue: row.key.kind.rawValue) {
         case .payment:
             self = .payment(try reader.field())
-        case .method:
-            self = .method(try reader.field())
         case .idempotency, .mintedIdempotency:
             let merchant: MerchantID = try reader.field()
             self = .idempotency(try reader.field(), merchant: merchant)
@@ -372,9 +334,6 @@ extension GatewayAggregate: ShardAggregate {
             self = .due(.payment(try reader.field()), at: try reader.field())
         case .setupDue:
             self = .due(.setupIntent(try reader.field()), at: try reader.field())
-        case .account, .customer, .endpoint, .auditLine, .setupIntent, .payout, .plan, .file,
-            .session, .paymentLink:
-            self = .record(try reader.field())
         case .feed, .feedPage:
             self = .feed(try reader.field())
         case .eventCopy:
@@ -387,12 +346,16 @@ extension GatewayAggregate: ShardAggregate {
         case .transaction, .share, .purse, .cursor, .progress, .clearingBreak, .piece, .submission:
             self = .money(try reader.field())
         case .backup: self = .backup(try reader.field())
-        case .teamMember, .ruleBook: self = .record(try reader.field())
         case .totals: self = .totals(try reader.field())
         case .auditPlace: self = .auditPlace(try reader.field())
-        case let kind where RadarRow.holds(kind): self = .radar(try reader.field())
-        default:
-            throw .invalid(what: "aggregate kind", offset: 0)
+        case .profile, .models: self = .radar(try reader.field())
+        case nil where RadarRow.holds(row.key.kind): self = .radar(try reader.field())
+        case nil:
+            switch RecordKind(rawValue: row.key.kind.rawValue) {
+            case .method: self = .method(try reader.field())
+            case .balance, nil: throw .invalid(what: "aggregate kind", offset: 0)
+            case .some: self = .record(try reader.field())
+            }
         }
         try reader.finish()
     }
@@ -418,10 +381,14 @@ func objectOwner(
 /// The owner column of all accounts of a shard.
 let accountOwner = "accounts"
 
-extension MerchantRecord {
-    fileprivate var listOwner: String {
-        if case .account = self { return accountOwner }
-        return isDeleted ? "" : objectOwner(merchant, isLive: isLive)
+extension RecordList {
+    /// The owner column of its rows.
+    func column(for owner: MerchantMode) -> String {
+        switch self {
+        case .all(.account): accountOwner
+        case .all: owner.listText
+        case .methods(let customer): objectOwner(owner.merchant, isLive: owner.isLive, of: customer)
+        }
     }
 }
 

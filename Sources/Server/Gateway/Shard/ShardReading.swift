@@ -26,34 +26,6 @@ extension Replica where Machine == GatewayMachine {
         return record
     }
 
-    /// A page of payments; nil when the cursor is no payment of this merchant and mode.
-    func list(
-        _ page: PaymentPage, merchant: MerchantID, isLive: Bool
-    ) async -> [Payment]? {
-        var cursor: ListCursor?
-        switch page.cursor {
-        case .after(let id), .before(let id):
-            guard let payment = await payment(id), payment.merchant == merchant,
-                payment.isLive == isLive
-            else { return nil }
-            let place = ListPosition(
-                created: payment.created.milliseconds, id: payment.id.stem.text)
-            if case .after = page.cursor { cursor = .after(place) } else { cursor = .before(place) }
-        case nil: break
-        }
-        let query = AggregateQuery(
-            group: group, kind: .payment,
-            owner: objectOwner(merchant, isLive: isLive), cursor: cursor,
-            createdFrom: page.createdFrom.map { $0.multipliedOrSaturated(by: 1000) },
-            createdThrough: page.createdThrough.map {
-                $0.multipliedOrSaturated(by: 1000, plus: 999)
-            },
-            limit: page.limit + 1)
-        return await list(query).compactMap { aggregate in
-            if case .payment(let recorded) = aggregate { recorded.payment } else { nil }
-        }
-    }
-
     func allPayments() async -> [Payment] {
         await allAggregates(.payment).compactMap { aggregate in
             if case .payment(let recorded) = aggregate { recorded.payment } else { nil }

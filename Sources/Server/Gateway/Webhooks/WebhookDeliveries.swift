@@ -118,7 +118,7 @@ actor WebhookDeliveries: LoopActor {
         for event in events {
             switch event {
             case .payment(let scope, _, _): eventsCommitted(of: MerchantMode(scope))
-            case .recordChanged(let record, _?): eventsCommitted(of: MerchantMode(record))
+            case .recordChanged(let record, _?): eventsCommitted(of: record.owner)
             case .balanceAvailable(let balance): eventsCommitted(of: balance.owner)
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
                 .recordChanged, .delivered, .cardsResealed, .erased, .testClock, .stored, .backup,

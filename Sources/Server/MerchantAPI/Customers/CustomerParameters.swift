@@ -57,7 +57,7 @@ enum CustomerParameters {
         _ text: String, _ parameters: inout Parameters, in _: ReadingContext
     ) throws(APIError) -> CommandDraft {
         try parameters.finish()
-        return .object(.command(.deleteCustomer(try CustomerID.named(text))))
+        return .object(.command(.edit(.deleteCustomer(try CustomerID.named(text)))))
     }
 
     /// The changes, and a default method that is named by a test token.

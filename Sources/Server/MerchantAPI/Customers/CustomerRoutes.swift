@@ -50,7 +50,7 @@ enum CustomerRoutes {
 
     private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
         let email = try call.parameters.text("email", characterCountMax: 512)
-        let page = try call.parameters.objectPage(.customers, "customer", "cus_")
+        let page = try call.parameters.objectPage(.all(.customer), "customer", "cus_")
         try call.parameters.finish(unsupported: ["test_clock"])
         if let email {
             return try await call.reader.customers(withEmail: email, page, call.expansion)

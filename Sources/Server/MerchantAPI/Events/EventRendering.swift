@@ -75,7 +75,7 @@ extension JSONWriter {
             }
         case .record(let record, let earlier):
             // A deletion shows what was there.
-            let showsEarlier = before || event.type == .customerDeleted
+            let showsEarlier = before || event.type.isDeletion
             self.record(showsEarlier ? earlier ?? record : record)
         }
     }

@@ -155,17 +155,7 @@ extension CommandDraft {
         case .account, .team:
             // Only the commands of operators and of the console lead to these.
             return .invalid("The account does not allow this operation.")
-        case .noSuchCustomer(let id):
-            let isNamed =
-                switch self {
-                case .object(.command(.updateCustomer)), .object(.command(.deleteCustomer)): true
-                default: false
-                }
-            return .noSuch(
-                "customer", id.description, param: isNamed ? "id" : "customer",
-                status: isNamed ? 404 : 400)
-        case .noSuchEndpoint(let id):
-            return .noSuch("webhook endpoint", id.description, param: "id", status: 404)
+        case .noSuchRecord(let id): return noSuchRecord(id)
         case .methodHasCustomer:
             return .invalid(
                 "The payment method you provided has already been attached to a customer.",
@@ -186,12 +176,25 @@ extension CommandDraft {
         case .money(let refusal): return error(for: refusal)
         case .checkout(let refusal): return error(for: refusal)
         case .rules(let refusal): return APIError(refusal)
-        case .noSuchSetup(let id):
-            return .noSuch("setupintent", id.description, param: "intent", status: 404)
         case .endpointsExhausted:
             return .invalid(
                 "You have reached the maximum of \(WebhookEndpoint.countMax) webhook endpoints. "
                     + "Delete one, or list more events in another.")
+        }
+    }
+
+    private func noSuchRecord(_ id: RecordID) -> APIError {
+        switch (id.kind, self) {
+        case (.customer, .object(.command(.updateCustomer))),
+            (.customer, .object(.command(.edit(.deleteCustomer)))):
+            .noSuch("customer", "\(CustomerID(stem: id.stem))", param: "id", status: 404)
+        case (.customer, _):
+            .noSuch("customer", "\(CustomerID(stem: id.stem))", param: "customer", status: 400)
+        case (.endpoint, _):
+            .noSuch("webhook endpoint", "\(EndpointID(stem: id.stem))", param: "id", status: 404)
+        case (.setupIntent, _):
+            .noSuch("setupintent", "\(SetupIntentID(stem: id.stem))", param: "intent", status: 404)
+        default: .noSuch("object", id.stem.text, param: "id", status: 404)
         }
     }
 

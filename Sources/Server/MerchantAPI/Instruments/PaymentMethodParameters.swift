@@ -51,7 +51,7 @@ enum PaymentMethodParameters {
         try parameters.finish(unsupported: [
             "allow_redisplay", "card[networks]", "link", "pay_by_bank", "us_bank_account",
         ])
-        return .object(.command(.updateMethod(id, update)))
+        return .object(.command(.edit(.updateMethod(id, update))))
     }
 
     static func attach(

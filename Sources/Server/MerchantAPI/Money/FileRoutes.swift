@@ -25,7 +25,7 @@ enum FileRoutes {
     }
 
     private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
-        let page = try call.parameters.objectPage(.files, "file", "file_")
+        let page = try call.parameters.objectPage(.all(.file), "file", "file_")
         _ = try call.parameters.choice("purpose", of: [("dispute_evidence", true)])
         try call.parameters.finish()
         return try await call.reader.list(page, url: "/v1/files", "file")

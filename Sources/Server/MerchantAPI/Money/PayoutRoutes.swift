@@ -28,7 +28,7 @@ enum PayoutRoutes {
     }
 
     private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
-        let first = try call.parameters.objectPage(.payouts, "payout", "po_")
+        let first = try call.parameters.objectPage(.all(.payout), "payout", "po_")
         let status = try call.parameters.choice(
             "status", of: Payout.Status.allCases.map { ($0.name, $0) })
         let destination = try call.parameters.text("destination")
@@ -44,7 +44,7 @@ enum PayoutRoutes {
             first.limit, isBefore: isBefore, isWanted
         ) { (last, count) async throws(APIError) in
             let page = ObjectPage(
-                kind: .payouts, limit: count,
+                kind: .all(.payout), limit: count,
                 cursor: last.map { isBefore ? .before($0.id.stem) : .after($0.id.stem) }
                     ?? first.cursor, createdFrom: first.createdFrom,
                 createdThrough: first.createdThrough)

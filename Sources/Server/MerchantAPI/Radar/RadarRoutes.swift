@@ -63,7 +63,7 @@ enum RadarRoutes {
         try call.parameters.finish()
         guard call.reader.clusterVersion.supports(.radar) else { throw .beingUpdated }
         let page = ObjectPage(
-            kind: .ruleBooks, limit: 1, cursor: nil, createdFrom: nil, createdThrough: nil)
+            kind: .all(.ruleBook), limit: 1, cursor: nil, createdFrom: nil, createdThrough: nil)
         guard case .objects(let records, _) = try await call.reader.ask(.objects(page)) else {
             throw .unavailable
         }

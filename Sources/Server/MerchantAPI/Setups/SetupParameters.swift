@@ -118,8 +118,6 @@ extension CommandDraft {
             return .setupState(
                 "This SetupIntent was confirmed \(Verification.countMax) times, which is as often "
                     + "as it may be tried. Create a new SetupIntent.")
-        case .object(.noSuchSetup(let id)):
-            return .noSuch("setupintent", id.description, param: "intent", status: 404)
         default: return nil
         }
     }

@@ -41,7 +41,7 @@ enum SetupRoutes {
     }
 
     private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
-        let page = try call.parameters.objectPage(.setupIntents, "setupintent", "seti_")
+        let page = try call.parameters.objectPage(.all(.setupIntent), "setupintent", "seti_")
         try call.parameters.finish(
             unsupported: ["attach_to_self", "customer", "customer_account", "payment_method"])
         return try await call.reader.list(

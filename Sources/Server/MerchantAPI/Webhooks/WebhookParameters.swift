@@ -24,7 +24,7 @@ enum WebhookParameters {
             metadata: try parameters.metadata(), secret: context.newSecret(),
             apiVersion: try parameters.text("api_version", characterCountMax: 200))
         try parameters.finish(unsupported: ["connect"])
-        return .object(.command(.createEndpoint(endpoint)))
+        return .object(.command(.edit(.createEndpoint(endpoint))))
     }
 
     static func update(
@@ -38,7 +38,7 @@ enum WebhookParameters {
         update.metadata = try parameters.metadataUpdate()
         update.isEnabled = try parameters.boolean("disabled").map { !$0 }
         try parameters.finish()
-        return .object(.command(.updateEndpoint(id, update)))
+        return .object(.command(.edit(.updateEndpoint(id, update))))
     }
 
     static func rollSecret(
@@ -55,14 +55,14 @@ enum WebhookParameters {
         var update = EndpointUpdate()
         update.secret = context.newSecret()
         update.oldSecretMilliseconds = seconds * 1000
-        return .object(.command(.updateEndpoint(id, update)))
+        return .object(.command(.edit(.updateEndpoint(id, update))))
     }
 
     static func delete(
         _ text: String, _ parameters: inout Parameters, in _: ReadingContext
     ) throws(APIError) -> CommandDraft {
         try parameters.finish()
-        return .object(.command(.deleteEndpoint(try EndpointID.named(text))))
+        return .object(.command(.edit(.deleteEndpoint(try EndpointID.named(text)))))
     }
 
     private static func readURL(
@@ -120,8 +120,8 @@ extension CommandDraft {
     /// Whether its answer shows a new secret, this once.
     var makesSecret: Bool {
         switch self {
-        case .object(.command(.createEndpoint)): true
-        case .object(.command(.updateEndpoint(_, let update))): update.secret != nil
+        case .object(.command(.edit(.createEndpoint))): true
+        case .object(.command(.edit(.updateEndpoint(_, let update)))): update.secret != nil
         default: false
         }
     }
@@ -130,8 +130,8 @@ extension CommandDraft {
     func checkEndpointAddress(by webhooks: (any WebhookSender)?) async throws(APIError) {
         let url: String? =
             switch self {
-            case .object(.command(.createEndpoint(let endpoint))): endpoint.url
-            case .object(.command(.updateEndpoint(_, let update))): update.url
+            case .object(.command(.edit(.createEndpoint(let endpoint)))): endpoint.url
+            case .object(.command(.edit(.updateEndpoint(_, let update)))): update.url
             default: nil
             }
         guard let url, let obstacle = await webhooks?.obstacle(to: url) else { return }

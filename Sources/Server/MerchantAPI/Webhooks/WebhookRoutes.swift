@@ -34,7 +34,7 @@ enum WebhookRoutes {
     }
 
     private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
-        let page = try call.parameters.objectPage(.endpoints, "webhook endpoint", "we_")
+        let page = try call.parameters.objectPage(.all(.endpoint), "webhook endpoint", "we_")
         try call.parameters.finish()
         return try await call.reader.list(page, url: "/v1/webhook_endpoints", "webhook endpoint")
     }

@@ -1,20 +1,17 @@
 public import Payments
 import Primitives
 
-/// A command about a merchant's object other than a payment.
+/// A command about a merchant's object other than a payment. All but edits read or change several
+/// rows, and are decided in their feature's folder of the gateway.
 public enum ObjectCommand: Sendable {
+    case edit(RecordEdit)
     /// Of an operator.
     case account(AccountCommand)
     case team(TeamCommand)
     case createCustomer(CustomerUpdate, method: MethodSource?)
     case updateCustomer(CustomerID, CustomerUpdate)
-    case deleteCustomer(CustomerID)
     case attachMethod(MethodSource, to: CustomerID)
     case detachMethod(PaymentMethodID)
-    case updateMethod(PaymentMethodID, PaymentMethodUpdate)
-    case createEndpoint(NewEndpoint)
-    case updateEndpoint(EndpointID, EndpointUpdate)
-    case deleteEndpoint(EndpointID)
     /// Sends an event once more, whatever became of it.
     case resendEvent(UInt64, to: EndpointID)
     /// Adds a line to the audit log, which belongs to `MerchantID.operators`.
@@ -29,22 +26,18 @@ extension ObjectCommand {
     /// Writes everything but the verification code.
     func encode(to writer: inout ByteWriter) {
         switch self {
+        case .edit(let edit): edit.encode(to: &writer)
         case .account(let command): writer.fields(0, command)
         case .team(let command): writer.fields(40, command)
         case .createCustomer(let update, let method):
             writer.fields(1, update)
             writer.write(source: method)
         case .updateCustomer(let id, let update): writer.fields(2, id, update)
-        case .deleteCustomer(let id): writer.fields(3, id)
         case .attachMethod(let method, let customer):
             writer.fields(4)
             writer.write(source: method)
             writer.fields(customer)
         case .detachMethod(let id): writer.fields(5, id)
-        case .updateMethod(let id, let update): writer.fields(6, id, update)
-        case .createEndpoint(let new): writer.fields(7, new)
-        case .updateEndpoint(let id, let update): writer.fields(8, id, update)
-        case .deleteEndpoint(let id): writer.fields(9, id)
         case .resendEvent(let number, let endpoint): writer.fields(10, number, endpoint)
         case .log(let entry): writer.fields(11, entry)
         case .setUp(let order):
@@ -66,24 +59,23 @@ extension ObjectCommand {
         case 1:
             self = .createCustomer(try reader.field(), method: try reader.readSource(code))
         case 2: self = .updateCustomer(try reader.field(), try reader.field())
-        case 3: self = .deleteCustomer(try reader.field())
         case 4:
             guard let method = try reader.readSource(code) else {
                 throw .invalid(what: "method to attach", offset: start)
             }
             self = .attachMethod(method, to: try reader.field())
         case 5: self = .detachMethod(try reader.field())
-        case 6: self = .updateMethod(try reader.field(), try reader.field())
-        case 7: self = .createEndpoint(try reader.field())
-        case 8: self = .updateEndpoint(try reader.field(), try reader.field())
-        case 9: self = .deleteEndpoint(try reader.field())
         case 10: self = .resendEvent(try reader.field(), to: try reader.field())
         case 11: self = .log(try reader.field())
         case 12: self = .setUp(try SetupOrder(from: &reader, code))
         case 13: self = .money(try reader.field())
         case 50: self = .rules(try reader.field())
         case 14: self = .checkout(try CheckoutCommand(from: &reader, code))
-        default: throw .invalid(what: "command about an object", offset: start)
+        case let tag:
+            guard let edit = try RecordEdit(tag: tag, from: &reader) else {
+                throw .invalid(what: "command about an object", offset: start)
+            }
+            self = .edit(edit)
         }
     }
 }

@@ -3,51 +3,28 @@ public import Primitives
 
 public typealias ObjectPage = ListPage<RecordList>
 
-/// A merchant's records of one kind.
+/// A merchant's records of one kind, without the deleted ones.
 public enum RecordList: PagedList {
     public typealias Position = IdentifierStem
 
-    case customers
+    /// For kinds with a tag `list`, except methods. The accounts are all those of the merchant's
+    /// shard, and for operators only.
+    case all(RecordKind)
     case methods(of: CustomerID)
-    case endpoints
-    /// Of operators: all accounts of the asked merchant's shard.
-    case accounts
-    case auditLines
-    case teamMembers
-    case setupIntents
-    case payouts, files
-    /// At most one.
-    case ruleBooks
+
+    public var recordKind: RecordKind { if case .all(let kind) = self { kind } else { .method } }
 
     public func encode(to writer: inout ByteWriter) {
-        switch self {
-        case .customers: writer.fields(0)
-        case .methods(let customer): writer.fields(1, customer)
-        case .endpoints: writer.fields(2)
-        case .accounts: writer.fields(3)
-        case .auditLines: writer.fields(4)
-        case .setupIntents: writer.fields(5)
-        case .payouts: writer.fields(6)
-        case .files: writer.fields(7)
-        case .teamMembers: writer.fields(40)
-        case .ruleBooks: writer.fields(50)
-        }
+        writer.fields(recordKind.tag { $0.list })
+        if case .methods(let customer) = self { writer.fields(customer) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        switch try reader.readByte() {
-        case 0: self = .customers
-        case 1: self = .methods(of: try reader.field())
-        case 2: self = .endpoints
-        case 3: self = .accounts
-        case 4: self = .auditLines
-        case 5: self = .setupIntents
-        case 6: self = .payouts
-        case 7: self = .files
-        case 40: self = .teamMembers
-        case 50: self = .ruleBooks
-        default: throw .invalid(what: "kind of objects", offset: start)
+        switch RecordKind(tag: try reader.readByte(), in: { $0.list }) {
+        case .method: self = .methods(of: try reader.field())
+        case let kind?: self = .all(kind)
+        case nil: throw .invalid(what: "kind of objects", offset: start)
         }
     }
 }

@@ -1,4 +1,3 @@
-public import Payments
 public import Primitives
 
 /// The facts of a new webhook endpoint.
@@ -20,6 +19,13 @@ public struct NewEndpoint: Hashable, Sendable {
         self.metadata = metadata
         self.secret = secret
         self.apiVersion = apiVersion
+    }
+
+    func endpoint(in context: EditContext) -> WebhookEndpoint {
+        WebhookEndpoint(
+            id: EndpointID(stem: context.id.stem), merchant: context.owner.merchant,
+            isLive: context.owner.isLive, created: context.now, url: url, events: events,
+            description: description, metadata: metadata, secret: secret, apiVersion: apiVersion)
     }
 }
 

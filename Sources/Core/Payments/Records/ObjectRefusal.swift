@@ -1,0 +1,60 @@
+public import Primitives
+
+/// Reasons to reject a command about a merchant's object.
+public enum ObjectRefusal: Hashable, Sendable {
+    case account(AccountRefusal)
+    case team(TeamRefusal)
+    /// For kinds with a tag `missing`.
+    case noSuchRecord(RecordID)
+    /// The method belongs to another customer.
+    case methodHasCustomer(PaymentMethodID)
+    /// The method belongs to no customer.
+    case methodNotAttached(PaymentMethodID)
+    /// The method was detached, and is not charged again.
+    case methodWasDetached(PaymentMethodID)
+    /// The payment names another customer than its method has, or none.
+    case otherCustomer(PaymentMethodID, CustomerID)
+    case endpointsExhausted
+    case money(MoneyRefusal)
+    case checkout(CheckoutRefusal)
+    case rules(RuleRefusal)
+}
+
+extension ObjectRefusal: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .account(let refusal): writer.fields(0, refusal.rawValue)
+        case .noSuchRecord(let id): writer.fields(id.kind.tag { $0.missing }, id.stem)
+        case .methodHasCustomer(let id): writer.fields(3, id)
+        case .methodNotAttached(let id): writer.fields(4, id)
+        case .methodWasDetached(let id): writer.fields(5, id)
+        case .otherCustomer(let method, let customer): writer.fields(6, method, customer)
+        case .endpointsExhausted: writer.fields(7)
+        case .money(let refusal): writer.fields(9, refusal)
+        case .checkout(let refusal): writer.fields(10, refusal)
+        case .team(let refusal): writer.fields(40, refusal)
+        case .rules(let refusal): writer.fields(50, refusal)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .account(try reader.readEnum())
+        case 3: self = .methodHasCustomer(try reader.field())
+        case 4: self = .methodNotAttached(try reader.field())
+        case 5: self = .methodWasDetached(try reader.field())
+        case 6: self = .otherCustomer(try reader.field(), try reader.field())
+        case 7: self = .endpointsExhausted
+        case 9: self = .money(try reader.field())
+        case 10: self = .checkout(try reader.field())
+        case 40: self = .team(try reader.field())
+        case 50: self = .rules(try reader.field())
+        case let tag:
+            guard let kind = RecordKind(tag: tag, in: { $0.missing }) else {
+                throw .invalid(what: "refusal about an object", offset: start)
+            }
+            self = .noSuchRecord(RecordID(kind, try reader.field()))
+        }
+    }
+}

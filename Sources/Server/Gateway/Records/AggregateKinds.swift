@@ -1,0 +1,55 @@
+import Payments
+package import StateStore
+
+// The state store knows a kind by its number. All numbers are in `RecordKind.swift`.
+
+extension AggregateKind {
+    init(_ kind: RecordKind) { self.init(rawValue: kind.rawValue) }
+    private init(row kind: RowKind) { self.init(rawValue: kind.rawValue) }
+
+    static let payment = Self(row: .payment)
+    static let idempotency = Self(row: .idempotency)
+    package static let books = Self(row: .books)
+    static let shard = Self(row: .shard)
+    static let mintedIdempotency = Self(row: .mintedIdempotency)
+    static let attempt = Self(row: .attempt)
+    static let due = Self(row: .due)
+    static let feed = Self(row: .feed)
+    static let feedPage = Self(row: .feedPage)
+    static let eventCopy = Self(row: .eventCopy)
+    static let delivery = Self(row: .delivery)
+    static let refundPlace = Self(row: .refundPlace)
+    static let customerPayment = Self(row: .customerPayment)
+    static let setupDue = Self(row: .setupDue)
+    static let transaction = Self(row: .transaction)
+    static let share = Self(row: .share)
+    static let purse = Self(row: .purse)
+    static let cursor = Self(row: .cursor)
+    static let progress = Self(row: .progress)
+    static let clearingBreak = Self(row: .clearingBreak)
+    static let piece = Self(row: .piece)
+    static let submission = Self(row: .submission)
+    static let fileDue = Self(row: .fileDue)
+    static let disputePlace = Self(row: .disputePlace)
+    static let warningPlace = Self(row: .warningPlace)
+    static let backup = Self(row: .backup)
+    static let sessionDue = Self(row: .sessionDue)
+    static let totals = Self(row: .totals)
+    static let auditPlace = Self(row: .auditPlace)
+    static let profile = Self(row: .profile)
+    static let reviewPlace = Self(row: .reviewPlace)
+    static let models = Self(row: .models)
+
+    // The records whose rows a feature searches by itself.
+    static let customer = Self(RecordKind.customer)
+    static let method = Self(RecordKind.method)
+    static let session = Self(RecordKind.session)
+    static let setupIntent = Self(RecordKind.setupIntent)
+    static let file = Self(RecordKind.file)
+    static let account = Self(RecordKind.account)
+    static let endpoint = Self(RecordKind.endpoint)
+    static let payout = Self(RecordKind.payout)
+    static let plan = Self(RecordKind.plan)
+    static let paymentLink = Self(RecordKind.paymentLink)
+    static let teamMember = Self(RecordKind.teamMember)
+}

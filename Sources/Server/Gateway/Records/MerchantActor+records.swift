@@ -1,0 +1,86 @@
+import Cluster
+import Environment
+import Payments
+import Primitives
+
+// Commands about a merchant's records. They run one at a time, so that each is decided on the
+// newest version of all of them.
+
+extension MerchantActor {
+    func change(
+        _ command: ObjectCommand, _ request: MerchantRequest, _ key: KeyFacts
+    ) async -> CommandReply {
+        if case .setUp(let order) = command { return await setUp(order, request, key) }
+        if case .checkout(let command) = command { return await checkOut(command, request, key) }
+        guard await enterObjects() else { return .failure(.overloaded) }
+        defer { leaveObjects() }
+        guard loop.now < request.deadline else { return .failure(.lockTimeout) }
+        if case .money(let command) = command {
+            return await shard.treasury?.perform(command, request, key) ?? .failure(.unavailable)
+        }
+        var facts: [ShardEvent] = []
+        switch await decide(command, request, &facts) {
+        case .failure(let refusal):
+            return await refuse(refusal, key)
+        case .success(let record):
+            let shown = record.withoutSecrets
+            facts.append(.keyCompleted(key, .record(shown), payment: nil))
+            guard await shard.propose(facts) else { return .failure(.unavailable) }
+            if case .endpoint(let endpoint) = record {
+                await shard.deliveries?.endpointChanged(endpoint)
+            }
+            return .outcome(.record(shown), replayOf: nil)
+        }
+    }
+
+    /// The record in its next version, with the facts that lead there.
+    private func decide(
+        _ command: ObjectCommand, _ request: MerchantRequest, _ facts: inout [ShardEvent]
+    ) async -> Result<MerchantRecord, Refusal> {
+        switch command {
+        case .edit(.createEndpoint(let new)): await createEndpoint(new, request, &facts)
+        case .edit(let edit): await decide(edit, request, &facts)
+        case .account(let command): await decide(command, &facts)
+        case .team(let command): await decide(command, &facts)
+        case .rules(let change): await decide(change, isLive: request.isLive, &facts)
+        case .createCustomer(let update, let source):
+            await createCustomer(update, source, request, &facts)
+        case .updateCustomer(let id, let update): await updateCustomer(id, update, request, &facts)
+        case .attachMethod(let source, let id): await attach(source, to: id, request, &facts)
+        case .detachMethod(let id): await detach(id, request, &facts)
+        case .resendEvent(let number, let id): await resend(number, to: id, request)
+        case .log(let entry): await log(entry, &facts)
+        case .money, .checkout, .setUp:
+            preconditionFailure("\(id): a command that commits by itself was decided as a record's")
+        }
+    }
+
+    func decide(
+        _ edit: RecordEdit, _ request: MerchantRequest, _ facts: inout [ShardEvent]
+    ) async -> Result<MerchantRecord, Refusal> {
+        let (kind, stem) = edit.target
+        shard.host.noteInUse(kind.schema.feature)
+        let target = RecordID(kind, stem ?? shard.newStem(in: id.stem.slot))
+        let stored = stem == nil ? nil : await shard.replica.record(target)
+        let context = EditContext(
+            id: target, owner: request.owner, now: shard.clock.nextStamp(), stored: stored)
+        do throws(Refusal) {
+            let next = try edit.decide(in: context)
+            return next == stored ? .success(next) : put(next, &facts)
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    /// Adds the fact that stores a record's next version.
+    ///
+    /// - Parameter event: in place of the one in the table of records.
+    func put(
+        _ record: MerchantRecord, as event: EventType? = nil, _ facts: inout [ShardEvent]
+    ) -> Result<MerchantRecord, Refusal> {
+        // Longer metadata could not be read again.
+        guard record.metadata.isWithinLimits else { return .failure(.metadataTooLarge) }
+        facts.append(.recordChanged(record, told: event ?? record.event))
+        return .success(record)
+    }
+}
