@@ -24,7 +24,7 @@ import Testing
 
     private static let subject = LinkSubject(
         payment: Samples.payment(3), request: .authorization(attempt: 2))
-    private static let session = LinkSession(group: GroupID(65_536), term: 7, stream: 3)
+    private static let connection = LinkConnection(group: GroupID(65_536), term: 7, stream: 3)
 
     private static func message() throws -> [UInt8] {
         var message = Message(.authorizationRequest)
@@ -64,14 +64,15 @@ import Testing
                 "reversal",
                 try frame(
                     .advice(
-                        undoes: LinkOrder.ReversedRequest(session: session, isQuiet: false),
+                        undoes: LinkOrder.ReversedRequest(connection: connection, isQuiet: false),
                         card: nil))
             ),
             (
                 "lateReversal",
                 try frame(
                     .advice(
-                        undoes: LinkOrder.ReversedRequest(session: nil, isQuiet: true), card: nil))
+                        undoes: LinkOrder.ReversedRequest(connection: nil, isQuiet: true), card: nil
+                    ))
             ),
             ("drain", .change(.drain("acquirer"))),
             ("undrain", .change(.undrain("acquirer"))),
@@ -83,16 +84,16 @@ import Testing
     private static func answers() throws -> [(name: String, answer: LinkAnswer)] {
         let links = CircuitBreaker.StateName.allCases.map { breaker in
             LinkStatus(
-                name: "acquirer", isLive: false, session: .up, breaker: breaker, mayAdmit: true,
+                name: "acquirer", isLive: false, connection: .up, breaker: breaker, mayAdmit: true,
                 standing: .draining, epoch: 5, inFlightCount: 12)
         }
         let clock = MonotonicInstant(nanoseconds: 4_000_000_000)
         let replies: [(String, LinkReply)] = [
-            ("answered", .answered(LinkMessage(try message()), session: session)),
+            ("answered", .answered(LinkMessage(try message()), connection: connection)),
             ("refused", .notSent(.refused)), ("elsewhere", .notSent(.elsewhere)),
             ("tooEarly", .notSent(.tooEarly(.milliseconds(250)))),
-            ("timedOut", .unanswered(.timedOut, session: session)),
-            ("unknown", .unanswered(.connectionLost, session: nil)),
+            ("timedOut", .unanswered(.timedOut, connection: connection)),
+            ("unknown", .unanswered(.connectionLost, connection: nil)),
         ]
         let report = LinkReport(
             term: 7, clock: clock, publicKey: [UInt8](repeating: 5, count: 32), links: links)
@@ -116,7 +117,7 @@ import Testing
     @Test("a status has the kinds that their breakers reject, in bits that were unused")
     func shutKinds() throws {
         let status = LinkStatus(
-            name: "a", isLive: false, session: .up, breaker: .closed, mayAdmit: true,
+            name: "a", isLive: false, connection: .up, breaker: .closed, mayAdmit: true,
             standing: .open, epoch: 0, inFlightCount: 0, shutKinds: [.hold, .recurring])
         #expect(status.encoded == [1, 97, 0, 1, 0, 0b10101, 0, 0, 0])
         var reader = ByteReader(status.encoded)
@@ -198,11 +199,11 @@ import Testing
     // MARK: Which link
 
     private static func link(
-        _ name: String, isLive: Bool = false, _ session: LinkStatus.Session = .up,
+        _ name: String, isLive: Bool = false, _ connection: LinkStatus.Connection = .up,
         mayAdmit: Bool = true, standing: LinkStanding = .open
     ) -> LinkStatus {
         LinkStatus(
-            name: name, isLive: isLive, session: session, breaker: mayAdmit ? .closed : .open,
+            name: name, isLive: isLive, connection: connection, breaker: mayAdmit ? .closed : .open,
             mayAdmit: mayAdmit, standing: standing, epoch: 0, inFlightCount: 0)
     }
 

@@ -41,7 +41,8 @@ extension LinkRequest {
 extension LinkStatus {
     fileprivate func with(_ standing: LinkStanding) -> LinkStatus {
         LinkStatus(
-            name: name, isLive: isLive, session: session, breaker: breaker, mayAdmit: mayAdmit,
+            name: name, isLive: isLive, connection: connection, breaker: breaker,
+            mayAdmit: mayAdmit,
             standing: standing, epoch: epoch, inFlightCount: inFlightCount)
     }
 }

@@ -46,7 +46,7 @@ extension LinksPage.Link {
         name = link.name
         mode = link.isLive ? "live" : "test"
         session =
-            switch link.session {
+            switch link.connection {
             case .opening: "opening"
             case .up: "up"
             case .down: "down"

@@ -14,10 +14,10 @@ import Resilience
 //                            │         refused, ended, no answer, echo unanswered  │
 //                            └──── waiting (backoff) ◀────┴────────────────────────┘
 //
-// Each connection is a session. Messages arrive in the order of their writes within a session, but
-// not between sessions: the reversal of an attempt in an older session waits for a quiet period
-// first. A link lives for one term of its owner (`LinkOwner`), and writes only while the owner may:
-// each write checks that with a fresh look at the clock.
+// Messages arrive in the order of their writes within a connection, but not between connections:
+// the reversal of an attempt of an older connection waits for a quiet period first. A link lives
+// for one term of its owner (`LinkOwner`), and writes only while the owner may: each write checks
+// that with a fresh look at the clock.
 
 /// Owns a link's connection: only this actor writes to it.
 package actor ISO8583Transport: LinkTransport {
@@ -47,13 +47,13 @@ package actor ISO8583Transport: LinkTransport {
     private var station: String { parts.region }
     private var phase = Phase.stopped
     /// The number of the present connection.
-    private var sessionNumber: UInt64 = 0
-    private var session: LinkSession {
-        LinkSession(group: parts.owner.group, term: parts.owner.term, stream: sessionNumber)
+    private var connectionNumber: UInt64 = 0
+    private var connection: LinkConnection {
+        LinkConnection(group: parts.owner.group, term: parts.owner.term, stream: connectionNumber)
     }
-    /// The end of the last session, or the start of the owner's term: no earlier owner can write
-    /// after that.
-    private var lastSessionEnd: MonotonicInstant
+    /// The end of the last connection, or the start of the owner's term: no earlier owner can
+    /// write after that.
+    private var lastConnectionEnd: MonotonicInstant
     private let begunAt: MonotonicInstant
     /// The reason why this side ends the connection, if it does.
     private var endReason: String?
@@ -76,7 +76,7 @@ package actor ISO8583Transport: LinkTransport {
     /// The longest pause before reconnecting.
     private static let retryMax = Duration.seconds(5)
     /// The time for which a new link may fail to sign on before it counts as down: a host that
-    /// allows one session notices the end of the last one by then.
+    /// allows one connection notices the end of the last one by then.
     private static let openingMax = Duration.seconds(10)
 
     package init(_ connector: ISO8583Connector, _ parts: TransportParts) {
@@ -84,7 +84,7 @@ package actor ISO8583Transport: LinkTransport {
         self.parts = parts
         loop = parts.loop
         begunAt = parts.loop.now
-        lastSessionEnd = begunAt
+        lastConnectionEnd = begunAt
     }
 
     package func start() { connect() }
@@ -97,10 +97,10 @@ package actor ISO8583Transport: LinkTransport {
         expiryTimer?.timer.cancel()
         expiryTimer = nil
         stream?.abort()
-        endSession()
+        endConnection()
     }
 
-    package var state: LinkStatus.Session {
+    package var state: LinkStatus.Connection {
         switch phase {
         case .up: .up
         case .connecting, .signingOn, .waiting:
@@ -111,10 +111,10 @@ package actor ISO8583Transport: LinkTransport {
 
     package var inFlightCount: Int { matcher.inFlightCount }
 
-    /// Messages of one session arrive in order, so that a reversal may follow its request at once.
+    /// Within one connection a reversal may follow its request at once.
     package func timeToWait(behind original: LinkOrder.ReversedRequest) -> Duration? {
-        if case .up = phase, original.session == session { return nil }
-        let rest = max(.zero, lastSessionEnd + options.quietPeriod - loop.now)
+        if case .up = phase, original.connection == connection { return nil }
+        let rest = max(.zero, lastConnectionEnd + options.quietPeriod - loop.now)
         return rest == .zero && original.isQuiet ? nil : rest
     }
 
@@ -164,7 +164,7 @@ package actor ISO8583Transport: LinkTransport {
         return (try? Frame.encode(bytes, .link)).map { Secret($0) }
     }
 
-    // MARK: The session
+    // MARK: The connection
 
     private func connect() {
         phase = .connecting
@@ -186,20 +186,20 @@ package actor ISO8583Transport: LinkTransport {
                 .cannotConnect(link: options.name, region: station, reason: "\(error)"))
             retryLater()
         case .success(let stream):
-            sessionNumber += 1
+            connectionNumber += 1
             endReason = nil
             decoder = FrameDecoder(.link)
             phase = .signingOn(stream)
-            stream.start(SessionHandler(link: self, session: sessionNumber))
-            let session = sessionNumber
-            Task { await self.signOn(stream, session: session) }
+            stream.start(ConnectionHandler(link: self, connection: connectionNumber))
+            let connection = connectionNumber
+            Task { await self.signOn(stream, connection: connection) }
         }
     }
 
-    private func signOn(_ stream: any ByteStream, session: UInt64) async {
+    private func signOn(_ stream: any ByteStream, connection: UInt64) async {
         let reply = await write(
             control(.signOn), subject: nil, sendBy: loop.now + options.connectTimeout, over: stream)
-        guard session == sessionNumber, case .signingOn = phase else { return }
+        guard connection == connectionNumber, case .signingOn = phase else { return }
         guard case .answered(let answer, _) = reply else {
             return end(stream, "no answer to the sign-on")
         }
@@ -243,16 +243,16 @@ package actor ISO8583Transport: LinkTransport {
         echoTimer = loop.schedule(after: options.echoInterval) { [self] in
             onLoop { link in
                 guard case .up(let stream) = link.phase else { return }
-                Task { await link.echo(stream, session: link.sessionNumber) }
+                Task { await link.echo(stream, connection: link.connectionNumber) }
             }
         }
     }
 
-    private func echo(_ stream: any ByteStream, session: UInt64) async {
+    private func echo(_ stream: any ByteStream, connection: UInt64) async {
         let reply = await write(
             control(.echoTest), subject: nil, sendBy: loop.now + options.connectTimeout,
             over: stream)
-        guard session == sessionNumber, case .up = phase else { return }
+        guard connection == connectionNumber, case .up = phase else { return }
         switch reply {
         case .answered, .notSent(.elsewhere): scheduleEcho()
         case .notSent(.refused), .notSent(.impossible), .notSent(.tooEarly), .unanswered:
@@ -260,19 +260,19 @@ package actor ISO8583Transport: LinkTransport {
         }
     }
 
-    /// Leaves all messages of the ended session unanswered.
-    private func endSession() {
-        lastSessionEnd = loop.now
+    /// Leaves all messages of the ended connection unanswered.
+    private func endConnection() {
+        lastConnectionEnd = loop.now
         metrics.linkIsUp(options.name, station, false)
         for token in matcher.expireAll(now: loop.now) {
-            resume(token, .unanswered(.connectionLost, session: session))
+            resume(token, .unanswered(.connectionLost, connection: connection))
         }
     }
 
     // MARK: Events of the stream
 
-    fileprivate func received(_ bytes: [UInt8], session: UInt64) {
-        guard session == sessionNumber else { return }
+    fileprivate func received(_ bytes: [UInt8], connection: UInt64) {
+        guard connection == connectionNumber else { return }
         decoder.feed(bytes)
         do {
             while let frame = try decoder.next() {
@@ -299,7 +299,7 @@ package actor ISO8583Transport: LinkTransport {
         let message = try Codec.decode(bytes, specification: connector.specification)
         switch matcher.match(message, now: loop.now) {
         case .matched(let token):
-            resume(token, .answered(LinkMessage(Array(bytes)), session: session))
+            resume(token, .answered(LinkMessage(Array(bytes)), connection: connection))
         case .late(let token):
             metrics.lateAnswer(link: options.name)
             guard let subject = token.subject, message.mayHoldMoney else { return }
@@ -313,8 +313,8 @@ package actor ISO8583Transport: LinkTransport {
         }
     }
 
-    fileprivate func ended(_ end: StreamEnd, session: UInt64) {
-        guard session == sessionNumber else { return }
+    fileprivate func ended(_ end: StreamEnd, connection: UInt64) {
+        guard connection == connectionNumber else { return }
         switch phase {
         case .stopped: return
         case .up:
@@ -325,7 +325,7 @@ package actor ISO8583Transport: LinkTransport {
                 .cannotConnect(link: options.name, region: station, reason: reason(of: end)))
         }
         echoTimer?.cancel()
-        endSession()
+        endConnection()
         retryLater()
     }
 
@@ -355,7 +355,7 @@ package actor ISO8583Transport: LinkTransport {
     private func expire() {
         expiryTimer = nil
         for token in matcher.expire(now: loop.now) {
-            resume(token, .unanswered(.timedOut, session: session))
+            resume(token, .unanswered(.timedOut, connection: connection))
         }
         scheduleExpiry()
     }
@@ -365,23 +365,23 @@ package actor ISO8583Transport: LinkTransport {
     }
 }
 
-/// Ties a connection to its session, so that a late callback of an old one has no effect.
-private final class SessionHandler: ByteStreamHandler {
+/// Ties a stream to its connection, so that a late callback of an old one has no effect.
+private final class ConnectionHandler: ByteStreamHandler {
     private let link: ISO8583Transport
-    private let session: UInt64
+    private let connection: UInt64
 
-    init(link: ISO8583Transport, session: UInt64) {
+    init(link: ISO8583Transport, connection: UInt64) {
         self.link = link
-        self.session = session
+        self.connection = connection
     }
 
     func streamReceived(_ bytes: [UInt8]) {
-        link.onLoop { $0.received(bytes, session: session) }
+        link.onLoop { $0.received(bytes, connection: connection) }
     }
 
     func streamDrained() {}
 
     func streamEnded(_ end: StreamEnd) {
-        link.onLoop { $0.ended(end, session: session) }
+        link.onLoop { $0.ended(end, connection: connection) }
     }
 }

@@ -11,7 +11,7 @@ public struct LinkOptions: Sendable {
     public var connector: String?
     /// The time for an answer.
     public var answerTimeout: Duration = .seconds(10)
-    /// The time after the end of a session in which its messages may still reach the processor.
+    /// The time after a connection's end in which its messages may still reach the processor.
     public var quietPeriod: Duration = .seconds(1)
     public var connectTimeout: Duration = .seconds(5)
     /// The interval of echo tests on an idle link.

@@ -7,12 +7,12 @@ package import Primitives
 //
 //   reply        what is certain
 //   -----------  ------------------------------------------------------------------------------
-//   answered     the processor has answered, in this session
+//   answered     the processor has answered, on this connection
 //   notSent      no byte of it was written, and none will be
-//   unanswered   it was written in this session, or it may have been written, up to its `sendBy`
+//   unanswered   it was written on this connection, or may have been, up to its `sendBy`
 
 /// One connection of a link, in one term of its owner: within it messages arrive in order.
-package struct LinkSession: Hashable, Sendable {
+package struct LinkConnection: Hashable, Sendable {
     /// The owner's group.
     package let group: GroupID
     /// The owner's term.
@@ -29,10 +29,10 @@ package struct LinkSession: Hashable, Sendable {
 
 /// The outcome of a message.
 package enum LinkReply: Hashable, Sendable {
-    case answered(LinkMessage, session: LinkSession)
+    case answered(LinkMessage, connection: LinkConnection)
     case notSent(NotSent)
-    /// Without a session it is unknown whether the message was written.
-    case unanswered(UnknownReason, session: LinkSession?)
+    /// Without a connection it is unknown whether the message was written.
+    case unanswered(UnknownReason, connection: LinkConnection?)
 }
 
 /// Reasons why nothing was written.
@@ -105,13 +105,13 @@ package struct LinkOrder: Sendable {
 
     /// The message that a reversal reverses, and must not overtake.
     package struct ReversedRequest: Hashable, Sendable {
-        /// The session in which it was written, if known.
-        package let session: LinkSession?
+        /// The connection in which it was written, if known.
+        package let connection: LinkConnection?
         /// Whether it was last written so long ago that it has arrived, or never will.
         package let isQuiet: Bool
 
-        package init(session: LinkSession?, isQuiet: Bool) {
-            self.session = session
+        package init(connection: LinkConnection?, isQuiet: Bool) {
+            self.connection = connection
             self.isQuiet = isQuiet
         }
     }

@@ -7,8 +7,8 @@ import Resilience
 import Vault
 
 // Owns a region's links for one term of the link shard: created when this node starts to serve the
-// term, and ended with it. It has the only session to each acquirer and the breaker of each link,
-// for all nodes of the region.
+// term, and ended with it. It has the only connection to each acquirer and the breaker of each
+// link, for all nodes of the region.
 //
 //   order ─▶ fence, drained?, breaker ─▶ card opened ─▶ transport: in time? still the owner?
 //
@@ -146,7 +146,7 @@ package actor LinkOwner: LoopActor {
             let record = register[link.name]
             return LinkStatus(
                 name: link.name, isLive: link.isLive,
-                session: link.transport.stateOnLoop,
+                connection: link.transport.stateOnLoop,
                 breaker: link.breaker.onLoop { $0.stateName },
                 mayAdmit: link.breaker.onLoop { $0.mayAdmit }, standing: record.standing,
                 epoch: record.epoch, inFlightCount: link.transport.inFlightCountOnLoop,

@@ -5,7 +5,7 @@ public import Resilience
 /// The present state of a link, as its owner sees it.
 public struct LinkStatus: Hashable, Sendable {
     /// Whether messages can be written.
-    public enum Session: UInt8, Hashable, Sendable, CaseIterable {
+    public enum Connection: UInt8, Hashable, Sendable, CaseIterable {
         /// The owner is new, and has not connected yet.
         case opening = 0
         case up
@@ -15,7 +15,7 @@ public struct LinkStatus: Hashable, Sendable {
 
     public let name: String
     public let isLive: Bool
-    public let session: Session
+    public let connection: Connection
     public let breaker: CircuitBreaker.StateName
     /// Whether the breaker admits an attempt.
     public let mayAdmit: Bool
@@ -29,14 +29,14 @@ public struct LinkStatus: Hashable, Sendable {
     public let shutKinds: [PaymentKind]
 
     package init(
-        name: String, isLive: Bool, session: Session, breaker: CircuitBreaker.StateName,
+        name: String, isLive: Bool, connection: Connection, breaker: CircuitBreaker.StateName,
         mayAdmit: Bool, standing: LinkStanding, epoch: UInt64, inFlightCount: Int,
         shutKinds: [PaymentKind] = []
     ) {
         self.shutKinds = shutKinds
         self.name = name
         self.isLive = isLive
-        self.session = session
+        self.connection = connection
         self.breaker = breaker
         self.mayAdmit = mayAdmit
         self.standing = standing
@@ -74,7 +74,7 @@ package enum LinkChoice: Hashable, Sendable {
 
     package init(_ links: [LinkStatus], isLive: Bool) {
         for link in links where link.isLive == isLive && link.mayAdmit && link.standing == .open {
-            switch link.session {
+            switch link.connection {
             case .up:
                 self = .link(link.name)
                 return
@@ -112,7 +112,8 @@ extension LinkStatus {
     func updated(by record: LinkRecord) -> LinkStatus {
         guard record.epoch > epoch else { return self }
         return LinkStatus(
-            name: name, isLive: isLive, session: session, breaker: breaker, mayAdmit: mayAdmit,
+            name: name, isLive: isLive, connection: connection, breaker: breaker,
+            mayAdmit: mayAdmit,
             standing: record.standing, epoch: record.epoch, inFlightCount: inFlightCount,
             shutKinds: shutKinds)
     }
@@ -121,7 +122,7 @@ extension LinkStatus {
     /// itself, and only with payments.
     var gap: LinkGap.Reason? {
         guard standing == .open else { return .drained }
-        switch session {
+        switch connection {
         case .up: return nil
         case .opening: return .opening
         case .down: return .down

@@ -18,7 +18,7 @@ package protocol LinkTransport: LoopActor {
     /// Closes at once: nothing more is written, and messages in flight stay unanswered.
     func stop()
 
-    var state: LinkStatus.Session { get }
+    var state: LinkStatus.Connection { get }
 
     /// The number of written messages that wait for their answers.
     var inFlightCount: Int { get }
@@ -38,7 +38,7 @@ package protocol LinkTransport: LoopActor {
 
 /// For callbacks of the loop, which cannot await.
 extension LinkTransport {
-    nonisolated var stateOnLoop: LinkStatus.Session { onLoop { $0.state } }
+    nonisolated var stateOnLoop: LinkStatus.Connection { onLoop { $0.state } }
     nonisolated var inFlightCountOnLoop: Int { onLoop { $0.inFlightCount } }
     nonisolated func stopOnLoop() { onLoop { $0.stop() } }
 }
@@ -53,7 +53,7 @@ package struct OpenCard: Sendable {
 package struct TransportParts: Sendable {
     package let options: LinkOptions
     package let region: String
-    /// The owner's group and term, which begin each `LinkSession`.
+    /// The owner's group and term, which begin each `LinkConnection`.
     package let owner: LinkFence
     package let loop: any NodeLoop
     package let network: any Network

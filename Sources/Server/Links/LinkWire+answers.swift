@@ -16,14 +16,14 @@ extension LinkReply: BinaryCodable {
 
     package func encode(to writer: inout ByteWriter) {
         switch self {
-        case .answered(let message, let session):
-            writer.fields(Tag.answered, session, message.bytes)
+        case .answered(let message, let connection):
+            writer.fields(Tag.answered, connection, message.bytes)
         // Only the owner's breaker needs the reason.
         case .notSent(.refused), .notSent(.impossible): writer.fields(Tag.refused)
         case .notSent(.elsewhere): writer.fields(Tag.elsewhere)
         case .notSent(.tooEarly(let rest)): writer.fields(Tag.tooEarly, rest.wholeNanoseconds)
-        case .unanswered(let reason, let session):
-            writer.fields(Tag.unanswered, reason.rawValue, session)
+        case .unanswered(let reason, let connection):
+            writer.fields(Tag.unanswered, reason.rawValue, connection)
         }
     }
 
@@ -31,8 +31,8 @@ extension LinkReply: BinaryCodable {
         let start = reader.offset
         switch try reader.readByte() {
         case Tag.answered:
-            let session: LinkSession = try reader.field()
-            self = .answered(LinkMessage(try reader.field([UInt8].self)), session: session)
+            let connection: LinkConnection = try reader.field()
+            self = .answered(LinkMessage(try reader.field([UInt8].self)), connection: connection)
         case Tag.refused: self = .notSent(.refused)
         case Tag.elsewhere: self = .notSent(.elsewhere)
         case Tag.tooEarly: self = .notSent(.tooEarly(.nanoseconds(try reader.field(Int64.self))))
@@ -40,7 +40,7 @@ extension LinkReply: BinaryCodable {
             guard let reason = UnknownReason(rawValue: try reader.readByte()) else {
                 throw .invalid(what: "reason", offset: start)
             }
-            self = .unanswered(reason, session: try reader.field())
+            self = .unanswered(reason, connection: try reader.field())
         default: throw .invalid(what: "reply", offset: start)
         }
     }
@@ -61,7 +61,7 @@ extension LinkReport: BinaryCodable {
 
 extension LinkStatus: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(name, isLive, session.rawValue, breaker.tag)
+        writer.fields(name, isLive, connection.rawValue, breaker.tag)
         // Bit 0 is the first form; the higher ones are the kinds.
         writer.fields(shutKinds.reduce(UInt8(mayAdmit ? 1 : 0)) { $0 | 2 << $1.rawValue })
         writer.fields(standing.rawValue, epoch, UInt64(inFlightCount))
@@ -71,10 +71,10 @@ extension LinkStatus: BinaryCodable {
         let start = reader.offset
         name = try reader.field()
         isLive = try reader.field()
-        guard let session = Session(rawValue: try reader.readByte()),
+        guard let connection = Connection(rawValue: try reader.readByte()),
             let breaker = CircuitBreaker.StateName(tag: try reader.readByte())
         else { throw .invalid(what: "link", offset: start) }
-        self.session = session
+        self.connection = connection
         self.breaker = breaker
         let flags = try reader.readByte()
         mayAdmit = flags & 1 != 0

@@ -171,7 +171,7 @@ extension LinkRefusal {
     }
 }
 
-extension LinkSession: BinaryCodable {
+extension LinkConnection: BinaryCodable {
     package func encode(to writer: inout ByteWriter) {
         writer.fields(UInt64(group.rawValue), term, stream)
     }
@@ -219,11 +219,11 @@ extension SealedCard: BinaryCodable {
 
 extension LinkOrder.ReversedRequest: BinaryCodable {
     package func encode(to writer: inout ByteWriter) {
-        writer.fields(session, isQuiet)
+        writer.fields(connection, isQuiet)
     }
 
     package init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
-        session = try reader.field()
+        connection = try reader.field()
         isQuiet = try reader.field()
     }
 }

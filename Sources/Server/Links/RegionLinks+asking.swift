@@ -59,7 +59,7 @@ extension RegionLinks {
             else {
                 // An unreadable answer says nothing: the message may have been written.
                 parts.metrics.linkAsked(region, "lost")
-                return .unanswered(.connectionLost, session: nil)
+                return .unanswered(.connectionLost, connection: nil)
             }
             note(clock, term: term, of: known.owner)
             if case .notSent(.elsewhere) = reply {
@@ -83,7 +83,7 @@ extension RegionLinks {
         case .lost:
             parts.metrics.linkAsked(region, "lost")
             self.known = nil
-            return .unanswered(.connectionLost, session: nil)
+            return .unanswered(.connectionLost, connection: nil)
         }
     }
 

@@ -112,7 +112,7 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
     }
 
     private func begin(_ owner: LinkOwner) async {
-        // A sign-on of a restored cluster could end its original's session.
+        // A sign-on of a restored cluster could end its original's connection.
         while node.onLoop({ $0.isClosed }), serving.server === owner {
             await loop.sleep(for: .milliseconds(100))
         }
@@ -214,7 +214,7 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
 
     /// Whether the link takes messages, as far as this node knows. Loop only.
     package nonisolated func isUp(_ link: String) -> Bool {
-        statuses?.contains { $0.name == link && $0.session == .up } ?? false
+        statuses?.contains { $0.name == link && $0.connection == .up } ?? false
     }
 
     /// Returns true once an attempt may use a link; false when the owner has none, or at the

@@ -11,7 +11,7 @@ actor JSONTransport: LinkTransport {
     nonisolated let loop: any NodeLoop
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
 
-    private(set) var state = LinkStatus.Session.opening
+    private(set) var state = LinkStatus.Connection.opening
     var inFlightCount: Int { streams.count }
 
     private let parts: TransportParts
@@ -60,9 +60,11 @@ actor JSONTransport: LinkTransport {
             stream.start(LineReader { resumption.resume(returning: $0) })
             stream.write(message.bytes + [LineReader.end])
         }
-        let session = LinkSession(group: parts.owner.group, term: parts.owner.term, stream: number)
-        if let answer { return .answered(answer, session: session) }
-        return .unanswered(loop.now < deadline ? .connectionLost : .timedOut, session: session)
+        let connection = LinkConnection(
+            group: parts.owner.group, term: parts.owner.term, stream: number)
+        if let answer { return .answered(answer, connection: connection) }
+        return .unanswered(
+            loop.now < deadline ? .connectionLost : .timedOut, connection: connection)
     }
 
     private func connect() async -> (any ByteStream)? {

@@ -12,8 +12,8 @@ import Telemetry
 
 /// A request of this process that was written, or may have been.
 struct WrittenRequest {
-    /// The session of the write; nil when it is unknown whether it was written.
-    let session: LinkSession?
+    /// The connection of the write; nil when it is unknown whether it was written.
+    let connection: LinkConnection?
     /// The time from which it cannot be written any more.
     let silentFrom: MonotonicInstant
 }
@@ -144,14 +144,14 @@ extension TransactionActor {
         switch reply {
         case .notSent:
             return .notSent(request)
-        case .unanswered(let reason, let session):
+        case .unanswered(let reason, let connection):
             // If it is unknown whether the request was written, its owner may still do so until
             // `sendBy`.
-            let silentFrom = session == nil ? sendBy + shard.options.sendWithin / 50 : loop.now
-            written[request] = WrittenRequest(session: session, silentFrom: silentFrom)
+            let silentFrom = connection == nil ? sendBy + shard.options.sendWithin / 50 : loop.now
+            written[request] = WrittenRequest(connection: connection, silentFrom: silentFrom)
             return .unanswered(request, reason)
-        case .answered(let answer, let session):
-            written[request] = WrittenRequest(session: session, silentFrom: loop.now)
+        case .answered(let answer, let connection):
+            written[request] = WrittenRequest(connection: connection, silentFrom: loop.now)
             return read(answer)
         }
     }
@@ -201,8 +201,8 @@ extension TransactionActor {
 
     /// Sends an effect's message; a reversal only after the request that it reverses.
     ///
-    /// In the session of that request it may go at once. Otherwise it waits until the request can
-    /// certainly not be written any more, and for a quiet period.
+    /// On the connection of that request it may go at once. Otherwise it waits until the request
+    /// can certainly not be written any more, and for a quiet period.
     private func send(
         _ message: LinkMessage, _ card: SealedCard?, of effect: Effect, over links: RegionLinks
     ) async -> LinkReply {
@@ -212,12 +212,12 @@ extension TransactionActor {
         }
         let place =
             written[request]
-            ?? WrittenRequest(session: nil, silentFrom: shard.predecessorSilentFrom)
+            ?? WrittenRequest(connection: nil, silentFrom: shard.predecessorSilentFrom)
         let quietAt = place.silentFrom + links.quietPeriod(of: link)
-        if place.session == nil { await sleep(until: quietAt) }
+        if place.connection == nil { await sleep(until: quietAt) }
         for _ in 0..<2 {
             let original = LinkOrder.ReversedRequest(
-                session: place.session, isQuiet: loop.now >= quietAt)
+                connection: place.connection, isQuiet: loop.now >= quietAt)
             let reply = await send(message, .advice(undoes: original, card: card), link, links)
             guard case .notSent(.tooEarly(let rest)) = reply else { return reply }
             await sleep(until: max(quietAt, loop.now + rest))

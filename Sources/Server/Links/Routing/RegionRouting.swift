@@ -53,7 +53,7 @@ extension LinkStatus {
     /// Whether the link can take an attempt. One whose owner is new counts as down.
     func routeStanding(for kind: PaymentKind?) -> Route.Standing {
         guard standing == .open else { return .drained }
-        guard session == .up else { return .down }
+        guard connection == .up else { return .down }
         return mayAdmit && kind.map(shutKinds.contains) != true ? .usable : .breakerOpen
     }
 }
