@@ -41,3 +41,17 @@ extension MerchantRecord {
         }
     }
 }
+
+extension RecordKind {
+    /// Nil for a kind that is not found by `MerchantQuery.record`.
+    var resource: RecordResource? {
+        switch self {
+        case .customer: CustomerRoutes.resource
+        case .setupIntent: SetupRoutes.resource
+        case .endpoint: WebhookRoutes.resource
+        case .method, .session, .file, .account, .auditLine, .payout, .plan, .paymentLink,
+            .teamMember, .ruleBook, .balance:
+            nil
+        }
+    }
+}

@@ -81,11 +81,7 @@ enum CustomerParameters {
 }
 
 extension CustomerID {
-    /// The customer that an address names.
-    static func named(_ text: String) throws(APIError) -> CustomerID {
-        guard let id = CustomerID(text) else {
-            throw .noSuch("customer", text, param: "id", status: 404)
-        }
-        return id
+    static func named(_ text: String) throws(APIError) -> Self {
+        Self(stem: try CustomerRoutes.resource.stem(text))
     }
 }

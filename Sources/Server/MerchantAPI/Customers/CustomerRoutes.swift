@@ -3,6 +3,10 @@ import Primitives
 import Requests
 
 enum CustomerRoutes {
+    static let resource = RecordResource(
+        kind: .customer, url: "/v1/customers", prefix: "cus_", name: "customer", showsDeleted: true,
+        unsupportedFilters: ["test_clock"])
+
     static let all: [APIRoute] = [
         .command(
             "POST", "/v1/customers", .customer, CustomerParameters.create,
@@ -14,7 +18,7 @@ enum CustomerRoutes {
             "GET", "/v1/customers/search", .searchResult(.customer), SearchResults.customers,
             key: .customers, team: .read, feature: nil),
         .query(
-            "GET", "/v1/customers/:id", .customer, retrieve,
+            "GET", "/v1/customers/:id", .customer, resource.retrieve,
             key: .customers, team: .read, feature: nil),
         .command(
             "POST", "/v1/customers/:id", .customer, CustomerParameters.update,
@@ -37,25 +41,13 @@ enum CustomerRoutes {
             key: .customers, team: .read, feature: nil),
     ]
 
-    private static func retrieve(_ call: inout APICall) async throws(APIError) -> Answer {
-        try call.parameters.finish()
-        let id = try CustomerID.named(call.id)
-        guard
-            case .object(let found?) = try await call.reader.ask(.customer(id), requiring: .records)
-        else {
-            throw .noSuch("customer", call.id, param: "id", status: 404)
-        }
-        return try await call.reader.answer(showing: found, call.expansion)
-    }
-
     private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
         let email = try call.parameters.text("email", characterCountMax: 512)
-        let page = try call.parameters.objectPage(.all(.customer), "customer", "cus_")
-        try call.parameters.finish(unsupported: ["test_clock"])
+        let page = try resource.page(&call.parameters)
         if let email {
             return try await call.reader.customers(withEmail: email, page, call.expansion)
         }
-        return try await call.reader.list(page, url: "/v1/customers", "customer", call.expansion)
+        return try await call.reader.list(page, url: resource.url, resource.name, call.expansion)
     }
 
     /// A customer's list of objects that this gateway does not have. dj-stripe asks for `sources`
@@ -64,7 +56,7 @@ enum CustomerRoutes {
         { (call) throws(APIError) in
             _ = try call.parameters.limit()
             if name == "sources" { _ = try call.parameters.text("object") }
-            _ = try await retrieve(&call)
+            _ = try await resource.retrieve(&call)
             let url = "/v1/customers/\(call.id)/\(name)"
             return Answer { $0.list(url: url, hasMore: false) { _ in } }
         }

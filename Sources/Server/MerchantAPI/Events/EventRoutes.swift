@@ -38,16 +38,17 @@ enum EventRoutes {
             "webhook endpoint", endpoint, param: "webhook_endpoint", status: 400)
         guard let id = EndpointID(endpoint) else { throw missing }
         let event = try await call.reader.event(call.id)
-        let reply = await call.reader.service.gateway.perform(
+        let service = call.reader.service
+        let reply = await service.gateway.perform(
             MerchantRequest(
                 merchant: call.caller.merchant, isLive: call.caller.isLive, requestID: "resend",
-                claim: .minted(from: call.reader.service.random),
+                claim: .minted(from: service.random),
                 command: .object(.resendEvent(event.id.number, to: id)),
                 deadline: call.reader.deadline,
                 keyDigest: call.caller.keyDigest))
         switch reply {
         case .failure(let failure):
-            throw await call.reader.service.error(failure, of: call.caller, key: nil)
+            throw await service.error(failure, of: call.caller, key: nil)
         case .outcome(.refused, _): throw missing
         case .outcome: return Answer { $0.event(event) }
         }
@@ -71,7 +72,7 @@ extension MerchantReader {
     fileprivate func events(
         _ page: EventPage, in version: APIVersion
     ) async throws(APIError) -> ([MerchantEvent], hasMore: Bool) {
-        let isBackwards = if case .before = page.cursor { true } else { false }
+        let isBackwards = page.isBefore
         var (told, next) = ([MerchantEvent](), page)
         while true {
             guard
@@ -113,7 +114,7 @@ extension Parameters {
             throw .invalid("You can filter by up to 20 types.", param: "types")
         }
         return EventPage(
-            limit: limit, cursor: after.map { .after($0) } ?? before.map { .before($0) },
+            limit: limit, cursor: .init(after: after, before: before),
             types: type.map { [$0] } ?? types, createdFrom: from, createdThrough: through)
     }
 }

@@ -35,41 +35,32 @@ extension Parameters {
         return (after, before)
     }
 
-    /// The requested page of payments.
-    mutating func paymentPage() throws(APIError) -> PaymentPage {
+    /// `limit`, the cursor and `created`.
+    mutating func page<List: PagedList>(
+        of list: List, _ name: String, _ parse: (String) -> List.Position?
+    ) throws(APIError) -> ListPage<List> {
         let limit = try limit()
-        let (after, before) = try cursor("payment_intent") { PaymentID($0) }
+        let (after, before) = try cursor(name, parse)
         let (from, through) = try creationRange()
-        return PaymentPage(
-            limit: limit,
-            cursor: after.map { .after($0) } ?? before.map { .before($0) },
+        return ListPage(
+            kind: list, limit: limit, cursor: .init(after: after, before: before),
             createdFrom: from, createdThrough: through)
+    }
+
+    mutating func paymentPage() throws(APIError) -> PaymentPage {
+        try page(of: PaymentPage.Kind(), "payment_intent") { PaymentID($0) }
     }
 
     mutating func objectPage(
         _ kind: ObjectPage.Kind, _ name: String, _ prefix: String
     ) throws(APIError) -> ObjectPage {
-        let limit = try limit()
-        let (after, before) = try cursor(name) { text in
-            text.hasPrefix(prefix) ? IdentifierStem(text.dropFirst(prefix.count)) : nil
-        }
-        let (from, through) = try creationRange()
-        return ObjectPage(
-            kind: kind, limit: limit,
-            cursor: after.map { .after($0) } ?? before.map { .before($0) },
-            createdFrom: from, createdThrough: through)
+        try page(of: kind, name) { IdentifierStem(prefix: prefix, $0) }
     }
 
     mutating func partPage(
         _ kind: PartPage.Kind, _ name: String, _ prefix: String
     ) throws(APIError) -> PartPage {
-        let limit = try limit()
-        let (after, before) = try cursor(name) { PartID(prefix: prefix, $0) }
-        let (from, through) = try creationRange()
-        return PartPage(
-            kind: kind, limit: limit,
-            cursor: after.map { .after($0) } ?? before.map { .before($0) },
-            createdFrom: from, createdThrough: through)
+        try page(of: kind, name) { PartID(prefix: prefix, $0) }
     }
 
     /// `created=t`, or its bounds `created[gt|gte|lt|lte]`, in seconds since the Unix epoch.

@@ -184,17 +184,17 @@ extension CommandDraft {
     }
 
     private func noSuchRecord(_ id: RecordID) -> APIError {
-        switch (id.kind, self) {
-        case (.customer, .object(.command(.updateCustomer))),
-            (.customer, .object(.command(.edit(.deleteCustomer)))):
-            .noSuch("customer", "\(CustomerID(stem: id.stem))", param: "id", status: 404)
-        case (.customer, _):
-            .noSuch("customer", "\(CustomerID(stem: id.stem))", param: "customer", status: 400)
-        case (.endpoint, _):
-            .noSuch("webhook endpoint", "\(EndpointID(stem: id.stem))", param: "id", status: 404)
-        case (.setupIntent, _):
-            .noSuch("setupintent", "\(SetupIntentID(stem: id.stem))", param: "intent", status: 404)
-        default: .noSuch("object", id.stem.text, param: "id", status: 404)
+        guard let resource = id.kind.resource else {
+            return .noSuch("object", id.stem.text, param: "id", status: 404)
+        }
+        let text = resource.prefix + id.stem.text
+        return switch self {
+        case .object(.command(.updateCustomer)), .object(.command(.edit(.deleteCustomer))):
+            resource.missing(text)
+        // Other commands name a customer in a parameter.
+        case _ where id.kind == .customer:
+            .noSuch(resource.name, text, param: "customer", status: 400)
+        default: resource.missing(text)
         }
     }
 

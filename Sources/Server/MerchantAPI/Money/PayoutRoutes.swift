@@ -39,7 +39,7 @@ enum PayoutRoutes {
                 && (destination == nil || payout.terms.destination.id == destination)
                 && payout.terms.arrival.start.isWithin(from, through)
         }
-        let isBefore = if case .before = first.cursor { true } else { false }
+        let isBefore = first.isBefore
         let (found, hasMore) = try await call.reader.filtered(
             first.limit, isBefore: isBefore, isWanted
         ) { (last, count) async throws(APIError) in

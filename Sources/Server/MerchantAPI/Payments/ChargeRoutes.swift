@@ -97,11 +97,7 @@ extension MerchantReader {
         }
         var found: [PaymentPart] = []
         var cursor: PartPage.Cursor?
-        if let last = page.cursor {
-            let charge =
-                switch last {
-                case .after(let id), .before(let id): id
-                }
+        if let charge = page.cursor?.position {
             guard let payment = try await payment(charge.payment),
                 payment.terms.details.customer == customer, payment.charge(charge.number) != nil
             else { throw .noSuchCursor("charge", isBefore: page.isBefore) }

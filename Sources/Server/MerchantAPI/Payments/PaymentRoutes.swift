@@ -66,8 +66,7 @@ enum PaymentRoutes {
                 writer.payment(payment, whole["data"] ?? .none)
             }
         case .noSuchCursor(let id):
-            let param =
-                if case .before = page.cursor { "ending_before" } else { "starting_after" }
+            let param = page.isBefore ? "ending_before" : "starting_after"
             throw .noSuch("payment_intent", id.description, param: param, status: 400)
         default:
             preconditionFailure("the gateway answered a list with something else")

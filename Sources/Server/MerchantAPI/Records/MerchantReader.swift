@@ -74,8 +74,7 @@ struct MerchantReader: Sendable {
         case .objects(let records, let hasMore):
             return try await answer(listing: records, url: url, hasMore: hasMore, expansion)
         case .noSuchObject:
-            let isBefore = if case .before = page.cursor { true } else { false }
-            throw .noSuchCursor(kind, isBefore: isBefore)
+            throw .noSuchCursor(kind, isBefore: page.isBefore)
         default: throw .unavailable
         }
     }

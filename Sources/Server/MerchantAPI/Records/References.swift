@@ -9,19 +9,21 @@ import Requests
 enum Reference: Hashable {
     case payment(PaymentID)
     case method(PaymentMethodID)
-    case customer(CustomerID)
-    case setup(SetupIntentID)
     case link(PaymentLinkID)
     case file(FileID)
+    /// Of a kind with a `RecordResource`.
+    case record(RecordID)
+
+    static func customer(_ id: CustomerID) -> Self { .record(RecordID(.customer, id.stem)) }
+    static func setup(_ id: SetupIntentID) -> Self { .record(RecordID(.setupIntent, id.stem)) }
 
     var query: MerchantQuery {
         switch self {
         case .payment(let id): .payment(id)
         case .method(let id): .paymentMethod(id)
-        case .customer(let id): .customer(id)
-        case .setup(let id): .setupIntent(id)
         case .link(let id): .checkout(.record(.link(id)))
         case .file(let id): .money(.file(id))
+        case .record(let id): .record(id)
         }
     }
 }
@@ -72,7 +74,7 @@ extension Expansion {
             return references(of: payment)
         case .paymentMethod(let method?): return take(.object(.method(method)))
         case .object(let record?):
-            if let stem = record.expandedStem { objects.records[stem] = record }
+            if let stem = record.stem { objects.records[stem] = record }
             return references(of: record)
         case .payment(nil), .paymentMethod(nil), .object(nil): return []
         default: return nil
@@ -97,20 +99,6 @@ extension Expansion {
 
     private func expanded(_ members: [(String, Reference?)]) -> [Reference] {
         members.compactMap { reaches($0.0) ? $0.1 : nil }
-    }
-}
-
-extension MerchantRecord {
-    /// Its key in `ExpandedObjects`; nil for kinds that nothing refers to.
-    fileprivate var expandedStem: IdentifierStem? {
-        switch self {
-        case .method(let method): method.id.stem
-        case .customer(let customer): customer.id.stem
-        case .setupIntent(let intent): intent.facts.id.stem
-        case .checkout(let record): record.stem
-        case .money(.file(let file)): file.id.stem
-        case .account, .endpoint, .auditLine, .teamMember, .money, .rules: nil
-        }
     }
 }
 

@@ -2,15 +2,6 @@ import Payments
 import Primitives
 import Requests
 
-extension SetupIntentID {
-    static func named(_ text: String) throws(APIError) -> SetupIntentID {
-        guard let id = SetupIntentID(text) else {
-            throw .noSuch("setupintent", text, param: "intent", status: 404)
-        }
-        return id
-    }
-}
-
 /// Reads commands about setup intents.
 enum SetupParameters {
     private static let unsupportedOfSetups = [
@@ -147,4 +138,10 @@ extension APIError {
     fileprivate static let setupMethodMissing = setupState(
         "You cannot confirm this SetupIntent because it's missing a payment method. Update the "
             + "SetupIntent with a payment method, or confirm it with one.")
+}
+
+extension SetupIntentID {
+    fileprivate static func named(_ text: String) throws(APIError) -> Self {
+        Self(stem: try SetupRoutes.resource.stem(text))
+    }
 }

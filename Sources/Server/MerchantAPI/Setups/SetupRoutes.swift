@@ -3,6 +3,11 @@ import Primitives
 import Requests
 
 enum SetupRoutes {
+    static let resource = RecordResource(
+        kind: .setupIntent, url: "/v1/setup_intents", prefix: "seti_", name: "setupintent",
+        param: "intent",
+        unsupportedFilters: ["attach_to_self", "customer", "customer_account", "payment_method"])
+
     static let all: [APIRoute] = [
         .command(
             "POST", "/v1/setup_intents", .setupIntent, SetupParameters.create,
@@ -17,7 +22,7 @@ enum SetupRoutes {
             "POST", "/v1/setup_intents/:id", .setupIntent, SetupParameters.update,
             key: .setupIntents, team: .develop, feature: nil, mayCarryCard: true),
         .query(
-            "GET", "/v1/setup_intents", .list(.setupIntent), list,
+            "GET", "/v1/setup_intents", .list(.setupIntent), resource.list,
             key: .setupIntents, team: .read, feature: nil),
         .query(
             "GET", "/v1/setup_intents/:id", .setupIntent, retrieve,
@@ -27,25 +32,15 @@ enum SetupRoutes {
     private static func retrieve(_ call: inout APICall) async throws(APIError) -> Answer {
         let clientSecret = try call.parameters.text("client_secret")
         try call.parameters.finish()
-        let id = try SetupIntentID.named(call.id)
-        guard
-            case .object(.setupIntent(let intent)?) = try await call.reader.ask(
-                .setupIntent(id), requiring: .records)
-        else { throw .noSuch("setupintent", call.id, param: "intent", status: 404) }
+        guard case .setupIntent(let intent) = try await resource.record(of: call) else {
+            throw resource.missing(call.id)
+        }
         guard clientSecret == nil || clientSecret == intent.clientSecretText else {
             throw .invalid(
                 "The client_secret provided does not match the client_secret associated with this "
                     + "SetupIntent.", param: "client_secret")
         }
         return try await call.reader.answer(showing: .setupIntent(intent), call.expansion)
-    }
-
-    private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
-        let page = try call.parameters.objectPage(.all(.setupIntent), "setupintent", "seti_")
-        try call.parameters.finish(
-            unsupported: ["attach_to_self", "customer", "customer_account", "payment_method"])
-        return try await call.reader.list(
-            page, url: "/v1/setup_intents", "setupintent", call.expansion)
     }
 }
 

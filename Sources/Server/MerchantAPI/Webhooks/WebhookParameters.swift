@@ -107,15 +107,6 @@ enum WebhookParameters {
     }
 }
 
-extension EndpointID {
-    static func named(_ text: String) throws(APIError) -> EndpointID {
-        guard let id = EndpointID(text) else {
-            throw .noSuch("webhook endpoint", text, param: "id", status: 404)
-        }
-        return id
-    }
-}
-
 extension CommandDraft {
     /// Whether its answer shows a new secret, this once.
     var makesSecret: Bool {
@@ -136,5 +127,11 @@ extension CommandDraft {
             }
         guard let url, let obstacle = await webhooks?.obstacle(to: url) else { return }
         throw .invalid("Invalid URL: \(obstacle)", code: "url_invalid", param: "url")
+    }
+}
+
+extension EndpointID {
+    fileprivate static func named(_ text: String) throws(APIError) -> Self {
+        Self(stem: try WebhookRoutes.resource.stem(text))
     }
 }
