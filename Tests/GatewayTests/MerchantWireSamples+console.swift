@@ -6,7 +6,7 @@ import Primitives
 extension WireSamples {
     private static let member = TeamMemberID(stem: Samples.method.id.stem)
     private static let time = Timestamp(milliseconds: 1_798_000_000_000)
-    private static let session = ConsoleSession(digest: "cookie", address: "::1", agent: "browser")
+    private static let signIn = ConsoleSignIn(digest: "cookie", address: "::1", agent: "browser")
     private static let passkey = TeamCredential.passkey(
         Passkey(id: "id", publicKey: "der", name: "phone", counter: 1, created: time))
     private static let invitation = TeamCommand.invite(
@@ -16,18 +16,18 @@ extension WireSamples {
         TeamEnrollment(
             invitationDigest: "link", name: "Ada",
             credential: .password(TeamPassword(hash: "hash", totpSecret: "secret", step: 1)),
-            recoveryDigests: ["one"], session: session))
-    private static let joined = [invitation, joining, .own(member, .add(passkey, session: ""))]
+            recoveryDigests: ["one"], signIn: signIn))
+    private static let joined = [invitation, joining, .own(member, .add(passkey, signIn: ""))]
         .reduce([TeamMember]()) { team, command in
             [try! command.decide(on: team, of: Samples.merchant, newID: member, now: time)]
         }[0]
 
     static let consoleCommands: [(name: String, command: MerchantCommand)] = {
         let changes: [AccessChange] = [
-            .signIn(.code(step: 2), session), .signIn(.recoveryCode(digest: "one"), session),
-            .signIn(.passkey(id: "id", challenge: time, counter: 2), session), .wrongCode,
-            .touch(session: "cookie"), .signOut(session: "cookie"),
-            .add(passkey, session: "cookie"), .removePasskey(id: "id"),
+            .signIn(.code(step: 2), signIn), .signIn(.recoveryCode(digest: "one"), signIn),
+            .signIn(.passkey(id: "id", challenge: time, counter: 2), signIn), .wrongCode,
+            .touch(signIn: "cookie"), .signOut(signIn: "cookie"),
+            .add(passkey, signIn: "cookie"), .removePasskey(id: "id"),
             .setRecoveryCodes(digests: ["two"]),
         ]
         let commands =

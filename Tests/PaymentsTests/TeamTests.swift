@@ -35,26 +35,26 @@ struct TeamTests {
 
         mutating func pass(minutes: Int64) { now = now.advanced(byMilliseconds: minutes * 60_000) }
 
-        func isSignedIn(_ id: TeamMemberID, _ session: String) -> Bool {
-            members.first { $0.id == id }?.access?.session(session, at: now) != nil
+        func isSignedIn(_ id: TeamMemberID, _ signIn: String) -> Bool {
+            members.first { $0.id == id }?.access?.signIn(signIn, at: now) != nil
         }
     }
 
-    private static func session(_ digest: String) -> ConsoleSession {
-        ConsoleSession(digest: digest, address: "192.0.2.1", agent: "browser")
+    private static func browser(_ digest: String) -> ConsoleSignIn {
+        ConsoleSignIn(digest: digest, address: "192.0.2.1", agent: "browser")
     }
 
     private static func enrollment(_ digest: String) -> TeamEnrollment {
         TeamEnrollment(
             invitationDigest: digest, name: "Ada",
             credential: .password(TeamPassword(hash: "hash", totpSecret: "secret", step: 10)),
-            recoveryDigests: ["one", "two"], session: session("first"))
+            recoveryDigests: ["one", "two"], signIn: browser("first"))
     }
 
-    private func signIn(_ id: TeamMemberID, _ proof: SignInProof, _ session: String = "next")
+    private func signIn(_ id: TeamMemberID, _ proof: SignInProof, _ digest: String = "next")
         -> TeamCommand
     {
-        .own(id, .signIn(proof, Self.session(session)))
+        .own(id, .signIn(proof, Self.browser(digest)))
     }
 
     private var team = Team()
@@ -72,25 +72,25 @@ struct TeamTests {
         #expect(team.refusal(of: again) == .emailIsTaken)
     }
 
-    @Test("a session ends after half an hour without use, and after twelve hours with it")
-    mutating func sessions() throws {
+    @Test("a sign-in ends after half an hour without use, and after twelve hours with it")
+    mutating func signIns() throws {
         let id = try team.add(.viewer)
         try team.run(signIn(id, .code(step: 11), "busy"))
         for turn in 1..<36 {
             team.pass(minutes: 20)
-            let access = try team.run(.own(id, .touch(session: "busy"))).access
+            let access = try team.run(.own(id, .touch(signIn: "busy"))).access
             #expect(team.isSignedIn(id, "first") == (turn == 1))
-            #expect(access?.session("busy", at: team.now)?.isFresh(at: team.now) == false)
+            #expect(access?.signIn("busy", at: team.now)?.isFresh(at: team.now) == false)
         }
         team.pass(minutes: 20)
         #expect(!team.isSignedIn(id, "busy"))
-        #expect(team.refusal(of: .own(id, .touch(session: "busy"))) == .wrongProof)
+        #expect(team.refusal(of: .own(id, .touch(signIn: "busy"))) == .wrongProof)
     }
 
-    @Test("a further session ends the oldest")
-    mutating func sessionCount() throws {
+    @Test("a further sign-in ends the oldest")
+    mutating func signInCount() throws {
         let id = try team.add(.viewer)
-        for step in 1...Int64(TeamAccess.sessionCountMax) {
+        for step in 1...Int64(TeamAccess.signInCountMax) {
             #expect(team.isSignedIn(id, "first"))
             try team.run(signIn(id, .code(step: 10 + step), "\(step)"))
         }
@@ -117,7 +117,7 @@ struct TeamTests {
         let key = Passkey(id: "key", publicKey: "der", name: "phone", counter: 0, created: team.now)
         let answer = signIn(id, .passkey(id: "key", challenge: team.now, counter: 0))
         for refusal in [nil, TeamRefusal.wrongProof] {
-            try team.run(.own(id, .add(.passkey(key), session: "first")))
+            try team.run(.own(id, .add(.passkey(key), signIn: "first")))
             #expect(team.refusal(of: answer) == refusal)
         }
         try team.run(.own(id, .removePasskey(id: "key")))

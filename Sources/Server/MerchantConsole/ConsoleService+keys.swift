@@ -20,7 +20,7 @@ extension ConsoleService {
         let prefix = "sk_\(call.isLive ? "live" : "test")_\(user.merchant.stem.text)"
         // A form that is sent again gets its first key, although that is stored nowhere.
         let derived = call.request.header("idempotency-key").flatMap {
-            SessionCookie(call)?.secret(for: "\(prefix)\n\($0)\n\(name)")
+            SignInCookie(call)?.secret(for: "\(prefix)\n\($0)\n\(name)")
         }
         let secret = prefix + (derived ?? Base62.random(24, from: service.random))
         let draft = APIKeyDraft(

@@ -4,7 +4,7 @@ import Payments
 import Primitives
 import Requests
 
-// From an invitation to a session. A cookie is sent only once its sign-in is in the audit log.
+// From an invitation to a sign-in. A cookie is sent only once that is in the audit log.
 
 extension ConsoleService {
     static func configuration(
@@ -41,10 +41,10 @@ extension ConsoleService {
             : .password(try await service.newPassword(&call))
         try call.parameters.finish()
         let codes = RecoveryCodes(from: service.random)
-        let cookie = SessionCookie(for: invited, random: service.random)
+        let cookie = SignInCookie(for: invited, random: service.random)
         let enrollment = TeamEnrollment(
             invitationDigest: token.digest, name: name, credential: credential,
-            recoveryDigests: codes.digests, session: cookie.session(call))
+            recoveryDigests: codes.digests, signIn: cookie.signIn(call))
         try await service.audited(invited, "team_member.join", nil, call) { () throws(APIError) in
             try await service.change(.join(invited.id, enrollment), of: invited.merchant, call)
             return (
@@ -75,11 +75,11 @@ extension ConsoleService {
         let (claimed, proof) =
             call.parameters.has("passkey[id]")
             ? try await service.provePasskey(&call) : try await service.provePassword(&call)
-        let cookie = SessionCookie(for: claimed, random: service.random)
+        let cookie = SignInCookie(for: claimed, random: service.random)
         let member: TeamMember
         do throws(APIError) {
             member = try await service.change(
-                .own(claimed.id, .signIn(proof, cookie.session(call))), of: claimed.merchant, call)
+                .own(claimed.id, .signIn(proof, cookie.signIn(call))), of: claimed.merchant, call)
         } catch {
             throw error.status == 404 ? .wrongSignIn : error
         }
@@ -115,7 +115,7 @@ extension ConsoleService {
         _ call: inout ConsoleCall
     ) throws(APIError) -> (MerchantID, TeamMemberID)? {
         guard let handle = try call.parameters.clearableText("passkey[user]") else {
-            return SessionCookie(call).map { ($0.merchant, $0.member) }
+            return SignInCookie(call).map { ($0.merchant, $0.member) }
         }
         let names = String(decoding: Base64URL.bytes(handle) ?? [], as: UTF8.self)
             .split(separator: "/")

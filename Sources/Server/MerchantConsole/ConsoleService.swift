@@ -15,10 +15,10 @@ package protocol ConsolePeers: Sendable {
 
 /// The merchants' console: its page, and the calls of that page.
 ///
-///     request ─▶ the console's header ─▶ the session, at the merchant's shard ─▶ the role
+///     request ─▶ the console's header ─▶ the sign-in, at the merchant's shard ─▶ the role
 ///             ─▶ for a change, a line in the audit log ─▶ the handler, or the API ─▶ its result
 ///
-/// No node remembers a session: one that has ended has ended everywhere.
+/// No node remembers a sign-in: one that has ended has ended everywhere.
 package actor ConsoleService {
     let api: MerchantService
     let loop: any NodeLoop
@@ -120,7 +120,7 @@ package actor ConsoleService {
             return try await handler(self, &call)
         case .member(let permission, let isSensitive, let handler):
             let user = try await authorize(call, permission)
-            guard !isSensitive || user.session.isFresh(at: now) else {
+            guard !isSensitive || user.signIn.isFresh(at: now) else {
                 throw .forbidden("Sign in again to make this change.", code: "sign_in_again")
             }
             try call.readParameters()

@@ -32,14 +32,14 @@ extension TeamMember: BinaryCodable {
 extension TeamAccess: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(password, passkeys, recoveryDigests)
-        writer.fields(sessions, lastSeen)
+        writer.fields(signIns, lastSeen)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         password = try reader.field()
         passkeys = try reader.field()
         recoveryDigests = try reader.field()
-        sessions = try reader.field()
+        signIns = try reader.field()
         lastSeen = try reader.field()
     }
 }
@@ -75,7 +75,7 @@ extension Passkey: BinaryCodable {
     }
 }
 
-extension ConsoleSession: BinaryCodable {
+extension ConsoleSignIn: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(digest, address, agent)
         writer.fields(created, lastSeen)
@@ -100,7 +100,7 @@ extension TeamCommand: BinaryCodable {
         case .remove(let id, let author): writer.fields(2, id, author)
         case .join(let id, let enrollment):
             writer.fields(3, id, enrollment.invitationDigest, enrollment.name)
-            writer.fields(enrollment.credential, enrollment.recoveryDigests, enrollment.session)
+            writer.fields(enrollment.credential, enrollment.recoveryDigests, enrollment.signIn)
         case .own(let id, let change): writer.fields(4, id, change)
         }
     }
@@ -120,7 +120,7 @@ extension TeamCommand: BinaryCodable {
                 TeamEnrollment(
                     invitationDigest: try reader.field(), name: try reader.field(),
                     credential: try reader.field(), recoveryDigests: try reader.field(),
-                    session: try reader.field()))
+                    signIn: try reader.field()))
         case 4: self = .own(try reader.field(), try reader.field())
         default: throw .invalid(what: "command about a team", offset: start)
         }
@@ -170,11 +170,11 @@ extension SignInProof: BinaryCodable {
 extension AccessChange: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
-        case .signIn(let proof, let session): writer.fields(0, proof, session)
+        case .signIn(let proof, let signIn): writer.fields(0, proof, signIn)
         case .wrongCode: writer.fields(1)
-        case .touch(let session): writer.fields(2, session)
-        case .signOut(let session): writer.fields(3, session)
-        case .add(let credential, let session): writer.fields(4, credential, session)
+        case .touch(let signIn): writer.fields(2, signIn)
+        case .signOut(let signIn): writer.fields(3, signIn)
+        case .add(let credential, let signIn): writer.fields(4, credential, signIn)
         case .removePasskey(let id): writer.fields(5, id)
         case .setRecoveryCodes(let digests): writer.fields(6, digests)
         }
@@ -185,9 +185,9 @@ extension AccessChange: BinaryCodable {
         switch try reader.readByte() {
         case 0: self = .signIn(try reader.field(), try reader.field())
         case 1: self = .wrongCode
-        case 2: self = .touch(session: try reader.field())
-        case 3: self = .signOut(session: try reader.field())
-        case 4: self = .add(try reader.field(), session: try reader.field())
+        case 2: self = .touch(signIn: try reader.field())
+        case 3: self = .signOut(signIn: try reader.field())
+        case 4: self = .add(try reader.field(), signIn: try reader.field())
         case 5: self = .removePasskey(id: try reader.field())
         case 6: self = .setRecoveryCodes(digests: try reader.field())
         default: throw .invalid(what: "change of access", offset: start)

@@ -17,17 +17,17 @@ public struct TeamEnrollment: Hashable, Sendable {
     public let name: String
     public let credential: TeamCredential
     public let recoveryDigests: [String]
-    public let session: ConsoleSession
+    public let signIn: ConsoleSignIn
 
     public init(
         invitationDigest: String, name: String, credential: TeamCredential,
-        recoveryDigests: [String], session: ConsoleSession
+        recoveryDigests: [String], signIn: ConsoleSignIn
     ) {
         self.invitationDigest = invitationDigest
         self.name = name
         self.credential = credential
         self.recoveryDigests = recoveryDigests
-        self.session = session
+        self.signIn = signIn
     }
 }
 
@@ -43,15 +43,15 @@ public enum SignInProof: Hashable, Sendable {
     case passkey(id: String, challenge: Timestamp, counter: Int64)
 }
 
-/// A change of a member's own credentials or sessions. Sessions are named by their digests.
+/// A change of a member's own credentials or sign-ins. Sign-ins are named by their digests.
 public enum AccessChange: Hashable, Sendable {
-    case signIn(SignInProof, ConsoleSession)
+    case signIn(SignInProof, ConsoleSignIn)
     /// The password was right, and the code was not.
     case wrongCode
-    case touch(session: String)
-    case signOut(session: String)
-    /// A new password ends all other sessions.
-    case add(TeamCredential, session: String)
+    case touch(signIn: String)
+    case signOut(signIn: String)
+    /// A new password ends all other sign-ins.
+    case add(TeamCredential, signIn: String)
     case removePasskey(id: String)
     case setRecoveryCodes(digests: [String])
 }
@@ -121,7 +121,7 @@ extension TeamCommand {
             }
             var access = TeamAccess(recoveryDigests: enrollment.recoveryDigests, lastSeen: now)
             try access.add(enrollment.credential)
-            access.open(enrollment.session, at: now)
+            access.open(enrollment.signIn, at: now)
             (next.name, next.state) = (enrollment.name, .active(access))
             return next
         case .own(let id, let change):
@@ -162,25 +162,25 @@ extension TeamAccess {
     fileprivate mutating func apply(
         _ change: AccessChange, at now: Timestamp
     ) throws(TeamRefusal) {
-        sessions.removeAll { $0.expires <= now }
+        signIns.removeAll { $0.expires <= now }
         switch change {
-        case .signIn(let proof, let session):
+        case .signIn(let proof, let signIn):
             try use(proof, at: now)
-            open(session, at: now)
+            open(signIn, at: now)
         case .wrongCode:
             guard password?.isLocked(at: now) == false else { throw .locked }
             password?.wrongCodeCount += 1
             password?.lastWrongCode = now
         case .touch(let digest):
-            guard let place = sessions.firstIndex(where: { $0.digest == digest }) else {
+            guard let place = signIns.firstIndex(where: { $0.digest == digest }) else {
                 throw .wrongProof
             }
-            (sessions[place].lastSeen, lastSeen) = (now, now)
+            (signIns[place].lastSeen, lastSeen) = (now, now)
         case .signOut(let digest):
-            sessions.removeAll { $0.digest == digest }
+            signIns.removeAll { $0.digest == digest }
         case .add(let credential, let own):
             try add(credential)
-            if case .password = credential { sessions.removeAll { $0.digest != own } }
+            if case .password = credential { signIns.removeAll { $0.digest != own } }
         case .removePasskey(let id):
             guard passkeys.contains(where: { $0.id == id }) else { throw .noSuchPasskey }
             guard password != nil || passkeys.count > 1 else { throw .lastCredential }
@@ -222,9 +222,9 @@ extension TeamAccess {
         }
     }
 
-    fileprivate mutating func open(_ session: ConsoleSession, at now: Timestamp) {
-        var session = session
-        (session.created, session.lastSeen, lastSeen) = (now, now, now)
-        sessions = sessions.suffix(Self.sessionCountMax - 1) + [session]
+    fileprivate mutating func open(_ signIn: ConsoleSignIn, at now: Timestamp) {
+        var signIn = signIn
+        (signIn.created, signIn.lastSeen, lastSeen) = (now, now, now)
+        signIns = signIns.suffix(Self.signInCountMax - 1) + [signIn]
     }
 }

@@ -48,22 +48,22 @@ public struct TeamMember: Hashable, Sendable {
     }
 }
 
-/// The credentials and the sessions of a team member.
+/// The credentials and the sign-ins of a team member.
 public struct TeamAccess: Hashable, Sendable {
     public internal(set) var password: TeamPassword?
     public internal(set) var passkeys: [Passkey] = []
     public internal(set) var recoveryDigests: [String]
     /// The oldest first.
-    public internal(set) var sessions: [ConsoleSession] = []
+    public internal(set) var signIns: [ConsoleSignIn] = []
     public internal(set) var lastSeen: Timestamp
 
     /// A phone, a few computers and spare security keys.
     public static let passkeyCountMax = 10
     /// A further one ends the oldest.
-    public static let sessionCountMax = 20
+    public static let signInCountMax = 20
 
-    public func session(_ digest: String, at now: Timestamp) -> ConsoleSession? {
-        sessions.first { $0.digest == digest && now < $0.expires }
+    public func signIn(_ digest: String, at now: Timestamp) -> ConsoleSignIn? {
+        signIns.first { $0.digest == digest && now < $0.expires }
     }
 }
 
@@ -117,7 +117,7 @@ public struct Passkey: Hashable, Sendable {
 }
 
 /// One browser that is signed in.
-public struct ConsoleSession: Hashable, Sendable {
+public struct ConsoleSignIn: Hashable, Sendable {
     /// Of its cookie.
     public let digest: String
     public let address: String

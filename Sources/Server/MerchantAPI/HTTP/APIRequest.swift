@@ -20,9 +20,9 @@ public struct APIRequest: Sendable, CustomStringConvertible, CustomReflectable {
     public let remoteAddress: String?
     /// Scheme and authority under which the caller reached this node; nil where they are unclear.
     public let origin: String?
-    /// Tells the ingress that the request has a valid key or session.
+    /// Tells the ingress that the request has a valid key or sign-in.
     package let onAuthentication: @Sendable () -> Void
-    /// The team member whose session the console has checked; nil for a request with a key.
+    /// The team member whose sign-in the console has checked; nil for a request with a key.
     package var member: Caller?
 
     public init(

@@ -13,7 +13,7 @@ package struct Answer: Sendable {
     var shouldRetry: Bool?
     /// The id of the request that was answered first, when this answer repeats its.
     package var replayOf: String?
-    /// Where the request should have gone.
+    /// The address that the request should have gone to.
     var location: String?
     package var errorCode: String?
     /// Of a command.

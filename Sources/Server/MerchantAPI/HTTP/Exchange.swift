@@ -12,7 +12,7 @@ package struct Exchange: Sendable {
     var headers = RequestHeaders()
     /// Nil until it is known, and when there is none.
     var match: RouteMatch?
-    /// What was ordered to go wrong.
+    /// The fault that the caller has ordered.
     var fault: OrderedFault?
     /// Nil until the caller is known.
     var merchant: MerchantID?

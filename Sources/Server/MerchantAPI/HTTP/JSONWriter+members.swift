@@ -8,7 +8,7 @@ extension JSONWriter {
         }
     }
 
-    /// What is left of a deleted object.
+    /// The members of a deleted object.
     mutating func deleted(_ id: String, _ kind: String) {
         member("id", id)
         member("object", kind)

@@ -5,7 +5,7 @@ import Primitives
 import Requests
 import WebAssets
 
-/// What the merchants' listener shows without a key, besides the API.
+/// A page that the merchants' listener shows without a key.
 enum Page {
     case challenge(ChallengeAddress)
     /// Any address below `/pay/`: a customer with a broken one gets a page too.

@@ -1,23 +1,6 @@
 import Payments
 import Primitives
 
-/// In which world and when a request is read.
-struct ReadingContext: Sendable {
-    let isLive: Bool
-    /// The merchant's name on statements; empty where none is configured.
-    let merchantName: String
-    /// Civil time of this node, for the expiry of cards only.
-    let now: Timestamp
-    /// The version that all nodes can read.
-    let clusterVersion: ClusterVersion
-    let random: any RandomSource
-    /// Where the caller reached this node: scheme and authority.
-    var origin: String?
-
-    /// A secret for the signatures of webhooks.
-    func newSecret() -> String { "whsec_" + Base62.random(32, from: random) }
-}
-
 /// A card as the caller wrote it, checked and not sealed yet.
 struct CardDraft: Sendable {
     let number: CardNumber

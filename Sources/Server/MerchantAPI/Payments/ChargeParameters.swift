@@ -1,10 +1,9 @@
 import Payments
 import Primitives
 
-// What programs from before payment intents use: a card becomes a token, and a token is charged. A
-// token is a payment method under another name, and a charge creates a payment that is confirmed at
-// once.
-
+/// Reads the commands of programs from before payment intents: a card becomes a token, and a token
+/// is charged. A token is a payment method under another name, and a charge creates a payment that
+/// is confirmed at once.
 enum ChargeParameters {
     static func create(
         _: String, _ parameters: inout Parameters, in context: ReadingContext

@@ -4,8 +4,8 @@ import Primitives
 import Requests
 import Vault
 
-/// The secret of a session: the 17 characters of its merchant and of its member, and 32 more.
-struct SessionCookie: Sendable {
+/// The secret of a sign-in: the 17 characters of its merchant and of its member, and 32 more.
+struct SignInCookie: Sendable {
     let merchant: MerchantID
     let member: TeamMemberID
     private let text: String
@@ -40,16 +40,16 @@ struct SessionCookie: Sendable {
             decoding: code.prefix(24).map { Base62.alphabet[Int($0) % 62] }, as: UTF8.self)
     }
 
-    func session(_ call: ConsoleCall) -> ConsoleSession {
+    func signIn(_ call: ConsoleCall) -> ConsoleSignIn {
         let agent = (call.request.header("user-agent") ?? "").utf8.prefix(200)
         let shown = String(decoding: agent.filter { (0x20..<0x7F).contains($0) }, as: UTF8.self)
-        return ConsoleSession(
+        return ConsoleSignIn(
             digest: digest, address: call.address, agent: CardNumber.appears(in: shown) ? "" : shown
         )
     }
 
     func header(_ call: ConsoleCall) -> (name: String, value: String) {
-        Self.header(text, seconds: ConsoleSession.lifetime / 1000, call)
+        Self.header(text, seconds: ConsoleSignIn.lifetime / 1000, call)
     }
 
     static func removal(_ call: ConsoleCall) -> (name: String, value: String) {
@@ -73,40 +73,40 @@ struct SessionCookie: Sendable {
     }
 }
 
-/// A team member with a valid session.
+/// A team member with a valid sign-in.
 struct SignedIn: Sendable {
     let member: TeamMember
     let access: TeamAccess
-    let session: ConsoleSession
+    let signIn: ConsoleSignIn
 
-    init?(_ member: TeamMember, _ cookie: SessionCookie, at now: Timestamp) {
-        guard let access = member.access, let session = access.session(cookie.digest, at: now)
+    init?(_ member: TeamMember, _ cookie: SignInCookie, at now: Timestamp) {
+        guard let access = member.access, let signIn = access.signIn(cookie.digest, at: now)
         else { return nil }
-        (self.member, self.access, self.session) = (member, access, session)
+        (self.member, self.access, self.signIn) = (member, access, signIn)
     }
 
     var merchant: MerchantID { member.merchant }
 }
 
-extension ConsoleSession {
+extension ConsoleSignIn {
     /// Enough of its digest to name it.
     fileprivate var id: String { String(digest.prefix(16)) }
 }
 
 extension ConsoleService {
-    /// In milliseconds. The use of a session is committed this often, and not for each request.
+    /// In milliseconds. The use of a sign-in is committed this often, and not for each request.
     private static let touchInterval: Int64 = 2 * 60_000
 
     func authenticate(_ call: ConsoleCall) async throws(APIError) -> SignedIn {
-        guard let cookie = SessionCookie(call),
+        guard let cookie = SignInCookie(call),
             let member = try await member(.member(cookie.member), of: cookie.merchant, call),
             let user = SignedIn(member, cookie, at: now)
         else { throw .signedOut }
         // A page that refreshes itself is no use by a person.
         if call.request.header("sunny-poll") == nil,
-            user.session.lastSeen.advanced(byMilliseconds: Self.touchInterval) < now
+            user.signIn.lastSeen.advanced(byMilliseconds: Self.touchInterval) < now
         {
-            _ = try? await change(.touch(session: cookie.digest), of: user, call)
+            _ = try? await change(.touch(signIn: cookie.digest), of: user, call)
         }
         return user
     }
@@ -128,29 +128,29 @@ extension ConsoleService {
             writer.texts("permissions", user.member.role.permissions.map(\.rawValue))
             writer.member(
                 "expires",
-                user.session.created.advanced(byMilliseconds: ConsoleSession.lifetime).seconds)
+                user.signIn.created.advanced(byMilliseconds: ConsoleSignIn.lifetime).seconds)
         }
     }
 
-    static func session(
+    static func currentSignIn(
         _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
     ) async throws(APIError) -> APIResponse {
         try call.parameters.finish()
         return .console(try await service.describe(user, call))
     }
 
-    static func sessions(
+    static func signIns(
         _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
     ) async throws(APIError) -> APIResponse {
         try call.parameters.finish()
         let now = service.now
-        return .console(list: user.access.sessions.filter { now < $0.expires }.reversed()) {
+        return .console(list: user.access.signIns.filter { now < $0.expires }.reversed()) {
             $0.member("id", $1.id)
             $0.member("created", $1.created.seconds)
             $0.member("last_seen", $1.lastSeen.seconds)
             $0.member("address", $1.address)
             $0.member("agent", $1.agent)
-            $0.member("current", $1.digest == user.session.digest)
+            $0.member("current", $1.digest == user.signIn.digest)
         }
     }
 
@@ -158,27 +158,27 @@ extension ConsoleService {
         _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
     ) async throws(APIError) -> APIResponse {
         try call.parameters.finish()
-        try await service.end(user.session, of: user, call)
-        return .console(Answer { _ in }, more: [SessionCookie.removal(call)])
+        try await service.end(user.signIn, of: user, call)
+        return .console(Answer { _ in }, more: [SignInCookie.removal(call)])
     }
 
-    static func endSession(
+    static func endSignIn(
         _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
     ) async throws(APIError) -> APIResponse {
         try call.parameters.finish()
-        guard let session = user.access.sessions.first(where: { $0.id == call.id }) else {
+        guard let signIn = user.access.signIns.first(where: { $0.id == call.id }) else {
             throw .noSuch("session", call.id, param: "id", status: 404)
         }
-        try await service.end(session, of: user, call)
+        try await service.end(signIn, of: user, call)
         return .console { _ in }
     }
 
-    /// A session ends also while the audit log cannot be written.
+    /// A sign-in ends also while the audit log cannot be written.
     private func end(
-        _ session: ConsoleSession, of user: SignedIn, _ call: ConsoleCall
+        _ signIn: ConsoleSignIn, of user: SignedIn, _ call: ConsoleCall
     ) async throws(APIError) {
-        try await change(.signOut(session: session.digest), of: user, call)
-        try? await log(user.member, "session.sign_out", "from \(session.address)", call)
+        try await change(.signOut(signIn: signIn.digest), of: user, call)
+        try? await log(user.member, "session.sign_out", "from \(signIn.address)", call)
     }
 
     private func change(
@@ -204,7 +204,7 @@ extension ConsoleService {
     ) async throws(APIError) -> APIResponse {
         let passkey = try await service.newPasskey(&call)
         try await service.change(
-            .add(.passkey(passkey), session: user.session.digest), of: user, as: "passkey.create",
+            .add(.passkey(passkey), signIn: user.signIn.digest), of: user, as: "passkey.create",
             "named \(passkey.name)", call)
         return .console { $0.member("id", passkey.id) }
     }
@@ -230,7 +230,7 @@ extension ConsoleService {
     ) async throws(APIError) -> APIResponse {
         let password = try await service.newPassword(&call)
         try await service.change(
-            .add(.password(password), session: user.session.digest), of: user,
+            .add(.password(password), signIn: user.signIn.digest), of: user,
             as: "password.update", "all other sessions have ended", call)
         return .console { _ in }
     }

@@ -1,0 +1,19 @@
+import Payments
+import Primitives
+
+/// The facts beside its parameters that reading a command needs.
+struct ReadingContext: Sendable {
+    let isLive: Bool
+    /// The merchant's name on statements; empty where none is configured.
+    let merchantName: String
+    /// Civil time of this node, for the expiry of cards only.
+    let now: Timestamp
+    /// The version that all nodes can read.
+    let clusterVersion: ClusterVersion
+    let random: any RandomSource
+    /// The scheme and authority under which the caller reached this node.
+    var origin: String?
+
+    /// A secret for the signatures of webhooks.
+    func newSecret() -> String { "whsec_" + Base62.random(32, from: random) }
+}
