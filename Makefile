@@ -31,7 +31,7 @@ PYTEST = "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q
 
 # Debian's packages: for the program and its demo, and what tests and tools need beyond them.
 BUILD_PACKAGES := pkg-config libuv1-dev libssl-dev libsqlite3-dev libsofthsm2-dev libxgboost-dev \
-  libmimalloc-dev esbuild node-react node-react-dom node-qrcode-generator
+  libmimalloc-dev esbuild node-react node-react-dom node-qrcode-generator python3-yaml
 TEST_PACKAGES := openssl python3 python3-venv nodejs node-typescript spin gcc libc6-dev \
   debootstrap iproute2 nftables gdb prometheus buildah haproxy jq curl
 BROWSER := chromium fonts-noto-core
@@ -213,12 +213,13 @@ chaos-mixed: $(RELEASES)/$(LAST_RELEASE)/sunny build ## Play scenarios on this a
 
 RUFF = "$(SUNNY_VENV)/bin/ruff"
 
-web-lint: system
+web-lint: system web
 	/usr/bin/tsc --strict --project Sources/Web
 
 lint: setup web-lint ## Say what is not written or formatted as it should be.
 	swift format lint --strict --parallel --recursive $(SOURCES)
 	$(RUFF) check --quiet && $(RUFF) format --check --quiet
+	"$(SUNNY_VENV)/bin/mypy" --strict --cache-dir "$(SUNNY_SCRATCH)/mypy" $$(find Sources -name '*.py')
 
 format: setup ## Format the sources.
 	swift format format --in-place --parallel --recursive $(SOURCES)
