@@ -3,7 +3,7 @@ public import Primitives
 // Incoming messages: the checks of their senders, and the dispatch.
 
 extension GossipInstance {
-    /// Bytes came over a link that belongs to `peer`. Nothing in them can end the process.
+    /// Bytes came over the connection of `peer`. Nothing in them can end the process.
     public mutating func onMessage(
         _ bytes: [UInt8], from peer: MemberID, now: MonotonicInstant,
         _ directives: inout [Directive]
@@ -17,7 +17,7 @@ extension GossipInstance {
         }
     }
 
-    /// A message, decoded and within its bounds, came over a link that belongs to `peer`.
+    /// A message, decoded and within its bounds, came over the connection of `peer`.
     public mutating func onMessage(
         _ message: Message, from peer: MemberID, now: MonotonicInstant,
         _ directives: inout [Directive]

@@ -84,7 +84,7 @@ public struct Profile: Hashable, Sendable {
     public var version: UInt64 { shared.fields.version }
     /// The node's name in the configuration and in its certificate.
     public var name: String { shared.fields.name }
-    /// Where its links are opened to.
+    /// The address that its peers connect to.
     public var address: String { shared.fields.address }
     public var metadata: Metadata { shared.fields.metadata }
     /// Bytes on the wire, counted once.

@@ -110,7 +110,7 @@ public enum GossipLimits {
     /// One datagram on any path (Ethernet's 1,500 less headers and tunnels); over a stream it
     /// keeps a packet from delaying others.
     public static let packetByteCountMax = 1_400
-    /// A page of an exchange: one frame of a link, small beside the frames of consensus.
+    /// A page of an exchange: one peer frame, small beside the frames of consensus.
     public static let pageByteCountMax = 16 << 10
     /// Entries in a page of a digest: at 30 bytes at the most, they fit a page.
     public static let digestEntryCountMax = 512

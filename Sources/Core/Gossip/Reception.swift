@@ -32,7 +32,7 @@ public enum Refusal: Error, Hashable, Sendable {
     case oversized
     case otherVersion
     case otherCluster
-    /// The link belongs to another member than the one that the message names.
+    /// The connection belongs to another member than the one that the message names.
     case forgedSender
     /// It has this member's own id.
     case ownIdentity

@@ -28,7 +28,7 @@ extension Liveness {
         let clockWindowMinNanoseconds: Int64
         let clockWindowNanoseconds: Int64
 
-        /// Support survives nine lost heartbeats in a row, over links that lose and repeat packets;
+        /// Support survives nine lost heartbeats in a row, with lost and repeated packets;
         /// a dead node is given up after 2.25 s: its promise and the longest believed step. A node
         /// reads its clock at every heartbeat at the latest, so that a longer step is unusual. Half
         /// a per cent is a hundred times the error of quartz (50 parts per million), and costs 20

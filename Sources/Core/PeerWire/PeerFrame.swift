@@ -65,7 +65,7 @@ public struct PeerFrame: Hashable, Sendable {
 
     /// The largest payload: four times the largest log entry (1 MiB), so that an append of entries
     /// or a chunk of a snapshot always fits, and small enough that a heartbeat behind it waits for
-    /// 34 ms on a link of 1 Gbit/s. It also bounds the memory that a peer can make this node use.
+    /// 34 ms at 1 Gbit/s. It also bounds the memory that a peer can make this node use.
     public static let payloadByteCountMax = 4 << 20
 
     static let magic = (UInt8(ascii: "S"), UInt8(ascii: "F"))

@@ -9,7 +9,7 @@ import Topology
 /// `/admin/cluster`: the cluster as one node sees it, for operators and scripts.
 package struct ClusterPage: Codable, Sendable {
     package struct Member: Codable, Sendable {
-        package enum Link: String, Codable {
+        package enum Connection: String, Codable {
             /// This node.
             case own = "self"
             case up, down
@@ -25,7 +25,8 @@ package struct ClusterPage: Codable, Sendable {
         package let address: String
         /// The URL for merchants; empty where none is configured.
         package let url: String
-        package let link: Link
+        /// The asked node's peer connection to it.
+        package let link: Connection
         /// `active`, `draining` or `leaving`.
         package let standing: String
         /// The number of shards with an intended replica on it.
@@ -151,7 +152,7 @@ package struct ClusterPage: Codable, Sendable {
         revokedOperators = topology.revoked.operators
         topologyLeader = status.meta.leader.flatMap { known[$0]?.name }
         members = known.all.map { member in
-            let link: Member.Link =
+            let link: Member.Connection =
                 if member.id == known.own { .own } else if status.connected.contains(member.id) {
                     .up
                 } else { .down }

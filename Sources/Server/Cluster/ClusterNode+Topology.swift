@@ -58,7 +58,7 @@ extension ClusterNode {
             return leave(.departed(successor: topology.departed(seat.member)?.successor))
         }
         guard record.token == 0 || record.token == seat.token else { return leave(.copiedFolder) }
-        relink()
+        updatePeers()
         hostLinkShards(of: topology)
         // Most changes affect few groups, and a node may have a thousand.
         let mayPreferOthers = topology.nodes != before.nodes || topology.flags != before.flags
@@ -79,7 +79,7 @@ extension ClusterNode {
         guard currentTopology.epoch > ownTopology.epoch, ownTopology.isFounded else { return }
         noteRefusal()
         currentTopology = ownTopology
-        relink()
+        updatePeers()
     }
 
     /// Also connects to nodes named in unapplied entries; true when there are any. Such an entry
@@ -88,7 +88,7 @@ extension ClusterNode {
         let added = nodes.filter { currentMembers[$0.id] == nil }
         guard added != foreseenNodes else { return !added.isEmpty }
         foreseenNodes = added
-        relink()
+        updatePeers()
         return !added.isEmpty
     }
 
@@ -103,18 +103,18 @@ extension ClusterNode {
             return hear(.departed(successor: successor), of: peer)
         }
         currentTopology = topology
-        relink()
+        updatePeers()
         for group in groups.keys.sorted() { groups[group]?.wake() }
     }
 
     /// Connects to the nodes of this node's replica, and to those that peers have told of.
-    func relink() {
-        let linked = connections?.onLoop { Set($0.connected) } ?? []
+    func updatePeers() {
+        let connected = connections?.onLoop { Set($0.connected) } ?? []
         let isFounded = ownTopology.isFounded || currentTopology.isFounded
         let known =
             isFounded
             ? ownTopology.nodesToConnect(told: currentTopology) {
-                $0 == seat.member || linked.contains($0)
+                $0 == seat.member || connected.contains($0)
             } : seat.nodes
         let nodes = ownTopology.nodesToConnect(known, foreseen: foreseenNodes)
         update(ClusterMembers(cluster: seat.cluster, own: seat.member, nodes: nodes))
@@ -265,7 +265,7 @@ extension ClusterNode {
         (topology[member].map { $0.standing == .active } ?? true) && unfitness(of: member) == nil
     }
 
-    // MARK: The beginning of a link
+    // MARK: The beginning of a peer connection
 
     package nonisolated var hello: PeerHello {
         PeerHello(

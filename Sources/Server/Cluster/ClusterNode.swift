@@ -336,7 +336,7 @@ extension ClusterNode: PeerReceiver {
             node.reportSoon()
             // Another node may have taken its place.
             if node.currentTopology.epoch > node.ownTopology.epoch, !node.isStopped {
-                node.relink()
+                node.updatePeers()
             }
         }
     }

@@ -1,7 +1,7 @@
 public import Primitives
 
 // A shard's data is sealed on every disk: the entries of its log by the leader that proposes them,
-// the rows of its state by each node for itself. It is unreadable on the links, on every disk and
+// the rows of its state by each node for itself. It is unreadable in transit, on every disk and
 // in snapshots. Consensus, journal and state store carry sealed bytes like any others, and the
 // journal's chain covers them.
 

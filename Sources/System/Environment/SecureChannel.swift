@@ -13,7 +13,7 @@ public import Primitives
 /// A peer whose certificate was verified.
 public struct VerifiedPeer: Hashable, Sendable {
     public let identity: NodeIdentity
-    /// When the peer's certificate, or the first of its issuers', ends. A link should not outlive
+    /// The earliest end of the peer's certificate and its issuers'. No connection should outlive
     /// it.
     public let validUntil: Timestamp
 

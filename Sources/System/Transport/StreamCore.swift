@@ -23,7 +23,7 @@ import Primitives
 /// It lingers because a socket that is closed while the peer still sends answers with a reset, and
 /// the system then throws away what it has not sent yet (RFC 1122, 4.2.2.13; RFC 9112, 9.6).
 final class StreamCore: LoopResident {
-    /// After this silence the system probes the peer; the links above have heartbeats of their own.
+    /// After this silence the system probes the peer; protocols above have their own heartbeats.
     static let keepAliveSeconds: UInt32 = 30
 
     private enum Phase {

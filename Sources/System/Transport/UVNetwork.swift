@@ -7,7 +7,7 @@ public struct UVNetwork: Network {
     private let closeTimeout: Duration
 
     /// TCP on `loop`. An orderly close waits for `closeTimeout` at most: for the peer to receive
-    /// the queue, and then for its own end. Ten seconds are longer than a congested link between
+    /// the queue, and then for its own end. Ten seconds are longer than a congested path between
     /// continents needs for a full socket buffer.
     public init(loop: UVLoop, closeTimeout: Duration = .seconds(10)) {
         self.loop = loop
