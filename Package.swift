@@ -271,24 +271,63 @@ let commandLine = layer(
                 "Acquirer", "AdminPages", "Clearing", "ISO8583", "ISO8583Connector", "Payments",
                 "Primitives", grdb,
             ]),
+        room(
+            "CommandKit",
+            [
+                "AdminPages", "Archive", "CProcess", "Chaos", "Cluster", "Environment", "HSM",
+                "Journal", "Keyring", "Node", "NodeTLS", "Payments", "PeerWire", "Primitives",
+                "Remote", "Renewal", "Settings", "StateStore", "Telemetry", "Transport", "Vault",
+                argumentParser, logging,
+            ]),
+        room(
+            "Commands",
+            [
+                "Acquirer", "AdminPages", "Archive", "BackOffice", "Bank", "Boosting", "Clearing",
+                "Cluster", "CommandKit", "Environment", "FraudLab", "Gateway", "HSM", "Ingress",
+                "Journal", "Keyring", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS",
+                "Payments", "PostQuantum", "Primitives", "Reconciliation", "Renewal", "Risk",
+                "Routing", "Rules", "Settings", "Signing", "StateStore", "Telemetry", "Topology",
+                "Transport", "Vault", argumentParser, logging,
+            ]),
+        room(
+            "Daemon",
+            [
+                "AdminPages", "Archive", "Cluster", "CommandKit", "Environment", "Gateway",
+                "Ingress", "Journal", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS",
+                "Payments", "PostQuantum", "Primitives", "Remote", "Renewal", "Resilience",
+                "Settings", "Signing", "StateStore", "Telemetry", "Topology", "Transport", "Vault",
+                "Webhooks", argumentParser, logging, lifecycle,
+            ]),
+        room(
+            "OperatorConsole",
+            [
+                "AdminPages", "Chaos", "CommandKit", "Environment", "Ingress", "NodeTLS",
+                "Primitives", "Settings", "Transport", "Vault", "WebAssets", argumentParser,
+                logging,
+            ]),
         program(
             "sunny",
+            ["CommandKit", "Commands", "Daemon", "OperatorConsole", "Settings", argumentParser]),
+        room(
+            "Laboratory",
             [
-                "Acquirer", "AdminPages", "Archive", "BackOffice", "Bank", "Boosting", "CFaults",
-                "CProcess", "Chaos", "Clearing", "Cluster", "CoreSimulator", "Environment",
-                "FraudLab", "Gateway", "HSM", "ISO8583", "Ingress", "Journal", "Keyring",
+                "AdminPages", "CFaults", "Chaos", "Cluster", "CommandKit", "CoreSimulator",
+                "Environment", "Gateway", "HSM", "ISO8583", "Ingress", "Journal", "Keyring",
                 "Linearizability", "MerchantAPI", "Node", "NodeTLS", "Payments", "PeerWire",
-                "PostQuantum", "Primitives", "Raft", "Reconciliation", "Remote", "Renewal",
-                "Resilience", "Risk", "Routing", "Rules", "Settings", "Signing", "Simulator",
-                "StateStore", "Telemetry", "Topology", "Transport", "Vault", "WebAssets",
-                "Webhooks", argumentParser, deque, heap, histogram, logging, nio, nioPosix, nioSSL,
-                nioTLS, lifecycle,
+                "PostQuantum", "Primitives", "Raft", "Settings", "Simulator", "StateStore",
+                "Topology", "Transport", "Vault", argumentParser, deque, heap, histogram, nio,
+                nioPosix, nioSSL, nioTLS,
             ]),
+        program(
+            "sunny-lab", ["Commands", "Daemon", "Laboratory", "OperatorConsole", argumentParser]),
     ])
 
 let package = Package(
     name: "sunny",
-    products: [.executable(name: "sunny", targets: ["sunny"])],
+    products: [
+        .executable(name: "sunny", targets: ["sunny"]),
+        .executable(name: "sunny-lab", targets: ["sunny-lab"]),
+    ],
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
         .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),

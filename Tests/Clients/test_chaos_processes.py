@@ -72,6 +72,7 @@ def test_without_privileges_the_proxy_works_and_the_host_is_refused():
         folder = Path(name)
         folder.chmod(0o777)
         program = shutil.copy(binary(), folder)
+        shutil.copy(Path(binary()).with_name("sunny-lab"), folder)
         path = scenario(
             folder,
             8,

@@ -137,8 +137,13 @@ def test_manual_and_completions_are_there(machine: Machine) -> None:
     share = machine.root / "usr/share"
     assert (share / "man/man1/sunny-cluster.1.gz").exists()
     completions = (share / "bash-completion/completions/sunny").read_text()
-    assert "--config" in completions and "sunny" in completions
+    assert "--config" in completions and "--backend" in completions
+    assert "CHAOS RUN" in machine.run("zcat", "/usr/share/man/man1/sunny-chaos.1.gz")
     assert (share / "sunny/monitoring/alerts.yaml").exists()
+
+
+def test_the_laboratory_is_there_with_its_scenarios(machine: Machine) -> None:
+    assert "leader-killed" in machine.run("sunny", "chaos", "list")
 
 
 @pytest.fixture
@@ -249,6 +254,7 @@ def test_a_pod_of_the_image_starts_read_only_and_without_root(
           sh -c 'cd {image["WorkingDir"]}; exec "$@"' sh "$@"
     """
     inside = ["unshare", "--mount", "--net", "sh", "-ec", script, "sh"]
+    assert "partition" in output(*inside, *image["Entrypoint"], "chaos", "list", "--faults")
     for _ in ("first start", "restart"):
         output(*inside, *pod["initContainers"][0]["command"])
         log = tmp_path / "log"

@@ -1,103 +1,55 @@
-import AdminPages
 import ArgumentParser
-import CProcess
+import CommandKit
+import Commands
+import Daemon
 import Glibc
-import Ingress
+import OperatorConsole
 import Settings
 
-/// The command line: one file for each command.
-///
-/// Commands are synchronous, so that the main thread keeps its own work; servers put their tasks on
-/// other threads and leave the main thread to the signals.
+/// The program of production. For a command of the laboratory the process becomes `sunny-lab`, so
+/// that signals, streams and the exit code need no relay.
 @main
-struct Sunny: ParsableCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "sunny",
-        abstract: "A payment gateway.",
-        discussion: """
-            EXAMPLE:
-              sunny demo
-
-            EXIT CODES:
-              0   done
-              1   done, and the result is bad: breaks, a damaged journal, a node that failed
-              64  the command line is wrong
-              69  something that is needed is not there, or does not answer
-              75  not now: the same command may work later
-              78  the configuration or the data is wrong
-
-            ERRORS:
-              on standard error: what, where, and what helps. With --output json as an object:
-              {"error": {"exit_code": 64, "what": "…", "place": "…", "remedy": "…"}}
-              place and remedy are left out where there are none.
-            """,
-        version: "\(VersionReport())",
-        subcommands: [
-            DemoCommand.self, NodeCommand.self, AcquirerCommand.self, BankCommand.self,
-            ClusterCommand.self,
-            PayCommand.self, PaymentsCommand.self, EventsCommand.self, TriggerCommand.self,
-            PaymentLinksCommand.self,
-            MerchantsCommand.self, KeysCommand.self, AuditCommand.self, LinksCommand.self,
-            SettlementCommand.self, PayoutsCommand.self, ClockCommand.self,
-            VaultCommand.self, BackupCommand.self, LogsCommand.self, TopCommand.self,
-            OperatorConsoleCommand.self, MerchantTeamCommand.self,
-            ConfigCommand.self, ReconcileCommand.self, JournalCommand.self,
-            RoutingCommand.self, RulesCommand.self, RiskCommand.self, SimulateCommand.self,
-            ChaosCommand.self, BenchCommand.self, VersionCommand.self,
-        ])
+struct Sunny: RootCommand {
+    static let configuration = configure(
+        node: NodeCommand.self, console: OperatorConsoleCommand.self,
+        laboratory: [Simulate.self, Chaos.self, Bench.self])
 
     static func main() {
-        sunny_tune_allocation()
-        IngressServer.shareCores()
-        do {
-            var command = try parseAsRoot()
-            if var watched = command as? any WatchableCommand, watched.watching.watch {
-                try watched.watch()
-            }
-            try command.run()
-        } catch let failure as CommandFailure {
-            Console.complain(
-                OutputOption.isJSONAsked
-                    ? JSON.text(ErrorReport(failure)) : "\(failure)")
-            Glibc.exit(failure.status.rawValue)
-        } catch {
-            complain(inJSON: error)
-            let code = exitCode(for: error)
-            if !code.isSuccess, !(error is ExitCode), let (word, nearest) = mistypedCommand() {
-                Console.complain("Error: there is no command '\(word)'. Did you mean '\(nearest)'?")
-                Glibc.exit(code.rawValue)
-            }
-            exit(withError: error)
+        let words = CommandLine.arguments.dropFirst()
+        let name = words.first { $0 != "help" && !$0.hasPrefix("-") }
+        if let command = name.flatMap(LabCommand.init) {
+            execv(Program.lab, CommandLine.unsafeArgv)
+            let reason = String(cString: strerror(errno))
+            CommandFailure(
+                .unavailable, "sunny \(command) needs the program sunny-lab: \(reason)",
+                at: Program.lab, remedy: "put it beside sunny; make build builds both"
+            ).end()
         }
-    }
-
-    /// The first word of the command line that is no command where one belongs, and the command
-    /// that was probably meant.
-    private static func mistypedCommand() -> (word: String, nearest: String)? {
-        var command: any ParsableCommand.Type = Sunny.self
-        for word in CommandLine.arguments.dropFirst() {
-            let subcommands = command.configuration.subcommands
-            guard !subcommands.isEmpty, !word.hasPrefix("-") else { return nil }
-            let names = subcommands.compactMap { $0.configuration.commandName }
-            guard let place = names.firstIndex(of: word) else {
-                return Spelling.nearest(to: word, among: names).map { (word, $0) }
-            }
-            command = subcommands[place]
+        // The completions and the manual have the laboratory's commands where it is installed.
+        let describing = ["--generate-completion-script", "--experimental-dump-help"]
+        if let word = words.first, describing.contains(where: { word.hasPrefix($0) }) {
+            execv(Program.lab, CommandLine.unsafeArgv)
         }
-        return nil
+        runCommand()
     }
+}
 
-    /// Prints a mistake in the command line as JSON, where that is requested; then the process
-    /// ends.
-    private static func complain(inJSON error: any Error) {
-        let code = exitCode(for: error)
-        // An `ExitCode` was explained by earlier output.
-        guard OutputOption.isJSONAsked, !code.isSuccess, !(error is ExitCode) else { return }
-        Console.complain(
-            JSON.text(
-                ErrorReport(
-                    exitCode: code.rawValue, what: message(for: error), place: nil,
-                    remedy: mistypedCommand().map { "did you mean \($0.nearest)?" })))
-        Glibc.exit(code.rawValue)
+// These are never run: they give the help its lines, and a mistyped command its nearest name.
+
+private struct Simulate: ParsableCommand {
+    static let configuration = LabCommand.simulate.listed
+}
+
+private struct Chaos: ParsableCommand {
+    static let configuration = LabCommand.chaos.listed
+}
+
+private struct Bench: ParsableCommand {
+    static let configuration = LabCommand.bench.listed
+}
+
+extension LabCommand {
+    fileprivate var listed: CommandConfiguration {
+        CommandConfiguration(commandName: rawValue, abstract: abstract)
     }
 }

@@ -7,6 +7,7 @@ package enum ReadinessText {
     package static let noLink = "no acquirer link can be used"
     static let closed = "restored, and closed until sunny reconcile --adopt has run"
     package static let noVault = "vault unavailable"
+    package static let waitsForSeat = "the node waits for its place in the cluster"
 
     package static func lines(_ reasons: [UnreadyReason]) -> [String] { reasons.map(line) }
 

@@ -1,4 +1,4 @@
-// The answers of `sunny console`, as Sources/CLI/sunny/Console writes them.
+// The answers of `sunny console`, as Sources/CLI/OperatorConsole writes them.
 
 export interface Identity {
   cluster: string;

@@ -1,0 +1,183 @@
+package import Environment
+package import Glibc
+import NodeTLS
+import Primitives
+package import Settings
+
+/// `demo.json`: the running processes, for people and scripts. It exists while the demo runs, and
+/// is written when everything is ready.
+package struct DemoFile: Codable, Sendable {
+    package struct Node: Codable, Sendable {
+        package var id: String
+        package var region: String
+        /// `http://127.0.0.1:PORT`, as `admin`.
+        package var http: String
+        /// `https://localhost:PORT`; nil for a demo of an older release.
+        package var https: String?
+        package var admin: String
+        package var pid: pid_t
+
+        /// The address of the admin port; nil for an edited file.
+        package var adminAddress: SocketAddress? {
+            admin.hasPrefix("http://") ? SocketAddress(String(admin.dropFirst(7))) : nil
+        }
+    }
+
+    package struct Acquirer: Codable, Sendable {
+        package var id: String
+        /// `127.0.0.1:PORT`, as `control`.
+        package var address: String
+        package var control: String
+        /// The path of its SQLite file.
+        package var journal: String
+        package var pid: pid_t
+    }
+
+    package struct Bank: Codable, Sendable {
+        package var id: String
+        package var journal: String
+        package var pid: pid_t
+    }
+
+    /// The signer of the nodes' certificates.
+    package struct Signer: Codable, Sendable {
+        package var id: String
+        /// `127.0.0.1:PORT`.
+        package var address: String
+        /// `http://127.0.0.1:PORT`.
+        package var admin: String
+        package var pid: pid_t
+    }
+
+    package var apiKey: String
+    package var publishableKey: String
+    package var nodes: [Node]
+    package var acquirers: [Acquirer]
+    /// Nil for a node that is alone, which has no certificate.
+    package var signer: Signer?
+    /// Nil for a demo of an older release.
+    package var bank: Bank?
+
+    /// Nothing runs yet.
+    package init(keys: MerchantKeys) {
+        (apiKey, publishableKey, nodes, acquirers) = (keys.apiKey, keys.publishableKey, [], [])
+    }
+
+    /// The ids of everything that runs.
+    package var ids: [String] {
+        nodes.map(\.id) + acquirers.map(\.id) + [bank?.id, signer?.id].compactMap { $0 }
+    }
+
+    package mutating func setPID(_ pid: pid_t, of id: String) {
+        for index in nodes.indices where nodes[index].id == id { nodes[index].pid = pid }
+        for index in acquirers.indices where acquirers[index].id == id {
+            acquirers[index].pid = pid
+        }
+        if signer?.id == id { signer?.pid = pid }
+        if bank?.id == id { bank?.pid = pid }
+    }
+}
+
+/// The settings that a demo keeps between starts: keys, ports, counts.
+package struct DemoSettings: Codable, Sendable {
+    package struct Acquirer: Codable, Sendable {
+        package var id: String
+        /// 0 until the first start.
+        package var port: UInt16 = 0
+        package var controlPort: UInt16 = 0
+        /// Where nodes connect instead, if something relays their messages.
+        package var relayPort: UInt16?
+        /// Another address of the loopback than 127.0.0.1.
+        package var host: String?
+    }
+
+    package struct Node: Codable, Sendable {
+        package var id: String
+        /// Its member's number.
+        package var number: UInt64
+        package var region: String
+        package var httpPort: UInt16 = 0
+        package var httpsPort: UInt16? = 0
+        package var adminPort: UInt16 = 0
+        /// Known before the first start, as every node has to know all others.
+        package var peerPort: UInt16
+        /// Where the node itself listens, if something relays its peers' messages.
+        package var listenPort: UInt16?
+        /// Another address of the loopback than 127.0.0.1.
+        package var host: String?
+        package var zone: String?
+    }
+
+    package struct Signer: Codable, Sendable {
+        package var id = CertificateSigner.name
+        /// Known before the first start, as every node has to know it.
+        package var port: UInt16
+        /// 0 until the first start.
+        package var adminPort: UInt16 = 0
+    }
+
+    /// In hexadecimal.
+    package var cluster: String
+    package var keys: MerchantKeys
+    package var nodes: [Node]
+    package var acquirers: [Acquirer]
+    /// Nil for a node that is alone, and in a folder of a demo that had none.
+    package var signer: Signer?
+    /// Whether the folder was made for this run only.
+    package var isTemporary: Bool
+    /// Nil in a folder of an older release, which has the software vault.
+    package var usesHsm: Bool? = DemoVault.isInstalled
+    /// Nil for clusters of chaos runs, whose nodes may be of a release without this setting.
+    package var passkeyDomain: String?
+
+    package static let nodeCounts = [1, 3, 5]
+    /// The regions of a demo's nodes, in the order of their use.
+    package static let regions = ["eu", "us", "ap", "sa", "af"]
+
+    /// A new demo. The nodes go to the regions in turn: `eu-1`, `us-1`, `ap-1`, `eu-2`, `us-2`.
+    package static func make(
+        nodeCount: Int, regionCount: Int, acquirerCount: Int, isTemporary: Bool
+    ) throws(CommandFailure) -> DemoSettings {
+        guard var ports = LocalSocket.freePorts(nodeCount + 1) else {
+            throw CommandFailure(
+                .unavailable, "there are no free ports", at: "127.0.0.1",
+                remedy: "end some of what listens on this machine")
+        }
+        let signerPort = ports.removeLast()
+        return DemoSettings(
+            cluster: String(ClusterFiles.newClusterID().rawValue, radix: 16),
+            keys: MerchantKeys.make(),
+            nodes: ports.enumerated().map { index, port in
+                let region = regions[index % regionCount]
+                return Node(
+                    id: "\(region)-\(index / regionCount + 1)", number: UInt64(index + 1),
+                    region: region, peerPort: port)
+            },
+            acquirers: (1...acquirerCount).map { Acquirer(id: "acquirer-\($0)") },
+            signer: nodeCount > 1 ? Signer(port: signerPort) : nil,
+            isTemporary: isTemporary)
+    }
+}
+
+extension DemoFile {
+    /// The running processes, nodes first: the order in which they end.
+    package func processes(in folder: DemoFolder) -> [DemoProcess] {
+        nodes.map { DemoProcess(id: $0.id, pid: $0.pid, mark: folder.configuration(of: $0.id)) }
+            + acquirers.map {
+                DemoProcess(id: $0.id, pid: $0.pid, mark: folder.journal(of: $0.id))
+            }
+            + (bank.map { [DemoProcess(id: $0.id, pid: $0.pid, mark: folder.journal(of: $0.id))] }
+                ?? [])
+            + (signer.map { [DemoProcess(id: $0.id, pid: $0.pid, mark: folder.authority)] } ?? [])
+    }
+
+    package func process(_ id: String, in folder: DemoFolder) throws(CommandFailure) -> DemoProcess
+    {
+        guard let process = processes(in: folder).first(where: { $0.id == id }) else {
+            throw CommandFailure(
+                .usage, "the demo has no \(id)", at: folder.path,
+                remedy: "it has \(ids.joined(separator: ", "))")
+        }
+        return process
+    }
+}

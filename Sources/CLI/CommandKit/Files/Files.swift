@@ -1,0 +1,140 @@
+import CProcess
+import FoundationEssentials
+import Glibc
+package import Settings
+
+/// Small files, whole.
+package enum Files {
+    /// nil when there is none.
+    package static func read(_ path: String) -> [UInt8]? {
+        FileManager.default.contents(atPath: path).map { Array($0) }
+    }
+
+    /// The one word in a file, which goes into a header.
+    package static func token(in path: String) throws(CommandFailure) -> String {
+        let words = String(decoding: read(path) ?? [], as: UTF8.self).split {
+            $0.isWhitespace || $0 == "\u{FEFF}"
+        }
+        guard words.count == 1, words[0].count >= 16,
+            words[0].utf8.allSatisfy({ (0x21...0x7E).contains($0) })
+        else {
+            throw CommandFailure(
+                .badConfiguration, "there is no readable token of at least 16 characters", at: path,
+                remedy: "make one: openssl rand -hex 32")
+        }
+        return String(words[0])
+    }
+
+    package static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
+
+    /// The names in a folder, sorted.
+    package static func names(in folder: String) -> [String] {
+        ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).sorted()
+    }
+
+    /// Copies a small file, for its owner only.
+    package static func copy(_ path: String, to copy: String) throws(CommandFailure) {
+        guard let bytes = read(path) else { throw failure("read", path) }
+        try write(bytes, to: copy)
+    }
+
+    /// Replaces the file in one step, readable by its owner only: readers see all of the old
+    /// content or all of the new.
+    package static func write(_ text: String, to path: String) throws(CommandFailure) {
+        try write(Array(text.utf8), to: path)
+    }
+
+    package static func write(_ bytes: [UInt8], to path: String) throws(CommandFailure) {
+        let draft = "\(path).\(getpid()).new"
+        let descriptor = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
+        guard descriptor >= 0 else { throw failure("write", draft) }
+        let isWritten = Console.write(bytes, to: descriptor) && fsync(descriptor) == 0
+        let failed = isWritten ? 0 : errno
+        close(descriptor)
+        errno = failed
+        guard isWritten, rename(draft, path) == 0 else {
+            let failure = failure("write", path)
+            unlink(draft)
+            throw failure
+        }
+    }
+
+    /// Makes a folder for its owner only, and those above it.
+    package static func makeFolder(_ path: String) throws(CommandFailure) {
+        do {
+            try FileManager.default.createDirectory(
+                atPath: path, withIntermediateDirectories: true,
+                attributes: [.posixPermissions: 0o700])
+        } catch {
+            if let missing = Permissions.missing(.write, nearestFolder(above: path)) {
+                throw CommandFailure(
+                    .unavailable, missing.what, at: path, remedy: missing.remedy)
+            }
+            throw CommandFailure(
+                .unavailable, "the folder cannot be made", at: path,
+                remedy: "look at who owns the folders above it, and whether there is room")
+        }
+    }
+
+    /// The last of the folders to a path that is there.
+    private static func nearestFolder(above path: String) -> String {
+        var folder = path
+        while !exists(folder), let slash = folder.lastIndex(of: "/"), slash > folder.startIndex {
+            folder = String(folder[..<slash])
+        }
+        return folder
+    }
+
+    package static func remove(_ path: String) {
+        try? FileManager.default.removeItem(atPath: path)
+    }
+
+    /// The path from the root, without links in it; as it is when it does not exist.
+    package static func absolute(_ path: String) -> String {
+        guard let resolved = realpath(path, nil) else {
+            return path.hasPrefix("/")
+                ? path : FileManager.default.currentDirectoryPath + "/" + path
+        }
+        defer { free(resolved) }
+        return String(cString: resolved)
+    }
+
+    private static func failure(_ operation: String, _ path: String) -> CommandFailure {
+        let reason = String(cString: strerror(errno))
+        let use = operation == "read" ? Permissions.Use.read : .write
+        if let missing = Permissions.missing(use, exists(path) ? path : nearestFolder(above: path))
+        {
+            return CommandFailure(.unavailable, missing.what, at: path, remedy: missing.remedy)
+        }
+        return CommandFailure(
+            .unavailable, "cannot \(operation) it: \(reason)", at: path,
+            remedy: "look at who owns the folder, and whether there is room")
+    }
+}
+
+/// An advisory lock on a file, held until the value or its process goes.
+package final class FileLock: Sendable {
+    private let descriptor: Int32
+
+    /// Takes the lock; nil when another process holds it.
+    package init?(_ path: String, waits: Bool = false) throws(CommandFailure) {
+        descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+        guard descriptor >= 0 else {
+            throw CommandFailure(
+                .unavailable, "cannot open it: \(String(cString: strerror(errno)))", at: path,
+                remedy: "look at who owns the folder")
+        }
+        let code = sunny_lock_file(descriptor, 1, waits ? 1 : 0)
+        guard code == 0 else {
+            close(descriptor)
+            guard code == EWOULDBLOCK else {
+                throw CommandFailure(
+                    .unavailable, "cannot lock it: \(String(cString: strerror(code)))", at: path,
+                    remedy: "use a file system that has locks")
+            }
+            return nil
+        }
+    }
+
+    deinit { close(descriptor) }
+}

@@ -1,0 +1,27 @@
+import ArgumentParser
+
+/// How long certificates are valid, as `20s`, `30min`, `24h` or `90d`.
+package struct ValidityArgument: ExpressibleByArgument, CustomStringConvertible {
+    package let duration: Duration
+    package let description: String
+
+    /// A certificate that is shorter would be over before a node that is busy has renewed it; one
+    /// that is longer hardly ends.
+    private static let seconds: ClosedRange<Int64> = 10...366 * 86_400
+
+    package init?(argument: String) {
+        let digits = argument.prefix { $0.isASCII && $0.isNumber }
+        let units: [Substring: Int64] = ["s": 1, "min": 60, "h": 3600, "d": 86_400]
+        guard digits.count <= 9, let number = Int64(digits),
+            let unit = units[argument.dropFirst(digits.count)],
+            Self.seconds.contains(number * unit)
+        else { return nil }
+        duration = .seconds(number * unit)
+        description = argument
+    }
+
+    package var defaultValueDescription: String { description }
+
+    package static let ofNodes = ValidityArgument(argument: "90d")!
+    package static let ofSigner = ValidityArgument(argument: "24h")!
+}

@@ -1,0 +1,24 @@
+import CProcess
+
+/// Settings of the whole process or of one thread; the header of CProcess has the details.
+package enum ThisProcess {
+    /// Sets how SQLite allocates. Before any database is opened.
+    package static func tuneAllocation() { sunny_tune_allocation() }
+
+    /// Before any database is opened.
+    package static func allowPacedWrites() { sunny_allow_paced_writes() }
+
+    /// Spreads the calling thread's writes to SQLite evenly over time.
+    package static func paceWritesOfThisThread() { sunny_pace_writes_of_this_thread() }
+
+    /// From now on the calling thread wipes every block that it frees.
+    package static func wipeFreedMemory() { sunny_wipe_freed_memory() }
+
+    /// Raises the limit of open files towards `wanted`. It is 0 when the system does not say.
+    @discardableResult
+    package static func raiseFileLimit(to wanted: UInt) -> (before: UInt, now: UInt) {
+        var before: UInt = 0
+        let now = sunny_raise_file_limit(wanted, &before)
+        return (before, now)
+    }
+}

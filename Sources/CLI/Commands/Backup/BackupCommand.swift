@@ -1,0 +1,167 @@
+import AdminPages
+import Archive
+import ArgumentParser
+import CommandKit
+import Glibc
+import Node
+import Primitives
+import Settings
+
+struct BackupCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "backup", abstract: "Create, list, verify and restore backups.",
+        discussion: """
+            EXAMPLE:
+              sunny backup create --config /etc/sunny/node.yaml
+              sunny backup verify --config /etc/sunny/node.yaml
+              sunny backup restore --at "2026-12-24 18:00" ./copy/*/node.yaml
+            """,
+        subcommands: [
+            BackupCreateCommand.self, BackupListCommand.self, BackupVerifyCommand.self,
+            BackupRestoreCommand.self, BackupKeyringCommand.self,
+        ])
+}
+
+struct BackupCreateCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "create", abstract: "Back up all shards at one moment, while payments go on.",
+        discussion: """
+            EXAMPLE:
+              sunny backup create --admin 127.0.0.1:8081
+              sunny backup create --full --keep 7d --admin 127.0.0.1:8081
+
+            The nodes write it to their backup.destination. It is incremental where a recent \
+            full one is there. Exit code 75 when it fails.
+            """)
+
+    @Flag(help: "Copy all rows.")
+    var full = false
+    @Option(help: "When it expires, such as 7d. [default: vault.backup_days]")
+    var keep: ValidityArgument?
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        for _ in 0..<2 {
+            do { return try create() } catch let failure as CommandFailure
+                where failure.what.contains("another leader")
+            { Console.progress("\(failure.what); beginning again") }
+        }
+        try create()
+    }
+
+    private func create() throws {
+        let query = PercentCoding.query([
+            ("full", "\(full)"), ("keep", keep.map { "\($0.duration.wholeMilliseconds)" }),
+        ])
+        let id = try node.change("backups", "create?\(query)", remedy: "try again when it is done")
+            .line
+        var progress = ByteProgress()
+        while true {
+            let page: BackupPage = try node.page("backups")
+            guard let run = page.run, run.id == id, run.failure == nil else {
+                throw CommandFailure(
+                    .tryAgain,
+                    "backup \(id) failed: \(page.run?.failure ?? "the node has restarted")",
+                    remedy: "payments and earlier backups are not affected")
+            }
+            if let time = run.at {
+                return output.tell(
+                    run,
+                    "backup \(id) of \(time): "
+                        + (run.copiedBytes == 0
+                            ? "incremental" : "\(ByteProgress.text(run.copiedBytes)) copied"))
+            }
+            progress.add(run.copiedBytes - progress.count, "copying")
+            usleep(200_000)
+        }
+    }
+}
+
+/// Names a destination, and the keys that open it.
+struct ShelfOption: ParsableArguments {
+    @Option(help: "The configuration file of a node, which need not run.", completion: .file())
+    var config: String
+
+    func read<Value>(_ body: (BackupShelf) throws -> Value) throws(CommandFailure) -> Value {
+        try hardenProcess()
+        let file = try ConfigurationFile.read(config)
+        return try file.withShelf(VaultFiles.open(file), body)
+    }
+}
+
+private struct BackupReport: Encodable {
+    let id: String
+    let at: String?
+    let expires: String?
+    let isFull: Bool
+    /// Of its base copies, which backups share.
+    let bytes: Int
+    let problem: String?
+
+    init(_ backup: BackupShelf.Backup) {
+        id = backup.id
+        at = backup.record.map { CivilText.text($0.stamp) }
+        expires = backup.record.map { CivilText.text($0.expires) }
+        isFull = backup.manifests.values.allSatisfy { $0.base.name.hasPrefix(backup.id) }
+        bytes = backup.manifests.values.reduce(0) { $0 + Int(clamping: $1.base.byteCount) }
+        problem = backup.problem
+    }
+}
+
+struct BackupListCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "List the backups at a node's destination, oldest first.",
+        discussion: """
+            EXAMPLE:
+              sunny backup list --config /etc/sunny/node.yaml
+
+            A backup that lacks an object is marked as unusable. It reads only names and \
+            manifests: sunny backup verify also finds objects that are cut or changed.
+            """)
+
+    @OptionGroup var shelf: ShelfOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let backups = try shelf.read { try $0.list().map(BackupReport.init) }
+        var table = TextTable("BACKUP", "OF", "EXPIRES", "BASE", "KIND")
+        for one in backups {
+            table.add(
+                one.id, one.at ?? "-", one.expires ?? "-", ByteProgress.text(one.bytes),
+                one.problem.map { "unusable: \($0)" } ?? (one.isFull ? "full" : "incremental"))
+        }
+        output.tell(
+            backups, backups.isEmpty ? "no backups: sunny backup create makes one" : table.text)
+    }
+}
+
+struct BackupVerifyCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "verify", abstract: "Read and decrypt all of a backup.",
+        discussion: """
+            EXAMPLE:
+              sunny backup verify --config /etc/sunny/node.yaml
+
+            Exit code 1 names the first object that is missing, cut or changed.
+            """)
+
+    @Argument(help: "The backup. [default: the newest]")
+    var id: String?
+    @OptionGroup var shelf: ShelfOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        var progress = ByteProgress()
+        let backup = try shelf.read { shelf in
+            let backup = try shelf.backup(id: id ?? shelf.list().last?.id ?? "")
+            for group in backup.manifests.keys.sorted() {
+                try shelf.verify(backup, group) { progress.add($0, "reading") }
+            }
+            return backup
+        }
+        output.tell(
+            BackupReport(backup),
+            "backup \(backup.id) is whole: \(ByteProgress.text(progress.count))")
+    }
+}

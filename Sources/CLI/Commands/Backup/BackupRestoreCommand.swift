@@ -1,0 +1,86 @@
+import Archive
+import ArgumentParser
+import CommandKit
+import Node
+import Primitives
+import Settings
+
+struct BackupRestoreCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "restore",
+        abstract: "Fill the empty data folders of a new cluster from a backup.",
+        discussion: """
+            EXAMPLE:
+              sunny backup restore --latest ./copy/*/node.yaml
+              sunny backup restore --at "2026-12-24 18:00" /etc/sunny/node.yaml
+
+            The new cluster has the original's name, shards, keys and backup.destination, and an \
+            id and addresses of its own. Restore every node to the same moment before any starts.
+            """)
+
+    @Argument(help: "The configuration files of new nodes.", completion: .file())
+    var files: [String]
+    @Option(help: "Return to this backup.")
+    var backup: String?
+    @Option(help: "Return to this time in UTC, which may be between backups.")
+    var at: TimeArgument?
+    @Flag(help: "Return to the last state of the cluster or its copies, once stopped.")
+    var latest = false
+    @OptionGroup var output: OutputOption
+
+    func validate() throws {
+        guard [backup != nil, at != nil, latest].count(where: { $0 }) == 1 else {
+            throw ValidationError("name the moment: --latest, --at TIME, or --backup ID")
+        }
+    }
+
+    func run() throws {
+        let point: RestorePoint =
+            backup.map { .backup(id: $0) } ?? at.map { .time($0.time) } ?? .latest
+        // By shard: its replicas lack the same.
+        var dropped: [GroupID: [String]] = [:]
+        let reports = try RestoreTarget.all(files).map { target in
+            try target.file.withShelf(target.vault) { shelf in
+                let routes = try shelf.routes(to: point)
+                let oldest = routes.values.map(\.manifest).min {
+                    $0.record.oldestKey < $1.record.oldestKey
+                }!
+                var lines: [String] = []
+                var report = try target.fill(
+                    from: ClusterID(oldest.cluster), oldestKey: oldest.record.oldestKey
+                ) { state, group, progress in
+                    try state.restore(
+                        group, along: routes[group]!, on: shelf, to: point, progress: progress)
+                    let found = dropped[group] ?? state.dropped(in: group, on: shelf)
+                    dropped[group] = found
+                    lines += found
+                }
+                report.dropped = DroppedText.merged(lines)
+                return report
+            }
+        }
+        output.tell(reports, RestoreTarget.Report.text(reports))
+    }
+}
+
+/// A time as RFC 3339 or Sunny writes it; seconds and offset may be left out.
+struct TimeArgument: ExpressibleByArgument {
+    let time: Timestamp
+
+    init?(argument: String) {
+        let pattern =
+            /(.{10})[T ](\d\d):(\d\d)(?::(\d\d)(?:\.(\d+))?)? ?(?:Z|UTC|([+-])(\d\d):?(\d\d))?/
+            .asciiOnlyDigits()
+        func number(_ digits: Substring?) -> Int64 { digits.flatMap { Int64($0) } ?? 0 }
+        guard
+            let (_, date, hour, minute, second, fraction, sign, hours, minutes) =
+                argument.wholeMatch(of: pattern)?.output,
+            let day = CivilDay(String(date)), number(hour) < 24, number(minute) < 60,
+            number(second) < 60
+        else { return nil }
+        let offset = (number(hours) * 60 + number(minutes)) * (sign == "-" ? -1 : 1)
+        let seconds = (number(hour) * 60 + number(minute) - offset) * 60 + number(second)
+        time = day.start.advanced(
+            byMilliseconds: seconds * 1000 + number(((fraction ?? "") + "000").prefix(3)))
+    }
+}

@@ -1,0 +1,118 @@
+import Archive
+import ArgumentParser
+import CommandKit
+import Gateway
+import Journal
+import Node
+import Primitives
+import Settings
+
+struct ClusterRecoverCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "recover",
+        abstract: "Found a new cluster on the survivors of a lost majority.",
+        discussion: """
+            EXAMPLE:
+              sunny cluster recover --from /var/lib/sunny/data ./copy/*/node.yaml
+
+            Only when the other nodes' disks are gone for good. Without --accept-loss it says \
+            what may be lost, changes nothing, and ends with 1. The survivors stay as they are.
+            """)
+
+    @Argument(
+        help: "The configuration files of new nodes, as for sunny backup restore.",
+        completion: .file())
+    var files: [String]
+    @Option(
+        parsing: .singleValue, help: "The data folder of a stopped node that has survived.",
+        completion: .directory)
+    var from: [String]
+    @Flag(help: "Do it.")
+    var acceptLoss = false
+    @OptionGroup var output: OutputOption
+
+    private struct Report: Encodable {
+        struct Shard: Encodable {
+            let shard: UInt32
+            let survivor: String
+            let lastIndex: LogIndex
+            /// Nil for a shard without data.
+            let mayBeLostAfter: String?
+        }
+
+        let shards: [Shard]
+        var nodes: [RestoreTarget.Report] = []
+    }
+
+    func run() throws {
+        let locks = try from.map { folder in
+            guard let lock = try FileLock(folder + "/lock") else {
+                throw CommandFailure(
+                    .tryAgain, "the node runs", at: folder, remedy: "stop all surviving nodes first"
+                )
+            }
+            return lock
+        }
+        defer { withExtendedLifetime(locks) {} }
+        let targets = try RestoreTarget.all(files)
+        let report: Report
+        do { report = try recover(targets) } catch {
+            throw error as? CommandFailure
+                ?? CommandFailure(
+                    .badConfiguration, "\(error)",
+                    remedy: "name other survivors, or restore a backup: sunny backup restore")
+        }
+        var table = TextTable("SHARD", "SURVIVOR", "LAST ENTRY", "MAY BE LOST: ALL AFTER")
+        for one in report.shards {
+            table.add(
+                "\(one.shard)", one.survivor, "\(one.lastIndex)",
+                one.mayBeLostAfter ?? "the beginning")
+        }
+        output.tell(
+            report,
+            """
+            \(table.text)
+
+            Later money is adopted from acquirers and banks. Its ids, metadata and keys are lost,
+            as are later customers and fraud rules, and without an archive later revocations and
+            erasures.
+
+            \(acceptLoss ? RestoreTarget.Report.text(report.nodes) : "To go on, add --accept-loss.")
+            """)
+        guard acceptLoss else { throw ExitCode(ExitStatus.failed.rawValue) }
+    }
+
+    private func recover(_ targets: [RestoreTarget]) throws -> Report {
+        let survivors = try from.map {
+            try Survivor(
+                folder: $0, PosixFileSystem(), shardCount: targets[0].file.configuration.shardCount)
+        }
+        guard Set(survivors.map(\.cluster)).count == 1 else {
+            throw ArchiveError("the survivors are of different clusters")
+        }
+        var copies: [GroupID: Survivor.Copy] = [:]
+        for target in targets {
+            for group in target.file.configuration.ownGroups where copies[group] == nil {
+                guard
+                    let best = try survivors.compactMap({ try $0.copy(of: group, target.vault) })
+                        .max(by: { $0.end < $1.end })
+                else { throw ArchiveError("no survivor has shard \(group.rawValue)") }
+                copies[group] = best
+            }
+        }
+        var report = Report(
+            shards: copies.sorted { $0.key < $1.key }.map { group, copy in
+                let stamp = copy.restoration.stamp
+                return Report.Shard(
+                    shard: group.rawValue, survivor: copy.node, lastIndex: copy.end.index,
+                    mayBeLostAfter: stamp.milliseconds > 0 ? CivilText.text(stamp) : nil)
+            })
+        for target in targets where acceptLoss {
+            report.nodes.append(
+                try target.fill(from: survivors[0].cluster, oldestKey: 0) {
+                    try $0.restore($1, from: copies[$1]!, progress: $2)
+                })
+        }
+        return report
+    }
+}

@@ -1,0 +1,39 @@
+import Archive
+import CommandKit
+import Environment
+import Node
+import Settings
+import Transport
+
+extension NodeFile {
+    /// Runs `body` on the backups at this node's destination, and explains its errors.
+    func withShelf<Value>(_ vault: NodeVault, _ body: (BackupShelf) throws -> Value)
+        throws(CommandFailure) -> Value
+    {
+        try withDestination {
+            try body(
+                BackupShelf($0, configuration, vault, random: SystemRandom(), now: CivilClock.now))
+        }
+    }
+
+    func withDestination<Value>(_ body: (any ObjectStore) throws -> Value)
+        throws(CommandFailure) -> Value
+    {
+        guard let backup else {
+            throw CommandFailure(
+                .badConfiguration, "\(configuration.name) has no destination for backups",
+                remedy: "set backup.destination in its file")
+        }
+        do {
+            return try body(backup.open(dataFolder: configuration.dataDirectory, isNode: false))
+        } catch let failure as CommandFailure { throw failure } catch let error as ArchiveError {
+            throw CommandFailure(
+                .failed, "\(error)", at: backup.place,
+                remedy: "sunny backup list shows those that this name and these keys can read")
+        } catch {
+            throw CommandFailure(
+                .unavailable, "\(error)", at: backup.place,
+                remedy: "look at the destination and at the room on this disk, and try again")
+        }
+    }
+}

@@ -1,0 +1,107 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import Primitives
+import Settings
+
+struct ClusterUpgradeCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "upgrade",
+        abstract: "Bring node after node to this release, and go back if it does harm.",
+        discussion: """
+            EXAMPLE:
+              sunny cluster upgrade --install './install 0.2.0' --revert './install 0.1.0'
+              sunny cluster upgrade --confirm
+
+            Run the new release's sunny. Your commands get the node in $SUNNY_NODE and \
+            $SUNNY_HOST, and restart it. The cluster's version is held until --confirm; until \
+            then --abort goes back. Exit code 1 when it went back by itself.
+            """)
+
+    @Option(help: "A shell command that restarts one node with this release.")
+    var install: String?
+    @Option(help: "A shell command that restarts one node with the former release.")
+    var revert: String?
+    @Flag(help: "Raise the cluster's version. There is no way back afterwards.")
+    var confirm = false
+    @Flag(help: "Take all nodes back by --revert.")
+    var abort = false
+    @OptionGroup var limits: UpgradeLimits
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    private struct Report: Encodable {
+        /// `held`, `confirmed` or `reverted`.
+        let state: String
+        let version: UInt16
+        let reason: String?
+    }
+
+    func validate() throws {
+        guard [install != nil, confirm, abort].count(where: { $0 }) == 1, confirm == (revert == nil)
+        else {
+            throw ValidationError(
+                "name --install with --revert, --abort with --revert, or --confirm")
+        }
+    }
+
+    func run() throws {
+        let page = try node.page()
+        guard install != nil || page.isUpgrading else {
+            throw CommandFailure(
+                .usage, "no upgrade waits for its confirmation",
+                remedy: "one that is confirmed cannot go back")
+        }
+        let upgrade = RollingUpgrade(node: node, limits: limits, output: output, cluster: page)
+        if confirm {
+            _ = try node.change(
+                "version?raise=true", remedy: "upgrade all nodes first, or go back with --abort")
+            try node.setUpgradeHold(false)
+            return try tell("confirmed", "the upgrade is confirmed")
+        }
+        guard let install else {
+            try upgrade.revert(upgrade.order, by: revert!)
+            return try tell("reverted", "all nodes are back")
+        }
+        try checkVersions(page)
+        guard let reason = try upgrade.run(install, revert: revert!) else {
+            return try tell("held", "all nodes are upgraded; end it with --confirm or --abort")
+        }
+        try tell("reverted", "the upgrade went back: \(reason)", reason: reason)
+        throw ExitCode(ExitStatus.failed.rawValue)
+    }
+
+    /// At most two releases run together.
+    private func checkVersions(_ page: ClusterPage) throws {
+        let (own, version) = (SupportedVersions.current, page.version ?? 1)
+        let others = Set(page.members.compactMap(\.versions)).subtracting(["\(own)"])
+        guard own.contains(ClusterVersion(rawValue: version)),
+            others.allSatisfy({ $0.split(separator: " ").last == "\(version)" })
+        else {
+            throw CommandFailure(
+                .badConfiguration,
+                "the cluster works in version \(version), its nodes support "
+                    + "\(others.sorted().joined(separator: " and ")), and this release \(own)",
+                remedy: "confirm or abort the last upgrade first, with its release")
+        }
+    }
+
+    private func tell(_ state: String, _ text: String, reason: String? = nil) throws {
+        let version =
+            confirm ? SupportedVersions.current.newest.rawValue : try node.page().version ?? 1
+        output.tell(
+            Report(state: state, version: version, reason: reason),
+            "\(text)\nthe cluster works in version \(version)")
+    }
+}
+
+struct UpgradeLimits: ParsableArguments {
+    @Option(help: "How many seconds requests are watched, before and behind each node.")
+    var observe: UInt16 = 30
+    @Option(help: "How many seconds a node has to catch up.")
+    var timeout: UInt16 = 600
+    @Option(help: "The rise of a node's failed requests that stops it, in per cent of all.")
+    var maxErrors: UInt8 = 1
+    @Option(help: "The factor on the p99 that stops it, above a quarter of a second.")
+    var maxSlowdown: UInt8 = 3
+}

@@ -1,0 +1,109 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import Glibc
+import Primitives
+import Settings
+
+struct ClusterVersionCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "version", abstract: "Show or raise the cluster version.",
+        discussion: """
+            EXAMPLE:
+              sunny cluster version --admin 127.0.0.1:8081
+              sunny cluster version --raise --admin 127.0.0.1:8081
+
+            What is new in a release is used once every node runs it. The cluster's version then \
+            rises by itself, unless cluster.upgrade is manual: then --raise does it. Afterwards no \
+            older release can run a node.
+            """)
+
+    @Flag(help: "Raise it to the newest version that all nodes support.")
+    var raise = false
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    private struct Report: Encodable {
+        let version: UInt16
+        /// By node; without nodes that have not reported recently.
+        let supported: [String: String]
+    }
+
+    func run() throws {
+        if raise {
+            _ = try node.change(
+                "version?raise=true", remedy: "sunny cluster version lists what the nodes support")
+            // A raised version ends the way back.
+            if try node.page().isUpgrading { try node.setUpgradeHold(false) }
+        }
+        let page = try node.page()
+        let supported = page.members.reduce(into: [:]) { $0[$1.name] = $1.versions }
+        output.tell(
+            Report(version: page.version ?? 1, supported: supported), ClusterText.version(page))
+    }
+}
+
+struct ClusterWaitCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "wait", abstract: "Wait until a node is ready and no replica is behind.",
+        discussion: """
+            EXAMPLE:
+              systemctl restart sunny && sunny cluster wait --config /etc/sunny/node.yaml
+
+            Between two restarts: a node that was started again has to hold what was committed \
+            meanwhile before the next one may go. Exit code 75 when that takes too long.
+            """)
+
+    @Option(help: "The timeout in seconds.")
+    var timeout = 600
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    private struct Report: Encodable {
+        let node: String
+        let isReady: Bool
+    }
+
+    private static let lookMicroseconds: UInt32 = 500_000
+    /// Entries that are on their way all the time.
+    private static let lagMax: UInt64 = 1000
+
+    func validate() throws {
+        guard timeout >= 0 else { throw ValidationError("--timeout must not be negative") }
+    }
+
+    func run() throws {
+        let end = CivilClock.now.advanced(byMilliseconds: Int64(timeout) * 1000)
+        var last = ""
+        while true {
+            let reasons = reasonsToWait()
+            guard !reasons.isEmpty else { break }
+            let text = reasons.joined(separator: "; ")
+            if text != last { Console.progress(text) }
+            last = text
+            guard CivilClock.now < end else {
+                throw CommandFailure(
+                    .tryAgain, "not ready after \(timeout) seconds: \(text)",
+                    at: "\(try node.address())", remedy: "sunny cluster status tells more")
+            }
+            usleep(Self.lookMicroseconds)
+        }
+        let page = try node.page()
+        output.tell(Report(node: page.node, isReady: true), "\(page.node) is ready")
+    }
+
+    private func reasonsToWait() -> [String] {
+        do throws(CommandFailure) {
+            let page = try node.page()
+            let late = page.shards.flatMap { shard in
+                (shard.lags ?? [:]).filter { $0.value > Self.lagMax }.map(\.key)
+            }
+            let behind = Set(late).sorted().map { "\($0) is behind" }
+            return (page.reasons ?? (page.isReady ? [] : ["not ready"])) + behind
+        } catch {
+            return [error.what]
+        }
+    }
+}

@@ -1,0 +1,80 @@
+import CommandKit
+
+/// The message of a demo that is ready.
+enum DemoText {
+    static func text(
+        _ demo: DemoFile, _ folder: DemoFolder, merchant: String, program: String
+    ) -> String {
+        let node = demo.nodes[0]
+        // Apart from the text, where it would read as an import of this file.
+        let importLine = "import stripe"
+        var table = TextTable("", "API", "OPERATOR")
+        for node in demo.nodes { table.add(node.id, node.http, node.admin) }
+        for acquirer in demo.acquirers {
+            table.add(acquirer.id, acquirer.address, "control port \(acquirer.control)")
+        }
+        if let bank = demo.bank { table.add(bank.id, "-", "folder \(bank.id).files") }
+        if let signer = demo.signer {
+            table.add(signer.id, signer.address, signer.admin)
+        }
+        let processes = table.text.split(separator: "\n").map { "  \($0)" }
+            .joined(separator: "\n")
+        return """
+            The demo is ready. It is for trying out with test cards: never for real cards or money.
+
+            \(processes)
+
+              secret key   \(demo.apiKey)
+              pages        /metrics, /readyz, /livez, /admin/payments, /admin/cluster, /admin/links
+              folder       \(folder.path), logs in \(folder.logs)
+
+            Pay with curl, at any node:
+
+              curl \(node.http)/v1/payment_intents -u \(demo.apiKey): \\
+                -d amount=1099 -d currency=usd -d payment_method=pm_card_visa -d confirm=true
+
+            Pay with Python (pip install stripe):
+
+              \(importLine)
+              stripe.api_key = "\(demo.apiKey)"
+              stripe.api_base = "\(node.http)"
+              payment = stripe.PaymentIntent.create(
+                  amount=1099, currency="usd", payment_method="pm_card_visa", confirm=True)
+              print(payment.id, payment.status)
+
+            Pay with TLS: the first line trusts the demo's certificate.
+
+              export CURL_CA_BUNDLE=\(folder.authorityCertificate)
+              curl \(node.https ?? "")/v1/payment_intents -u \(demo.apiKey): \\
+                -d amount=1099 -d currency=usd -d payment_method=pm_card_visa -d confirm=true
+
+            Get a link to the merchant's console, open the operators', and let a customer pay:
+
+              \(program) team invite \(merchant) you@shop.example --role owner --dir \(folder.path)
+              \(program) console --dir \(folder.path)
+              \(program) payment-links create --name Tea --amount 1099 --dir \(folder.path)
+
+            Let two days pass: the money is settled, and paid out.
+
+              \(program) clock advance 2d --dir \(folder.path)
+              \(program) settlement list --dir \(folder.path)
+
+            Make another merchant, and see who changed what:
+
+              \(program) merchants create --name "Corner Shop" --dir \(folder.path)
+              \(program) audit --dir \(folder.path)
+
+            Look at the cluster:
+
+              \(program) cluster status --config \(folder.configuration(of: node.id))
+
+            Break it, and find that nothing was lost:
+
+              \(program) demo control \(demo.acquirers[0].id) duplicate all --dir \(folder.path)
+              \(program) demo kill \(node.id) --dir \(folder.path)
+              \(program) demo restart \(node.id) --dir \(folder.path)
+              \(program) reconcile --dir \(folder.path)
+
+            """
+    }
+}

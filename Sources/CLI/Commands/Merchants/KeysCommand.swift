@@ -1,0 +1,210 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import Payments
+import Primitives
+import Settings
+import Transport
+import Vault
+
+struct KeysCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "keys", abstract: "Create, list, roll and revoke merchants' secret keys.",
+        discussion: """
+            EXAMPLE:
+              sunny keys create acct_1a0… --live --dir /tmp/shop
+              sunny keys create acct_1a0… --access refunds:write,charges:read --dir /tmp/shop
+              sunny keys roll acct_1a0… 1 --keep 24h --dir /tmp/shop
+              sunny keys revoke acct_1a0… 1 --dir /tmp/shop
+
+            A key is made here and shown once: the cluster only has its SHA-256. It works at every \
+            node as soon as this command is done, and a revoked one at none.
+            """,
+        subcommands: [
+            KeysCreateCommand.self, KeysListCommand.self, KeysRollCommand.self,
+            KeysRevokeCommand.self,
+        ])
+}
+
+/// A secret key that names its account.
+struct NewKey {
+    enum Mode: String {
+        case test, live
+    }
+
+    let text: String
+    let mode: Mode
+
+    /// - Parameter merchant: `acct_…`.
+    init(of merchant: String, mode: Mode, isRestricted: Bool) throws(CommandFailure) {
+        guard let id = MerchantID(merchant) else {
+            throw CommandFailure(
+                .usage, "\(merchant) is not a merchant",
+                remedy: "it is acct_ and 17 characters: sunny merchants list")
+        }
+        self.mode = mode
+        text =
+            "\(isRestricted ? "rk" : "sk")_\(mode.rawValue)_\(id.stem.text)"
+            + Base62.random(24, from: SystemRandom())
+    }
+
+    var parameters: [(String, String?)] {
+        [
+            ("digest", Hexadecimal.text(sha256Digest(of: Array(text.utf8)))),
+            ("hint", String(text.suffix(4))), ("mode", mode.rawValue),
+        ]
+    }
+}
+
+/// A key as it is shown once.
+private struct KeyReport: Encodable {
+    let merchant: String
+    let number: Int
+    let secretKey: String
+}
+
+struct KeysCreateCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "create", abstract: "Make a secret key.",
+        discussion: """
+            EXAMPLE:
+              sunny keys create acct_1a0… --live --name till --dir /tmp/shop
+              sunny keys create acct_1a0… --access refunds:write,charges:read --dir /tmp/shop
+            """)
+
+    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    var merchant: String
+
+    @Flag(help: "For live mode.")
+    var live = false
+
+    @Option(help: "What the key is for.")
+    var name = ""
+
+    @Option(
+        help: """
+            What it may do: all, or resources with read or write, such as \
+            refunds:write,charges:read.
+            """)
+    var access = "all"
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func validate() throws {
+        guard AccessText.access(access) == nil else { return }
+        let names = APIResource.allCases.map(\.name).joined(separator: ", ")
+        throw ValidationError("--access takes all, or RESOURCE:read and RESOURCE:write of \(names)")
+    }
+
+    func run() throws {
+        let key = try NewKey(
+            of: merchant, mode: live ? .live : .test, isRestricted: access != "all")
+        let changed = try node.changeMerchant(
+            "add-key",
+            [("merchant", merchant), ("name", name), ("access", access)] + key.parameters)
+        let number = changed.keys.last?.number ?? 0
+        output.tell(
+            KeyReport(merchant: merchant, number: number, secretKey: key.text),
+            "Key \(number), shown this once: \(key.text)")
+    }
+}
+
+struct KeysListCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "List a merchant's keys.",
+        discussion: """
+            EXAMPLE:
+              sunny keys list acct_1a0… --dir /tmp/shop
+            """)
+
+    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    var merchant: String
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let found = try node.merchant(merchant)
+        output.tell(found.keys, MerchantText.text(found))
+    }
+}
+
+struct KeysRollCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "roll", abstract: "Replace a key; the old one works on for a while.",
+        discussion: """
+            EXAMPLE:
+              sunny keys roll acct_1a0… 1 --keep 24h --dir /tmp/shop
+            """)
+
+    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    var merchant: String
+
+    @Argument(help: "The key's number, from `sunny keys list`.")
+    var number: Int
+
+    @Option(help: "How long the old key works on: 0s, 30min, 24h, 7d.")
+    var keep = "24h"
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    private var keepSeconds: Int64? {
+        keep == "0s" ? 0 : ValidityArgument(argument: keep)?.duration.components.seconds
+    }
+
+    func validate() throws {
+        guard keepSeconds != nil else {
+            throw ValidationError("--keep takes 0s, or a time from 10s to 366d, such as 24h")
+        }
+    }
+
+    func run() throws {
+        let found = try node.merchant(merchant)
+        guard let old = found.keys.first(where: { $0.number == number }) else {
+            throw CommandFailure(
+                .usage, "\(merchant) has no key \(number)",
+                remedy: "sunny keys list shows its keys")
+        }
+        let access = old.access.joined(separator: ",")
+        let key = try NewKey(
+            of: merchant, mode: old.mode == "live" ? .live : .test, isRestricted: access != "all")
+        let changed = try node.changeMerchant(
+            "roll-key",
+            [
+                ("merchant", merchant), ("number", "\(number)"), ("name", old.name),
+                ("access", access), ("keep_seconds", "\(keepSeconds ?? 0)"),
+            ] + key.parameters)
+        let new = changed.keys.last?.number ?? 0
+        let end = changed.keys.first { $0.number == number }?.ends ?? ""
+        output.tell(
+            KeyReport(merchant: merchant, number: new, secretKey: key.text),
+            "Key \(new), shown this once: \(key.text)\nKey \(number) ends at \(end)")
+    }
+}
+
+struct KeysRevokeCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "revoke", abstract: "End a key now.",
+        discussion: """
+            EXAMPLE:
+              sunny keys revoke acct_1a0… 1 --dir /tmp/shop
+            """)
+
+    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    var merchant: String
+
+    @Argument(help: "The key's number, from `sunny keys list`.")
+    var number: Int
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let changed = try node.changeMerchant(
+            "revoke-key", [("merchant", merchant), ("number", "\(number)")])
+        output.tell(
+            changed.keys, "key \(number) of \(merchant) has ended, at every node")
+    }
+}

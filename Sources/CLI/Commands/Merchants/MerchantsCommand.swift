@@ -1,0 +1,280 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import MerchantAPI
+import Settings
+
+struct MerchantsCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "merchants", abstract: "Create, list and change merchants.",
+        discussion: """
+            EXAMPLE:
+              sunny merchants create --name "Corner Shop" --dir /tmp/shop
+              sunny merchants list --dir /tmp/shop
+              sunny merchants update acct_1a0… --basis-points 250 --dir /tmp/shop
+
+            Merchants are data of the cluster, and changed at any node. Changes need an operator's \
+            certificate; sunny audit lists them.
+            """,
+        subcommands: [
+            MerchantsCreateCommand.self, MerchantsListCommand.self, MerchantsShowCommand.self,
+            MerchantsUpdateCommand.self,
+        ])
+}
+
+/// The settings of a merchant.
+struct MerchantSettingsOptions: ParsableArguments {
+    @Option(help: "The fee in hundredths of a per cent. [default: fees of the configuration]")
+    var basisPoints: Int?
+
+    @Option(help: "The fixed part of the fee, in the charge's smallest unit.")
+    var fixedMinorUnits: Int?
+
+    @Option(help: "The fee for a dispute, in the charge's smallest unit.")
+    var disputeMinorUnits: Int?
+
+    @Option(help: "How far refunds may take the test balance below zero: a number, or none.")
+    var testBalanceLimit: String?
+
+    @Option(help: "The same for the live balance.")
+    var liveBalanceLimit: String?
+
+    @Option(help: "Declines of one card within an hour, before it is not tried any more; or usual.")
+    var cardDeclines: String?
+
+    @Option(help: "Declines of requests from one address within an hour; or usual.")
+    var addressDeclines: String?
+
+    @Option(help: "Requests with one key within a second, at each node; or usual.")
+    var keyRequests: String?
+
+    var parameters: [(String, String?)] {
+        [
+            ("card_declines", cardDeclines), ("address_declines", addressDeclines),
+            ("key_requests", keyRequests),
+            ("basis_points", basisPoints.map { "\($0)" }),
+            ("fixed_minor_units", fixedMinorUnits.map { "\($0)" }),
+            ("dispute_minor_units", disputeMinorUnits.map { "\($0)" }),
+            ("test_balance_limit", testBalanceLimit), ("live_balance_limit", liveBalanceLimit),
+        ]
+    }
+
+    func validate() throws {
+        let fees: [(String, Int?, ClosedRange<Int>)] = [
+            ("--basis-points", basisPoints, 0...10_000),
+            ("--fixed-minor-units", fixedMinorUnits, 0...100_000),
+            ("--dispute-minor-units", disputeMinorUnits, 0...10_000_000),
+        ]
+        for (name, value, range) in fees {
+            guard let value, !range.contains(value) else { continue }
+            throw ValidationError("\(name) takes \(range.lowerBound) to \(range.upperBound)")
+        }
+        for limit in [testBalanceLimit, liveBalanceLimit].compactMap({ $0 }) {
+            guard limit != "none", Int64(limit).map({ $0 < 0 }) ?? true else { continue }
+            throw ValidationError("a balance limit is none, or a number from 0 on")
+        }
+        for limit in [cardDeclines, addressDeclines, keyRequests].compactMap({ $0 }) {
+            guard limit != "usual", !(Int(limit).map { (1...1_000_000_000).contains($0) } ?? false)
+            else { continue }
+            throw ValidationError("a limit is usual, or a number from 1 on")
+        }
+    }
+}
+
+struct MerchantsCreateCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "create", abstract: "Create a merchant, with a key for test mode.",
+        discussion: """
+            EXAMPLE:
+              sunny merchants create --name "Corner Shop" --dir /tmp/shop
+
+            Its secret key is shown this once. sunny keys create makes further ones, also for live \
+            mode.
+            """)
+
+    @Option(help: "The name. Statements show its words in Latin letters, without accents.")
+    var name: String
+
+    @Option(help: "Where its cards stay. [default: any jurisdiction]")
+    var jurisdiction: String?
+
+    @OptionGroup var settings: MerchantSettingsOptions
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    private struct Report: Encodable {
+        let merchant: MerchantsPage.Merchant
+        /// Shown this once.
+        let secretKey: String
+    }
+
+    func run() throws {
+        let made = try node.changeMerchant(
+            "create", [("name", name), ("jurisdiction", jurisdiction)] + settings.parameters)
+        let key = try NewKey(of: made.id, mode: .test, isRestricted: false)
+        let merchant = try node.changeMerchant(
+            "add-key", [("merchant", made.id), ("name", "first key")] + key.parameters)
+        output.tell(
+            Report(merchant: merchant, secretKey: key.text),
+            """
+            \(name) is the merchant \(merchant.id).\(MerchantText.statementNote(name))
+
+            Secret key for test mode, shown this once: \(key.text)
+            """)
+    }
+}
+
+struct MerchantsListCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "List the merchants.",
+        discussion: """
+            EXAMPLE:
+              sunny merchants list --dir /tmp/shop
+            """)
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let page: MerchantsPage = try node.page("merchants")
+        output.tell(page.merchants, MerchantText.list(page.merchants))
+    }
+}
+
+struct MerchantsShowCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "show", abstract: "Show a merchant and its keys.",
+        discussion: """
+            EXAMPLE:
+              sunny merchants show acct_1a0… --dir /tmp/shop
+            """)
+
+    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    var merchant: String
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let found = try node.merchant(merchant)
+        output.tell(found, MerchantText.text(found))
+    }
+}
+
+struct MerchantsUpdateCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "update", abstract: "Change a merchant's name, fees and limits.",
+        discussion: """
+            EXAMPLE:
+              sunny merchants update acct_1a0… --basis-points 250 --dir /tmp/shop
+
+            Fees count for the payments that are approved from then on. A merchant that stands in \
+            the nodes' files does not follow their settings any more.
+            """)
+
+    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    var merchant: String
+
+    @Option(help: "The name. Statements show its words in Latin letters, without accents.")
+    var name: String?
+
+    @OptionGroup var settings: MerchantSettingsOptions
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func validate() throws {
+        guard name != nil || settings.parameters.contains(where: { $0.1 != nil }) else {
+            throw ValidationError("name what is to change, such as --basis-points 250")
+        }
+    }
+
+    func run() throws {
+        let changed = try node.changeMerchant(
+            "update", [("merchant", merchant), ("name", name)] + settings.parameters)
+        output.tell(changed, MerchantText.text(changed))
+    }
+}
+
+/// Tables about merchants, for operators.
+enum MerchantText {
+    static func list(_ merchants: [MerchantsPage.Merchant]) -> String {
+        var table = TextTable("MERCHANT", "NAME", "FEE", "KEYS", "SETTINGS", "CREATED")
+        for merchant in merchants {
+            table.add(
+                merchant.id, merchant.name, fee(merchant),
+                "\(merchant.keys.count(where: \.isValid))",
+                merchant.followsFiles ? "of the files" : "own", merchant.created)
+        }
+        return table.text
+    }
+
+    static func text(_ merchant: MerchantsPage.Merchant) -> String {
+        var table = TextTable("KEY", "MODE", "NAME", "ENDS IN", "ACCESS", "CREATED", "VALID")
+        for key in merchant.keys {
+            table.add(
+                "\(key.number)", key.mode, key.name, key.hint.map { "…\($0)" } ?? "-",
+                key.access.joined(separator: " "), key.created, validity(key))
+        }
+        return """
+            \(merchant.id)  \(merchant.name)\(statementNote(merchant.name))
+            fee \(fee(merchant)), for a dispute \(merchant.disputeMinorUnits)
+            balance limit: test \(merchant.testBalanceLimit), live \(merchant.liveBalanceLimit)
+            declines an hour: of a card \(text(merchant.cardDeclines)), of an address \
+            \(text(merchant.addressDeclines)); requests a second: \(text(merchant.keyRequests))
+
+            \(table.text)
+            """
+    }
+
+    /// A further line, where statements do not show the name as it is.
+    static func statementNote(_ name: String) -> String {
+        guard let shown = StatementText.make(name: name) else {
+            return "\nCard statements show no name: give one in Latin letters with "
+                + "sunny merchants update --name."
+        }
+        return shown == name ? "" : "\nCard statements show: \(shown)"
+    }
+
+    private static func text(_ limit: Int?) -> String { limit.map { "\($0)" } ?? "usual" }
+
+    private static func validity(_ key: MerchantsPage.Key) -> String {
+        switch (key.isValid, key.ends) {
+        case (true, nil): "yes"
+        case (true, let end?): "until \(end)"
+        case (false, let end): "ended \(end ?? "")"
+        }
+    }
+
+    private static func fee(_ merchant: MerchantsPage.Merchant) -> String {
+        let (whole, part) = merchant.basisPoints.quotientAndRemainder(dividingBy: 100)
+        let digits = part < 10 ? "0\(part)" : "\(part)"
+        return "\(whole).\(digits) % + \(merchant.fixedMinorUnits)"
+    }
+}
+
+extension AdminOption {
+    func merchant(_ id: String) throws(CommandFailure) -> MerchantsPage.Merchant {
+        let page: MerchantsPage = try page("merchants")
+        if let found = page.merchants.first(where: { $0.id == id }) { return found }
+        throw CommandFailure(
+            .usage, "there is no merchant \(id)",
+            remedy: Spelling.nearest(to: id, among: page.merchants.map(\.id))
+                .map { "did you mean \($0)?" } ?? "sunny merchants list shows them")
+    }
+
+    /// Requests a change below `/admin/merchants`; returns the merchant after it.
+    func changeMerchant(
+        _ name: String, _ parameters: [(String, String?)]
+    ) throws(CommandFailure) -> MerchantsPage.Merchant {
+        let query = PercentCoding.query(parameters)
+        let answer = try change(
+            "merchants", "\(name)?\(query)", remedy: "sunny merchants list shows what there is")
+        let bytes = Array(answer.line.utf8)
+        guard let merchant = JSON.decode(MerchantsPage.Merchant.self, bytes) else {
+            throw CommandFailure(
+                .unavailable, "this node answers as another version does",
+                remedy: "use the sunny that runs the node")
+        }
+        return merchant
+    }
+}

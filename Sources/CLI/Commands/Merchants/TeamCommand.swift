@@ -1,0 +1,186 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import MerchantConsole
+import Payments
+import Primitives
+import Settings
+import Transport
+
+struct MerchantTeamCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "team", abstract: "Invite people to a merchant's console, and remove them.",
+        discussion: """
+            EXAMPLE:
+              sunny team invite acct_1a0… ada@shop.example --role owner --dir /tmp/shop
+              sunny team list acct_1a0… --dir /tmp/shop
+
+            An operator invites the first owner, who invites the others in the console. For a \
+            person who has lost all credentials: remove, and invite again.
+            """,
+        subcommands: [
+            TeamInviteCommand.self, TeamListCommand.self, TeamUpdateCommand.self,
+            TeamRemoveCommand.self,
+        ])
+}
+
+struct RoleArgument: ExpressibleByArgument {
+    static let allValueStrings = TeamRole.allCases.map(\.rawValue)
+
+    let name: String
+
+    init?(argument: String) {
+        guard Self.allValueStrings.contains(argument) else { return nil }
+        name = argument
+    }
+}
+
+/// A member of a merchant's team.
+struct TeamMemberArguments: ParsableArguments {
+    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    var merchant: String
+
+    @Argument(help: "The person's e-mail address. No mail is sent to it.")
+    var email: String
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func validate() throws {
+        guard MerchantID(merchant) != nil else {
+            throw ValidationError("a merchant is acct_ and 17 characters: sunny merchants list")
+        }
+        guard TeamEmail.normal(email) != nil else {
+            throw ValidationError("an e-mail address is needed, such as ada@shop.example")
+        }
+    }
+
+    fileprivate func change(
+        _ name: String, _ parameters: [(String, String?)] = []
+    ) throws(CommandFailure) -> TeamPage.Member {
+        let query = PercentCoding.query([("merchant", merchant), ("email", email)] + parameters)
+        let answer = try node.change(
+            "team", "\(name)?\(query)", remedy: "sunny team list \(merchant) shows the team")
+        guard let member = JSON.decode(TeamPage.Member.self, Array(answer.line.utf8)) else {
+            throw CommandFailure(
+                .unavailable, "this node answers as another version does",
+                remedy: "use the sunny that runs the node")
+        }
+        return member
+    }
+}
+
+struct TeamInviteCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "invite", abstract: "Make a link with which a person joins the team.",
+        discussion: """
+            EXAMPLE:
+              sunny team invite acct_1a0… ada@shop.example --role owner --dir /tmp/shop
+
+            The link is shown once, and works once within a week. A second invitation replaces it.
+            """)
+
+    @OptionGroup var member: TeamMemberArguments
+
+    @Option(help: "What the person may do.")
+    var role: RoleArgument
+
+    @Option(help: "Where browsers reach the gateway. [default: the asked node's url]")
+    var url: String?
+
+    private struct Report: Encodable {
+        let member: TeamPage.Member
+        let invitationUrl: String
+    }
+
+    func run() throws {
+        let origin = try origin()
+        guard let merchant = MerchantID(member.merchant) else { return }
+        let token = InvitationToken(of: merchant, random: SystemRandom())
+        let invited = try member.change(
+            "invite", [("role", role.name), ("digest", token.digest)])
+        let link = token.url(at: origin)
+        member.output.tell(
+            Report(member: invited, invitationUrl: link),
+            "\(invited.email) joins as \(invited.role) by this link, within a week:\n\n  \(link)")
+    }
+
+    private func origin() throws(CommandFailure) -> String {
+        var found = url
+        if found == nil, let dir = member.node.dir {
+            // Passkeys need a name, and no address.
+            found = try DemoFolder(path: dir).readDemo().nodes.first?.http
+                .replacing("127.0.0.1", with: "localhost")
+        }
+        if found == nil { found = try member.node.page().members.first { $0.link == .own }?.url }
+        guard let found, found.hasPrefix("https://") || found.hasPrefix("http://") else {
+            throw CommandFailure(
+                .usage, "where do browsers reach the gateway?",
+                remedy: "name it: --url https://pay.example")
+        }
+        return found.hasSuffix("/") ? String(found.dropLast()) : found
+    }
+}
+
+struct TeamListCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "List a merchant's team.",
+        discussion: """
+            EXAMPLE:
+              sunny team list acct_1a0… --dir /tmp/shop
+            """)
+
+    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    var merchant: String
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let page: TeamPage = try node.page("team?" + PercentCoding.query([("merchant", merchant)]))
+        if let problem = page.problem {
+            throw CommandFailure(
+                .usage, problem, remedy: "sunny merchants list shows the merchants")
+        }
+        var table = TextTable("E-MAIL", "NAME", "ROLE", "STATUS", "LAST SEEN")
+        for one in page.members {
+            table.add(one.email, one.name, one.role, one.status, one.lastSeen ?? "-")
+        }
+        output.tell(page.members, table.text)
+    }
+}
+
+struct TeamUpdateCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "update", abstract: "Change a person's role.",
+        discussion: """
+            EXAMPLE:
+              sunny team update acct_1a0… ada@shop.example --role admin --dir /tmp/shop
+            """)
+
+    @OptionGroup var member: TeamMemberArguments
+
+    @Option(help: "What the person may do.")
+    var role: RoleArgument
+
+    func run() throws {
+        let changed = try member.change("update", [("role", role.name)])
+        member.output.tell(changed, "\(changed.email) is \(changed.role) now")
+    }
+}
+
+struct TeamRemoveCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "remove", abstract: "Remove a person, and end all of the person's sessions.",
+        discussion: """
+            EXAMPLE:
+              sunny team remove acct_1a0… ada@shop.example --dir /tmp/shop
+            """)
+
+    @OptionGroup var member: TeamMemberArguments
+
+    func run() throws {
+        let removed = try member.change("remove")
+        member.output.tell(removed, "\(removed.email) is removed, at every node")
+    }
+}

@@ -1,0 +1,139 @@
+import AdminPages
+import ArgumentParser
+import Clearing
+import CommandKit
+import Glibc
+import Primitives
+import Settings
+
+struct ClockCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "clock", abstract: "Show and advance the clock of test mode.",
+        discussion: """
+            EXAMPLE:
+              sunny clock advance 7d --dir /tmp/shop
+
+            One clock for all merchants. Live payments and idempotency keys never read it.
+            """,
+        subcommands: [ClockShowCommand.self, ClockAdvanceCommand.self])
+
+}
+
+private struct ClockReport: Encodable {
+    let time: String
+    let leadSeconds: Int64
+
+    init(_ page: SettlementPage) {
+        time = page.testTime
+        leadSeconds = page.testLeadMilliseconds / 1000
+    }
+
+    var text: String { "Test mode is at \(time), \(SettlementText.age(leadSeconds)) ahead." }
+}
+
+struct ClockShowCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "show", abstract: "Show the time of test mode.",
+        discussion: """
+            EXAMPLE:
+              sunny clock show --dir /tmp/shop
+            """)
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let report = ClockReport(try node.page("settlement"))
+        output.tell(report, report.text)
+    }
+}
+
+struct ClockAdvanceCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "advance", abstract: "Move the time of test mode forward.",
+        discussion: """
+            EXAMPLE:
+              sunny clock advance 7d --dir /tmp/shop
+
+            Goes day by day, and waits until each day's holds have ended, its files are read and \
+            its payouts sent. It cannot be undone. Exit code 75 when a day is not done in time: \
+            the clock has moved all the way then, and `advance 0s` waits again.
+            """)
+
+    @Argument(help: "How far: 90s, 30min, 12h, or up to 366d.")
+    var time: String
+
+    @Option(help: "How many seconds to wait for each day; 0 moves the clock at once.")
+    var wait: UInt16 = 60
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    private var milliseconds: Int64? {
+        let digits = time.prefix { $0.isNumber }
+        let units: [Substring: Int64] = ["s": 1, "m": 60, "min": 60, "h": 3600, "d": 86_400]
+        guard let number = Int32(digits), let unit = units[time.dropFirst(digits.count)],
+            Int64(number) * unit <= 366 * 86_400
+        else { return nil }
+        return Int64(number) * unit * 1000
+    }
+
+    func validate() throws {
+        guard milliseconds != nil else {
+            throw ValidationError("name a time such as 90s, 30min, 12h, or up to 366d")
+        }
+    }
+
+    func run() throws {
+        var lead = try (node.page("settlement") as SettlementPage).testLeadMilliseconds
+        let target = lead + (milliseconds ?? 0)
+        guard target <= ClearingFolder.clockLeadMax else {
+            throw CommandFailure(
+                .usage, "the test clock is at most ten years ahead", remedy: "name a shorter time")
+        }
+        repeat {
+            lead = wait == 0 ? target : min(target, lead + CivilDay.milliseconds)
+            try set(lead)
+            guard wait > 0, let laggard = laggard() else { continue }
+            try set(target)
+            throw CommandFailure(
+                .tryAgain, "the clock has moved, and \(laggard)",
+                remedy: "see sunny settlement breaks; sunny clock advance 0s waits again")
+        } while lead < target
+        let report = ClockReport(try node.page("settlement"))
+        output.tell(report, report.text)
+    }
+
+    /// The request names a target, so that it can be retried through an election.
+    private func set(_ lead: Int64) throws(CommandFailure) {
+        for attempt in 1...3 {
+            do {
+                _ = try node.change(
+                    "settlement", "clock?lead=\(lead)",
+                    remedy: "sunny clock show tells how far it has come")
+                return
+            } catch {
+                guard error.status == .tryAgain, attempt < 3 else { throw error }
+                sleep(1)
+            }
+        }
+    }
+
+    /// Waits for the day's work; returns what is not done in time.
+    private func laggard() -> String? {
+        let end = CivilClock.now.advanced(byMilliseconds: Int64(wait) * 1000)
+        while true {
+            let page: SettlementPage? = try? node.page("settlement")
+            let late = page?.sources.first { !$0.isLive && !$0.isCurrent }
+            if let page, late == nil, page.isAtRest {
+                Console.progress(page.testTime)
+                return nil
+            }
+            guard CivilClock.now < end else {
+                return late.map { "the files of \($0.name) are not read" }
+                    ?? "a shard is still at work"
+            }
+            usleep(50_000)
+        }
+    }
+}

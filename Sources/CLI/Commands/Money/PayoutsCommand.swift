@@ -1,0 +1,70 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import Settings
+
+struct PayoutsCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "payouts", abstract: "Show or change a merchant's schedule and bank account.",
+        discussion: """
+            EXAMPLE:
+              sunny payouts acct_1a0… --dir /tmp/shop
+              sunny payouts acct_1a0… --schedule manual --dir /tmp/shop
+              sunny payouts acct_1a0… --account DE89370400440532013000 --holder Shop --dir /tmp/shop
+
+            A new account gets its first payout after three days; pending payouts to the old one \
+            are canceled. No API key can change an account.
+            """)
+
+    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    var merchant: String
+
+    @Option(help: "test or live.")
+    var mode = "test"
+
+    @Option(help: "manual, daily, weekly (Mondays) or monthly (the first).")
+    var schedule: String?
+
+    @Option(help: "An IBAN, or ROUTING/ACCOUNT.")
+    var account: String?
+
+    @Option(help: "The name of the account's holder.")
+    var holder: String?
+
+    @Option(help: "The account's currency. [default: all without an account of their own]")
+    var currency: String?
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func validate() throws {
+        guard ["test", "live"].contains(mode) else {
+            throw ValidationError("--mode takes test or live")
+        }
+        guard (account == nil) == (holder == nil), account != nil || currency == nil else {
+            throw ValidationError("name --account and --holder together")
+        }
+    }
+
+    func run() throws {
+        let query = PercentCoding.query([
+            ("merchant", merchant), ("mode", mode), ("schedule", schedule), ("account", account),
+            ("holder", holder), ("currency", currency),
+        ])
+        if schedule != nil || account != nil {
+            _ = try node.change("settlement", "plan?\(query)", remedy: "see sunny payouts --help")
+        } else {
+            _ = try node.merchant(merchant)
+        }
+        let plan: PayoutPlanPage = try node.page("payout-plan?\(query)")
+        var table = TextTable("CURRENCY", "ACCOUNT", "HOLDER", "USED FROM")
+        for one in plan.accounts {
+            table.add(one.currency ?? "any", "…\(one.endsIn)", one.holder, one.usableFrom)
+        }
+        output.tell(
+            plan,
+            "Payouts in \(mode) mode are \(plan.schedule).\n\n"
+                + (plan.accounts.isEmpty
+                    ? "There is no account yet: name one with --account." : table.text))
+    }
+}

@@ -1,0 +1,185 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import Settings
+
+struct SettlementCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "settlement",
+        abstract: "Show the files of acquirers and banks, and their breaks.",
+        discussion: """
+            EXAMPLE:
+              sunny settlement list --dir /tmp/shop
+              sunny settlement breaks --dir /tmp/shop
+            """,
+        subcommands: [
+            SettlementListCommand.self, SettlementShowCommand.self, SettlementBreaksCommand.self,
+            SettlementResolveCommand.self, SettlementCorrectCommand.self,
+        ])
+
+}
+
+struct SettlementListCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "List the newest files.",
+        discussion: """
+            EXAMPLE:
+              sunny settlement list --dir /tmp/shop
+            """)
+
+    @Option(help: "How many of each acquirer and bank, up to 1000.")
+    var limit: UInt16 = 10
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let page: SettlementPage = try node.page("settlement?files=\(limit)")
+        let none =
+            "No link or bank has a folder: see links[].folder and banks in the configuration."
+        output.tell(
+            page, page.sources.isEmpty ? none : SettlementText.text(page.files, page.breaks))
+    }
+}
+
+struct SettlementShowCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "show", abstract: "Show a file and its breaks.",
+        discussion: """
+            EXAMPLE:
+              sunny settlement show acquirer-1:2 --dir /tmp/shop
+            """)
+
+    @Argument(help: "The file, as `sunny settlement list` names it.")
+    var file: String
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    private struct Report: Encodable {
+        /// Nil for one that is refused.
+        let file: SettlementPage.File?
+        let breaks: [SettlementPage.Break]
+    }
+
+    func run() throws {
+        let number = file.split(separator: ":").last.flatMap { Int32($0) } ?? 0
+        let page: SettlementPage = try node.page("settlement?files=1&through=\(number)&breaks=all")
+        let files = page.files.filter { "\($0.source):\($0.number)" == file }
+        let breaks = page.breaks.filter { $0.id == file || $0.id.hasPrefix(file + ":") }
+        guard !files.isEmpty || !breaks.isEmpty else {
+            throw CommandFailure(
+                .usage, "no such file was read", remedy: "sunny settlement list shows them")
+        }
+        output.tell(Report(file: files.first, breaks: breaks), SettlementText.text(files, breaks))
+    }
+}
+
+struct SettlementBreaksCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "breaks", abstract: "List the disagreements with acquirers and banks.",
+        discussion: """
+            EXAMPLE:
+              sunny settlement breaks --dir /tmp/shop
+
+            The oldest first, up to 1,000 of each shard. The owner has to act next.
+            """)
+
+    @Flag(help: "Also those that are resolved.")
+    var all = false
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let page: SettlementPage = try node.page("settlement?breaks=\(all ? "all" : "open")")
+        output.tell(
+            page.breaks, page.breaks.isEmpty ? "No breaks." : SettlementText.text([], page.breaks))
+    }
+}
+
+struct SettlementResolveCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "resolve", abstract: "Close a break with a note.",
+        discussion: """
+            EXAMPLE:
+              sunny settlement resolve acquirer-1:2:7 --note "sent twice" --dir /tmp/shop
+
+            Moves no money: only a right line in a later file does. sunny audit shows the note.
+            """)
+
+    @Argument(help: "The break, as `sunny settlement breaks` names it.")
+    var id: String
+
+    @Option(help: "Why it needs nothing more.")
+    var note: String
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let query = PercentCoding.query([("id", id), ("note", note)])
+        let answer = try node.change(
+            "settlement", "resolve?\(query)", remedy: "sunny settlement breaks shows them")
+        output.tell(["id": id, "result": answer.line], answer.line)
+    }
+}
+
+struct SettlementCorrectCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "correct", abstract: "Correct a payment that is stored wrongly.",
+        discussion: """
+            EXAMPLE:
+              sunny settlement correct pi_1a0… --note "merchant informed" --dir /tmp/shop
+
+            Takes the share of a dispute that the merchant should have borne from its balance, by \
+            an entry that says so. Cancels a payment that has succeeded though its capture was \
+            refused. sunny audit shows the note.
+            """)
+
+    @Argument(help: "The payment, as `sunny settlement breaks` names it.")
+    var payment: String
+
+    @Option(help: "Why it is corrected.")
+    var note: String
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let query = PercentCoding.query([("id", payment), ("note", note)])
+        let answer = try node.change(
+            "settlement", "correct?\(query)", remedy: "sunny settlement breaks shows them")
+        output.tell(["id": payment, "result": answer.line], answer.line)
+    }
+}
+
+enum SettlementText {
+    static func text(_ files: [SettlementPage.File], _ breaks: [SettlementPage.Break]) -> String {
+        var read = TextTable("FILE", "DAY", "KIND", "LINES", "APPLIED", "BREAKS", "STATE")
+        for file in files {
+            read.add(
+                "\(file.source):\(file.number)", file.day, file.closesDay ? "closing" : "notices",
+                "\(file.lines)", "\(file.applied)", "\(file.broken)",
+                file.isRead ? "read" : "reading")
+        }
+        var broken = TextTable("BREAK", "KIND", "AGE", "OWNER", "SUBJECT", "WHAT")
+        for one in breaks {
+            broken.add(
+                one.id, one.kind, age(one.ageSeconds), one.resolution == nil ? one.owner : "-",
+                one.subject, one.detail + (one.resolution.map { "; resolved: \($0)" } ?? ""))
+        }
+        if breaks.isEmpty { return read.text }
+        return files.isEmpty ? broken.text : read.text + "\n\n" + broken.text
+    }
+
+    /// In its two largest units, as `7d 12h`.
+    static func age(_ seconds: Int64) -> String {
+        let parts = [
+            (seconds / 86_400, "d"), (seconds / 3600 % 24, "h"), (seconds / 60 % 60, "min"),
+            (seconds % 60, "s"),
+        ]
+        let shown = parts.drop { $0.0 == 0 }.prefix(2).filter { $0.0 > 0 }
+        return shown.isEmpty ? "0s" : shown.map { "\($0)\($1)" }.joined(separator: " ")
+    }
+}

@@ -1,0 +1,68 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import Settings
+
+struct PayCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "pay", abstract: "Make a payment with a test card.",
+        discussion: """
+            EXAMPLE:
+              sunny pay --amount 1099 --dir /tmp/shop
+              sunny pay --amount 1099 --card 4000000000000002 --dir /tmp/shop
+              sunny pay --amount 1099 --hold --dir /tmp/shop
+
+            Exit code 1 when the card is declined.
+            """)
+
+    @Option(help: "In the currency's smallest unit.")
+    var amount: Int64
+
+    @Option(help: "Three letters of ISO 4217.")
+    var currency = "usd"
+
+    @Option(help: "A test card: its number, or a token such as pm_card_visa.")
+    var card = "pm_card_visa"
+
+    @Flag(help: "Only hold the money; the API's capture takes it.")
+    var hold = false
+
+    @OptionGroup var merchant: MerchantOption
+    @OptionGroup var output: OutputOption
+
+    private struct Report: Encodable {
+        let payment: String
+        let status: String
+        let amount: Int64
+        let currency: String
+    }
+
+    func run() throws {
+        let digits = card.filter { $0 != " " && $0 != "-" }
+        let isNumber = !digits.isEmpty && digits.allSatisfy { $0.isASCII && $0.isNumber }
+        let method: [(String, String)] =
+            isNumber
+            ? [
+                ("payment_method_data[type]", "card"),
+                ("payment_method_data[card][number]", digits),
+                ("payment_method_data[card][exp_month]", "12"),
+                ("payment_method_data[card][exp_year]", "2034"),
+                ("payment_method_data[card][cvc]", digits.hasPrefix("3") ? "1234" : "123"),
+            ] : [("payment_method", card)]
+        let answer = try merchant.call(
+            "POST", "/v1/payment_intents",
+            [
+                ("amount", "\(amount)"), ("currency", currency), ("confirm", "true"),
+                ("capture_method", hold ? "manual" : "automatic"),
+            ] + method)
+        guard let payment = JSON.decode(ShownPayment.self, answer) else {
+            throw CommandFailure(
+                .unavailable, "this is not the API of a node", remedy: "name its API port")
+        }
+        output.tell(
+            Report(
+                payment: payment.id, status: payment.status, amount: payment.amount,
+                currency: payment.currency),
+            "\(payment.id)  \(payment.amount) \(payment.currency)  \(payment.status)")
+    }
+}

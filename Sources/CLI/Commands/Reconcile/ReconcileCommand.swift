@@ -1,0 +1,361 @@
+import Acquirer
+import AdminPages
+import ArgumentParser
+import Clearing
+import CommandKit
+import Environment
+import Glibc
+import Payments
+import Primitives
+import Reconciliation
+import Settings
+
+struct ReconcileCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "reconcile",
+        abstract: "Compare the ledger with the journals of acquirers and bank.",
+        discussion: """
+            EXAMPLE:
+              sunny reconcile --dir /tmp/shop
+              sunny reconcile --admin 127.0.0.1:8081 --journal acquirer=acquirer.sqlite
+
+            Of a demo, or of any nodes and acquirers; nodes that hold only some of the shards have \
+            to be named all, with an --admin each. Changes nothing, except with --adopt.
+
+            Exit code 0 when all sides say the same; 1 when they contradict each other anywhere \
+            (a break); 75 when they do not, and payments are still in flight after --wait; 69 when \
+            a node does not answer.
+            """)
+
+    @Option(help: "A demo's folder.", completion: .directory)
+    var dir: String?
+
+    @Option(parsing: .singleValue, help: "The admin address of a node.")
+    var admin: [AddressArgument] = []
+
+    @Option(
+        parsing: .singleValue,
+        help: "An acquirer's journal: LINK=FILE.")
+    var journal: [JournalArgument] = []
+
+    @Option(parsing: .singleValue, help: "A bank's journal: NAME=FILE.")
+    var bank: [JournalArgument] = []
+
+    @Option(
+        help: "Where to write the result for Prometheus' textfile collector.", completion: .file())
+    var metricsFile: String?
+
+    @OptionGroup var output: OutputOption
+
+    @Option(help: "How many seconds to wait for requests in flight.")
+    var wait = 60
+
+    @Flag(help: "Take over what has happened since a restore, and open the cluster.")
+    var adopt = false
+    @Flag(help: "Open it even though some of that does not fit.")
+    var acceptConflicts = false
+    @Option(
+        name: .customLong("operator"),
+        help: "For --adopt, the folder with your certificate. [default: $SUNNY_OPERATOR]",
+        completion: .directory)
+    var operatorFolder: String?
+
+    mutating func validate() throws {
+        guard adopt || !acceptConflicts else {
+            throw ValidationError("--accept-conflicts goes with --adopt")
+        }
+        if dir == nil, admin.isEmpty,
+            let usual = environmentValue("SUNNY_ADMIN").flatMap(AddressArgument.init)
+        {
+            admin = [usual]
+        }
+        guard (0...3600).contains(wait) else {
+            throw ValidationError("--wait takes 0 to 3600 seconds")
+        }
+        guard (dir == nil) != (admin.isEmpty && journal.isEmpty),
+            dir != nil || !admin.isEmpty && !journal.isEmpty
+        else {
+            throw ValidationError(
+                "name what is to be compared: --dir FOLDER, or --admin and --journal")
+        }
+    }
+
+    func run() throws {
+        let sides = try sides()
+        let end = CivilClock.now.advanced(byMilliseconds: Int64(wait) * 1000)
+        if adopt { return try adopt(sides, until: end) }
+        var report = try compare(sides, until: end)
+        // Work in flight resolves by itself; a break may exist only for a moment.
+        while report.verdict != .balanced, CivilClock.now < end {
+            usleep(Self.pauseMicroseconds)
+            report = try compare(sides, until: end)
+            if report.verdict == .broken,
+                report.inFlight.isEmpty || report.breaks.contains(where: { $0.kind == .file })
+            {
+                break
+            }
+        }
+        if let metricsFile {
+            try Files.write(ReconcileText.metrics(report, at: CivilClock.now), to: metricsFile)
+            // The collector has a user of its own.
+            chmod(metricsFile, 0o644)
+        }
+        switch output.format {
+        case .json: Console.print(ReconcileText.json(report))
+        case .text: Console.print(ReconcileText.table(report, hasBank: !sides.banks.isEmpty))
+        }
+        switch report.verdict {
+        case .balanced: return
+        case .inFlight: throw ExitCode(ExitStatus.tryAgain.rawValue)
+        case .broken: throw ExitCode(ExitStatus.failed.rawValue)
+        }
+    }
+
+    private func adopt(_ sides: Sides, until end: Timestamp) throws {
+        let node = try AdminOption.parse(
+            (dir.map { ["--dir", $0] } ?? ["--admin", "\(admin[0].address)"])
+                + (operatorFolder.map { ["--operator", $0] } ?? []))
+        if let absent = (sides.journals + sides.banks).first(where: { !Files.exists($0.path) }) {
+            throw CommandFailure(
+                .unavailable, "there is no such file", at: absent.path,
+                remedy: "name the journal of \(absent.name)")
+        }
+        let report: Adoption.Report
+        do {
+            var adoption = try Adoption(
+                node, acquirers: sides.journals.map(AdoptionJournal.init),
+                banks: sides.banks.map(AdoptionJournal.init))
+            report = try adoption.run(acceptsConflicts: acceptConflicts) {
+                try compare(sides, until: end).breaks.filter { $0.kind == .missingWithUs }.map {
+                    "\($0.acquirer) \($0.reference): \($0.detail)"
+                }
+            }
+        } catch {
+            throw error as? CommandFailure
+                ?? CommandFailure(
+                    .unavailable, "a journal cannot be read: \(error)",
+                    remedy:
+                        "name the files that sunny acquirer and sunny bank of this release write")
+        }
+        output.tell(report, report.text)
+        guard report.isOpen else { throw ExitCode(ExitStatus.failed.rawValue) }
+    }
+
+    private static let pauseMicroseconds: UInt32 = 500_000
+
+    /// The nodes to ask, and the journals to read.
+    private struct Sides {
+        let nodes: [(name: String, address: SocketAddress)]
+        let journals: [(name: String, path: String)]
+        let banks: [(name: String, path: String)]
+        /// The remedy when no node answers.
+        let remedy: String
+    }
+
+    private func sides() throws(CommandFailure) -> Sides {
+        guard let dir else {
+            return Sides(
+                nodes: admin.map { ("\($0.address)", $0.address) },
+                journals: journal.map { ($0.name, $0.path) },
+                banks: bank.map { ($0.name, $0.path) },
+                remedy: "are these the admin ports of running nodes?")
+        }
+        let folder = DemoFolder(path: Files.absolute(dir))
+        let demo = try folder.readDemo()
+        return Sides(
+            nodes: demo.nodes.compactMap { node in node.adminAddress.map { (node.id, $0) } },
+            journals: demo.acquirers.map { ($0.id, $0.journal) },
+            banks: demo.bank.map { [($0.id, $0.journal)] } ?? [],
+            remedy: "start them: sunny demo restart "
+                + demo.nodes.map(\.id).joined(separator: " ") + " --dir \(folder.path)")
+    }
+
+    /// Compares once; again, while there is time, where the nodes did not have the present state.
+    private func compare(
+        _ sides: Sides, until end: Timestamp
+    ) throws(CommandFailure) -> ReconciliationReport {
+        while true {
+            do throws(CommandFailure) {
+                return try compare(sides)
+            } catch {
+                guard error.status == .tryAgain, CivilClock.now < end else { throw error }
+                Console.progress("\(error.what)")
+                usleep(Self.pauseMicroseconds)
+            }
+        }
+    }
+
+    private func compare(_ sides: Sides) throws(CommandFailure) -> ReconciliationReport {
+        let page = try settlement(sides)
+        let readThrough = Dictionary((page?.sources ?? []).map { ($0.name, $0.readThrough) }) { $1 }
+        do {
+            var report = try Spool.run(readThrough: readThrough) { spool in
+                try fill(spool, sides, hasPayouts: page != nil && !sides.banks.isEmpty)
+                Console.progress("comparing")
+                return try spool.compare()
+            }
+            for found in page?.breaks ?? [] {
+                if found.id.hasPrefix(ClearingBreak.prefix(ofCapturesOf: found.subject)) {
+                    report.leaveRefusedCapture(of: found.subject)
+                }
+                guard found.resolution == nil else { continue }
+                report.add(
+                    .init(rawValue: found.kind) ?? .state, found.source, reference: found.id,
+                    payment: PaymentID(found.subject)?.description, found.detail)
+            }
+            return report
+        } catch let failure as CommandFailure {
+            throw failure
+        } catch {
+            throw CommandFailure(
+                .unavailable, "\(error)",
+                remedy: "is a journal damaged? $TMPDIR needs room for a kilobyte a payment")
+        }
+    }
+
+    /// Nil where the nodes run a release without settlement, or none answers.
+    private func settlement(_ sides: Sides) throws(CommandFailure) -> SettlementPage? {
+        for (name, address) in sides.nodes {
+            guard let answer = try? LocalHTTP.get("/admin/settlement?breaks=all", from: address)
+            else { continue }
+            guard answer.status != 503 else {
+                throw CommandFailure(
+                    .tryAgain, "a shard does not answer \(name)",
+                    remedy: "does a majority of the nodes run? sunny cluster status")
+            }
+            return JSON.decode(SettlementPage.self, answer.body)
+        }
+        return nil
+    }
+
+    private func fill(_ spool: Spool, _ sides: Sides, hasPayouts: Bool) throws {
+        Console.progress("reading the ledger")
+        for page in hasPayouts ? ["payments", "payouts"] : ["payments"] {
+            try spool.together {
+                try forEach(Version.self, in: page, of: sides) { found, _ in
+                    try spool.noteBefore(found.id, version: found.version)
+                }
+            }
+        }
+        for (place, journal) in (sides.banks + sides.journals).enumerated() {
+            Console.progress("reading the journal of \(journal.name)")
+            do {
+                let isBank = place < sides.banks.count
+                if !isBank { _ = try AcquirerJournalReader(path: journal.path) }
+                try spool.copyJournal(of: journal.name, at: journal.path, isBank: isBank)
+            } catch {
+                let missing = Permissions.missing(.read, journal.path)
+                throw CommandFailure(
+                    .unavailable, missing?.what ?? "\(error)", at: journal.path,
+                    remedy: missing?.remedy
+                        ?? "the journal of \(journal.name) should be there, running or not")
+            }
+        }
+        Console.progress("reading the ledger again")
+        try spool.together {
+            try forEach(PaymentRecord.self, in: "payments", of: sides, spool.add)
+            if hasPayouts { try forEach(PayoutRecord.self, in: "payouts", of: sides, spool.add) }
+        }
+        guard let missing = spool.missingJournals.min() else { return }
+        throw CommandFailure(
+            .usage, "payments went to the acquirer \(missing), and no journal is its",
+            remedy: "name it, by the link's name: --journal \(missing)=FILE")
+    }
+
+    /// Passes every object once. An up-to-date node has all of its shards; as many nodes are asked
+    /// as it takes for all shards.
+    private func forEach<Record: LedgerRecord>(
+        _: Record.Type, in name: String, of sides: Sides, _ body: (Record, [UInt8]) throws -> Void
+    ) throws {
+        let path = "/admin/\(name)"
+        let names = sides.nodes.map(\.name).joined(separator: ", ")
+        var told: Set<UInt32> = []
+        var shardCount: Int?
+        for (name, address) in sides.nodes where told.count != shardCount {
+            guard let answer = try? LocalHTTP.get("/admin/cluster", from: address),
+                let page = JSON.decode(ClusterPage.self, answer.body)
+            else { continue }
+            shardCount = page.shards.count
+            let held = page.shards.filter { $0.role != .elsewhere }.map(\.shard)
+            let new = Set(held).subtracting(told)
+            guard !new.isEmpty else { continue }
+            if try tell(path, new, of: page.shards.count, by: name, at: address, body) {
+                told.formUnion(new)
+            }
+        }
+        guard let shardCount else {
+            throw CommandFailure(
+                .unavailable, "\(names): no node answers", remedy: sides.remedy)
+        }
+        guard told.count == shardCount else {
+            throw CommandFailure(
+                .tryAgain,
+                "\(shardCount - told.count) of \(shardCount) shards are served by none of \(names)",
+                remedy: "name all nodes; does a majority of them run? sunny cluster status")
+        }
+    }
+
+    /// Passes the payments of some shards from a node; false when it does not have their present
+    /// state.
+    private func tell<Record: LedgerRecord>(
+        _ path: String, _ shards: Set<UInt32>, of shardCount: Int, by name: String,
+        at address: SocketAddress, _ body: (Record, [UInt8]) throws -> Void
+    ) throws -> Bool {
+        var result = Result<Void, any Error>.success(())
+        var isReadable = true
+        let status: Int
+        do throws(LocalHTTP.Failure) {
+            status = try LocalHTTP.getLines(path, from: address) { line in
+                guard isReadable, case .success = result else { return }
+                guard let record = JSON.decode(Record.self, line),
+                    let stem = IdentifierStem(record.id.dropFirst(3))
+                else {
+                    isReadable = false
+                    return
+                }
+                if shards.contains(UInt32(stem.slot.shard(of: shardCount))) {
+                    result = Result { try body(record, line) }
+                }
+            }
+        } catch {
+            throw CommandFailure(
+                .tryAgain, "\(name) broke off", at: "\(address)",
+                remedy: "is it running? sunny cluster status")
+        }
+        try result.get()
+        guard isReadable || status != 200 else {
+            throw CommandFailure(
+                .unavailable, "\(name) tells payments in another form", at: "\(address)",
+                remedy: "use the sunny that runs the node")
+        }
+        return status == 200
+    }
+}
+
+/// A line of a node's payments or payouts.
+private protocol LedgerRecord: Decodable {
+    var id: String { get }
+}
+
+extension PaymentRecord: LedgerRecord {}
+extension PayoutRecord: LedgerRecord {}
+
+private struct Version: LedgerRecord {
+    let id: String
+    let version: UInt64
+}
+
+/// `NAME=FILE`.
+struct JournalArgument: ExpressibleByArgument {
+    let name: String
+    let path: String
+
+    init?(argument: String) {
+        guard let equals = argument.firstIndex(of: "="), equals != argument.startIndex else {
+            return nil
+        }
+        name = String(argument[..<equals])
+        path = String(argument[argument.index(after: equals)...])
+        guard !path.isEmpty else { return nil }
+    }
+}

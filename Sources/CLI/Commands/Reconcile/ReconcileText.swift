@@ -1,0 +1,116 @@
+import AdminPages
+import CommandKit
+import Primitives
+import Reconciliation
+import Settings
+
+/// A reconciliation as people and programs read it.
+enum ReconcileText {
+    private struct Document: Encodable {
+        let status: ReconciliationReport.Verdict
+        let payments: Int
+        let attempts: Int
+        let transactions: Int
+        let breaks: [ReconciliationReport.Break]
+        let inFlight: [ReconciliationReport.InFlight]
+        let totals: [ReconciliationReport.Totals]
+        let payouts: Int
+        let flows: [ReconciliationReport.Flows]
+        let losses: [ReconciliationReport.Loss]
+        let breakCount: Int
+        let inFlightCount: Int
+    }
+
+    static func json(_ report: ReconciliationReport) -> String {
+        JSON.text(
+            Document(
+                status: report.verdict, payments: report.paymentCount,
+                attempts: report.attemptCount, transactions: report.transactionCount,
+                breaks: report.breaks, inFlight: report.inFlight, totals: report.totals,
+                payouts: report.payoutCount, flows: report.flows, losses: report.losses,
+                breakCount: report.breakCount,
+                inFlightCount: report.inFlightCount))
+    }
+
+    static func metrics(_ report: ReconciliationReport, at now: Timestamp) -> String {
+        let gauges = [
+            ("breaks", "Contradictions of ledger, acquirers and bank.", report.breakCount),
+            ("in_flight", "Movements whose outcome is open.", report.inFlightCount),
+            ("payments", "Payments that were compared.", report.paymentCount),
+            ("completed_seconds", "The end of the comparison, since 1970.", Int(now.seconds)),
+        ]
+        return gauges.map { part, help, value in
+            let name = "sunny_reconcile_\(part)"
+            return "# HELP \(name) \(help)\n# TYPE \(name) gauge\n\(name) \(value)\n"
+        }.joined()
+    }
+
+    static func table(_ report: ReconciliationReport, hasBank: Bool) -> String {
+        var parts = [
+            "\(report.paymentCount) payments with \(report.attemptCount) attempts, "
+                + "\(report.transactionCount) transactions of the acquirers"
+        ]
+        if !report.totals.isEmpty { parts.append(totals(report)) }
+        if !report.flows.isEmpty { parts.append(flows(report, hasBank: hasBank)) }
+        if !report.losses.isEmpty { parts.append(losses(report)) }
+        if !report.breaks.isEmpty { parts.append(breaks(report)) }
+        if !report.inFlight.isEmpty {
+            let lines = report.inFlight.map { "  \($0.payment)  \($0.detail)" }
+            parts.append("In flight, \(lines.count):\n" + lines.joined(separator: "\n"))
+        }
+        switch report.verdict {
+        case .balanced:
+            parts.append("Both sides say the same." + (hasBank ? " So does the bank." : ""))
+        case .inFlight: parts.append("No break; \(report.inFlightCount) in flight.")
+        case .broken: parts.append("BREAKS: \(report.breakCount)")
+        }
+        return parts.joined(separator: "\n\n")
+    }
+
+    private static func totals(_ report: ReconciliationReport) -> String {
+        var table = TextTable("CURRENCY", "SIDE", "HELD", "CAPTURED", "REFUNDED")
+        for total in report.totals {
+            for (side, sums) in [("ours", total.ours), ("theirs", total.theirs)] {
+                table.add(
+                    total.currency, side, "\(sums.held)", "\(sums.captured)", "\(sums.refunded)")
+            }
+        }
+        return table.text
+    }
+
+    private static func flows(_ report: ReconciliationReport, hasBank: Bool) -> String {
+        var table = TextTable("CURRENCY", "SIDE", "SETTLED", "PAID OUT")
+        for flow in report.flows {
+            table.add(
+                flow.currency, "ledger", "\(flow.settledInLedger)",
+                hasBank ? "\(flow.paidOutInLedger)" : "-")
+            table.add(flow.currency, "acquirers", "\(flow.settledByAcquirers)", "-")
+            if hasBank {
+                table.add(flow.currency, "bank", "\(flow.receivedByBank)", "\(flow.paidOutByBank)")
+            }
+        }
+        return table.text
+    }
+
+    private static func losses(_ report: ReconciliationReport) -> String {
+        var table = TextTable("GATEWAY'S LOSS", "MERCHANT", "CURRENCY", "AMOUNT")
+        for loss in report.losses {
+            table.add(loss.payment, loss.merchant, loss.currency, "\(loss.amount)")
+        }
+        for flow in report.flows where flow.lostByGateway > 0 {
+            table.add("all", "-", flow.currency, "\(flow.lostByGateway)")
+        }
+        return table.text
+    }
+
+    private static func breaks(_ report: ReconciliationReport) -> String {
+        var table = TextTable(
+            "BREAK", "ACQUIRER", "TERMINAL", "STAN", "REFERENCE", "PAYMENT", "WHAT")
+        for item in report.breaks {
+            table.add(
+                item.kind.rawValue, item.acquirer, item.terminal, "\(item.stan)", item.reference,
+                item.payment ?? "-", item.detail)
+        }
+        return table.text
+    }
+}

@@ -1,0 +1,157 @@
+import ArgumentParser
+import Boosting
+import CommandKit
+import FraudLab
+import Primitives
+import Settings
+
+struct RiskReplayCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "replay", abstract: "Measure features and training on labelled transactions.",
+        discussion: """
+            EXAMPLE:
+              sunny risk replay payments.csv
+              sunny risk replay payments.csv --from 2018-07-25 --folds 1
+
+            The columns are TRANSACTION_ID, TX_DATETIME, CUSTOMER_ID, TERMINAL_ID, TX_AMOUNT and \
+            TX_FRAUD. Each fold trains on a week, waits a week for labels, and is tested on the \
+            next, without the cards that are known to be compromised by then. Prints AUC, average \
+            precision, and the precision of the 100 highest cards a day.
+            """)
+
+    @OptionGroup var input: TransactionFileOption
+
+    @Option(help: "The first day of training. [default: the last fold ends with the file]")
+    var from: String?
+
+    @Option(help: "The number of folds, as far as they fit.")
+    var folds = 4
+
+    @Option(help: "The days of each training.")
+    var trainDays = 7
+
+    @Option(help: "The days of each test.")
+    var testDays = 7
+
+    @OptionGroup var output: OutputOption
+
+    private struct Figures: Encodable {
+        let auc: Double
+        let averagePrecision: Double
+        let cardPrecisionAt100: Double
+        let recallAtOnePerMille: Double
+
+        enum CodingKeys: String, CodingKey {
+            case auc, averagePrecision, recallAtOnePerMille
+            case cardPrecisionAt100 = "card_precision_at_100"
+        }
+
+        init(_ figures: ReplayFigures) {
+            auc = figures.areaUnderCurve
+            averagePrecision = figures.averagePrecision
+            cardPrecisionAt100 = figures.cardPrecision
+            recallAtOnePerMille = figures.recall
+        }
+
+        var cells: [String] {
+            [auc, averagePrecision, cardPrecisionAt100, recallAtOnePerMille].map(\.thousandths)
+        }
+    }
+
+    private struct Fold: Encodable {
+        let trainedFrom: String
+        let testedFrom: String
+        let payments: Int
+        let frauds: Int
+        let figures: Figures
+    }
+
+    private struct Report: Encodable {
+        let transactions: Int
+        let folds: [Fold]
+        let mean: Figures
+        let withoutLabels: Figures
+        let warning: String?
+    }
+
+    func validate() throws {
+        guard [trainDays, testDays].allSatisfy((1...365).contains), (1...52).contains(folds) else {
+            throw ValidationError("--train-days and --test-days take 1 to 365, --folds 1 to 52")
+        }
+        guard from.map({ CivilDay($0) != nil }) ?? true else {
+            throw ValidationError("--from must be a day, such as 2026-12-24")
+        }
+    }
+
+    func run() throws {
+        let report = try withTrainer(at: input.path) { trainer in
+            let file = try TransactionFile(input)
+            let plan = try fittingPlan(for: file)
+            var replay = Replay(plan) { try trainer.train($0) }
+            try file.forEach { try replay.add($0) }
+            return try summary(of: replay.finish(), plan, file)
+        }
+        var table = TextTable(
+            "TRAINED", "TESTED", "PAYMENTS", "FRAUDS", "AUC", "AP", "CP@100", "FOUND")
+        for fold in report.folds {
+            table.add(
+                row: [fold.trainedFrom, fold.testedFrom, "\(fold.payments)", "\(fold.frauds)"]
+                    + fold.figures.cells)
+        }
+        table.add(row: ["no labels", "all", "", ""] + report.withoutLabels.cells)
+        let mean = report.mean.cells
+        output.tell(
+            report,
+            """
+            \(table.text)
+
+            AUC                                         \(mean[0])
+            average precision                           \(mean[1])
+            precision of the 100 highest cards a day    \(mean[2])
+            fraud found, blocking 0.1 % of the good     \(mean[3])
+            """, warning: report.warning)
+    }
+
+    private func fittingPlan(for file: TransactionFile) throws(CommandFailure) -> ReplayPlan {
+        if let plan = ReplayPlan(
+            days: file.days, trainDays: trainDays, delayDays: input.delayDays, testDays: testDays,
+            foldCount: folds, start: from.flatMap { CivilDay($0)?.number })
+        {
+            return plan
+        }
+        let (first, last) = (file.days.lowerBound, file.days.upperBound)
+        throw CommandFailure(
+            .badConfiguration,
+            "a fold takes \(trainDays + input.delayDays + testDays) days"
+                + (from.map { " from \($0)" } ?? "")
+                + ", and the file has \(TransactionFile.text(ofDay: first)) to "
+                + TransactionFile.text(ofDay: last), at: input.path,
+            remedy: "choose others: --from, --train-days, --delay-days, --test-days")
+    }
+
+    private func summary(
+        of all: [Replay.Result], _ plan: ReplayPlan, _ file: TransactionFile
+    ) throws(CommandFailure) -> Report {
+        let results = all.filter { $0.fraudCount > 0 && $0.fraudCount < $0.paymentCount }
+        guard let first = results.first else {
+            throw CommandFailure(
+                .badConfiguration, "the days of the tests lack frauds, or good payments",
+                at: input.path, remedy: "choose others: --from, --test-days")
+        }
+        let isCold = first.start < file.days.lowerBound + Int64(plan.delayDays)
+        return Report(
+            transactions: file.count,
+            folds: results.map {
+                Fold(
+                    trainedFrom: TransactionFile.text(ofDay: $0.start),
+                    testedFrom: TransactionFile.text(
+                        ofDay: $0.start + Int64(trainDays + plan.delayDays)),
+                    payments: $0.paymentCount, frauds: $0.fraudCount, figures: Figures($0.figures))
+            }, mean: Figures(ReplayFigures(meanOf: results.map(\.figures))),
+            withoutLabels: Figures(ReplayFigures(meanOf: results.map(\.unlabelled))),
+            warning: results.count < all.count
+                ? "\(all.count - results.count) folds without frauds or good payments are left out"
+                : isCold
+                    ? "training begins before any fraud is reported: earlier days would help" : nil)
+    }
+}

@@ -1,0 +1,186 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import Environment
+import Payments
+import Primitives
+import Routing
+import Settings
+
+struct RoutingReplayCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "replay", abstract: "Judge policies by past payments.",
+        discussion: """
+            EXAMPLE:
+              sunny routing replay --dir /tmp/shop
+              sunny routing replay policy.yaml --hours 72 --admin 127.0.0.1:8081
+
+            Shows what each policy that decided has achieved, and estimates what those in the \
+            shadow, and that of the file, would have. It reads the shards of the node that is \
+            asked, and changes nothing.
+            """)
+
+    @Argument(help: "A file with a part `routing`.", completion: .file())
+    var file: String?
+
+    @Option(help: "The hours up to the newest attempt that count.")
+    var hours = 24
+
+    @Option(help: "live or test. [default: live, if it has any attempts]")
+    var mode: String?
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    /// About 300 MiB.
+    private static let attemptCountMax = 500_000
+
+    private struct Decided: Encodable {
+        let policy: String
+        let attempts: Int
+        let approvalRate: Double
+        /// Half the width of the 95 % interval.
+        let margin: Double
+        let approvalRateWithFallbacks: Double
+    }
+
+    private struct Estimated: Encodable {
+        let policy: String
+        /// `shadow` or `file`.
+        let source: String
+        let attempts: Int
+        let difference: Double
+        let margin: Double
+        let changed: Double
+        let uncovered: Double
+        let costBefore: Double
+        let cost: Double
+        let shares: [Share]
+        let verdict: String
+
+        struct Share: Encodable {
+            let link: String
+            let share: Double
+        }
+
+        init(_ policy: String, _ source: String, _ found: PolicyComparison) {
+            (self.policy, self.source, attempts) = (policy, source, found.count)
+            (difference, margin) = (found.difference, found.margin)
+            (changed, uncovered) = (found.changed, found.uncovered)
+            (costBefore, cost) = (found.cost, found.otherCost)
+            shares = found.shares.sorted { $0.key < $1.key }.map {
+                Share(link: $0.key, share: $0.value)
+            }
+            verdict = found.verdict.rawValue
+        }
+    }
+
+    private struct Report: Encodable {
+        let decided: [Decided]
+        let estimated: [Estimated]
+    }
+
+    func validate() throws {
+        guard (1...8760).contains(hours) else { throw ValidationError("--hours takes 1 to 8760") }
+        guard ["live", "test"].contains(mode ?? "live") else {
+            throw ValidationError("--mode takes live or test")
+        }
+    }
+
+    func run() throws {
+        let page: LinksPage = try node.page("links")
+        let links = Set(page.regions.flatMap { $0.links ?? [] }.map(\.name)).sorted()
+        var settings: RoutingSettings?
+        if let file { settings = try RoutingFile.read(file, links: links) }
+        let attempts = try attempts()
+        let past = attempts.compactMap(\.past)
+        guard !past.isEmpty else {
+            throw CommandFailure(
+                .usage, "this node has no attempts to replay", remedy: "take some payments first")
+        }
+        var estimated = RoutingReplay.shadows(over: past).sorted { $0.key < $1.key }.map {
+            Estimated($0.key, "shadow", $0.value)
+        }
+        if let settings {
+            let found = RoutingReplay.compare(settings, over: past)
+            estimated.append(Estimated(settings.policy.name, "file", found))
+        }
+        let arms = Dictionary(grouping: attempts, by: \.route.policy).sorted { $0.key < $1.key }
+        let report = Report(decided: arms.map { Self.sum($0.key, $0.value) }, estimated: estimated)
+        output.tell(report, Self.text(report))
+    }
+
+    /// Those of the mode and the hours, the oldest first.
+    private func attempts() throws(CommandFailure) -> [RoutedAttempt] {
+        let address = try node.address()
+        var isLive = mode == "live"
+        var found: [RoutedAttempt] = []
+        func keepNewest() {
+            found.sort { $0.at < $1.at }
+            found.removeFirst(max(0, found.count - Self.attemptCountMax))
+        }
+        let status = try? LocalHTTP.getLines("/admin/attempts", from: address) { line in
+            guard !line.isEmpty, let attempt = JSON.decode(RoutedAttempt.self, line) else { return }
+            if attempt.isLive, !isLive, mode == nil { (isLive, found) = (true, []) }
+            if attempt.isLive == isLive { found.append(attempt) }
+            if found.count > Self.attemptCountMax * 5 / 4 { keepNewest() }
+        }
+        guard status == 200 else {
+            throw CommandFailure(
+                .unavailable, "the node does not list its attempts", at: "\(address)",
+                remedy: "does a majority of the nodes run this release? sunny cluster status")
+        }
+        keepNewest()
+        let newest = found.last?.at ?? 0
+        return found.filter { newest - $0.at <= Int64(hours) * 3_600_000 }
+    }
+
+    private static func sum(_ policy: String, _ attempts: [RoutedAttempt]) -> Decided {
+        let count = Double(attempts.count)
+        let rate = Double(attempts.count(where: \.isApproved)) / count
+        return Decided(
+            policy: policy, attempts: attempts.count, approvalRate: rate,
+            margin: 1.96 * (rate * (1 - rate) / count).squareRoot(),
+            approvalRateWithFallbacks: rate + Double(attempts.count(where: \.isRescued)) / count)
+    }
+
+    private static func text(_ report: Report) -> String {
+        var table = TextTable("POLICY", "ATTEMPTS", "APPROVED", "WITH FALLBACKS")
+        for row in report.decided {
+            table.add(
+                row.policy, "\(row.attempts)",
+                "\(PercentText.text(row.approvalRate)) ± \(PercentText.number(row.margin))",
+                PercentText.text(row.approvalRateWithFallbacks))
+        }
+        return ([table.text] + report.estimated.map(text)).joined(separator: "\n\n")
+    }
+
+    private static func text(_ row: Estimated) -> String {
+        let shares = row.shares.map { "\($0.link) \(PercentText.text($0.share))" }
+        return """
+            policy \(row.policy) (\(row.source)) over \(row.attempts) attempts: \(row.verdict)
+              approval rate  \(PercentText.points(row.difference)) points \
+            ± \(PercentText.number(row.margin))
+              cost           \(PercentText.text(row.cost)) of the amount, \
+            against \(PercentText.text(row.costBefore))
+              traffic        \(shares.joined(separator: ", "))
+              moved          \(PercentText.text(row.changed)); \
+            to links without past outcomes \(PercentText.text(row.uncovered))
+            """
+    }
+}
+
+/// A file with a part `routing`.
+enum RoutingFile {
+    static func read(
+        _ path: String, links: [String]
+    ) throws(CommandFailure) -> RoutingSettings {
+        guard let bytes = Files.read(path) else {
+            throw CommandFailure(
+                .badConfiguration, "the file cannot be read", at: path,
+                remedy: "name a file that is there; docs/routing.md has examples")
+        }
+        let text = try ConfigurationText.read(bytes, file: path)
+        return try RoutingPart.read(path: path, text: text, links: links)
+    }
+}

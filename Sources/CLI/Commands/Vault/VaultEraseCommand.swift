@@ -1,0 +1,73 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import Gateway
+import Glibc
+import Primitives
+import Settings
+
+struct VaultEraseCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "erase", abstract: "Destroy a customer's cards and personal data.",
+        discussion: """
+            EXAMPLE:
+              sunny vault erase cus_1dXo3Zq8kLm2Pa7Rt --admin 127.0.0.1:8081 --operator ./alice
+
+            Cannot be undone. Destroys the keys of the customer's cards, and removes names, \
+            addresses, descriptions and metadata from the customer, its payments and their events, \
+            and the evidence of its disputes. Amounts stay. It waits for open holds, captures, \
+            refunds, reversals and disputes: exit code 75 at the timeout. It may be repeated.
+            """)
+
+    @Argument(help: "A customer, cus_…, or a payment method or checkout session without one.")
+    var id: String
+
+    @Option(help: "How long to wait for open payments, in seconds.")
+    var timeout: UInt32 = 60
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    /// Each request searches the shard, and is a line of the audit log.
+    private static let pauseSeconds: UInt32 = 5
+
+    func validate() throws {
+        guard ErasureSubject(id) != nil else {
+            throw ValidationError(
+                "name a customer, cus_…, a payment method, pm_…, or a checkout session, cs_…")
+        }
+    }
+
+    func run() throws {
+        let end = CivilClock.now.advanced(byMilliseconds: Int64(timeout) * 1000)
+        while true {
+            let answer: ErasureAnswer = try node.askVault("erase?id=\(id)")
+            let open = answer.open.joined(separator: ", ")
+            switch answer.state {
+            case .erased: return output.tell(answer, Self.text(answer))
+            case .searching: output.tellProgress("searching the shard")
+            case .waiting where CivilClock.now >= end:
+                throw CommandFailure(
+                    .tryAgain, "\(id) is not erased: these still need a card: \(open)",
+                    remedy: "capture or cancel holds, wait for the acquirer, and run this again")
+            case .waiting:
+                output.tellProgress("waiting for \(open)")
+                sleep(Self.pauseSeconds)
+            }
+        }
+    }
+
+    private static func text(_ answer: ErasureAnswer) -> String {
+        let backups =
+            answer.backupsUnreadableFrom.map { "backups become unreadable on \($0)" }
+            ?? "backups stay readable: the software vault keeps its keys beside the data"
+        let links = answer.linksWithoutRefunds.map {
+            "the link \($0) needs the card's number, and can refund these payments no more"
+        }
+        let files = (answer.sharedFiles ?? []).map {
+            "\($0) stays until a day after the other disputes with it have closed"
+        }
+        let result = "\(answer.id) is erased: cards \(answer.cards), rows \(answer.rows)"
+        return ([result, backups] + links + files).joined(separator: "\n")
+    }
+}

@@ -1,0 +1,97 @@
+import ArgumentParser
+import CommandKit
+import HSM
+import Keyring
+import Node
+import Primitives
+import Settings
+import Transport
+import Vault
+
+/// The result of `init` and `enroll`.
+struct TokenReport: Encodable {
+    let token: String
+    let key: String
+    let keyring: String
+
+    init(_ options: HSMOptions) {
+        token = options.token
+        key = options.owner
+        keyring = VaultFiles.keyring(in: options.folder).path
+    }
+
+    var text: String { "the token \(token) has the key of \(key); its keyring is \(keyring)" }
+}
+
+struct VaultInitCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "init", abstract: "Create a jurisdiction's keys in the HSM of its first node.",
+        discussion: """
+            EXAMPLE:
+              sunny vault init --config node.yaml
+              sunny vault init --config node.yaml --key-file vault.key
+
+            Once for a jurisdiction; its other nodes use `sunny vault enroll`. With SoftHSM2 it \
+            also makes the token and a PIN. Overwrites nothing.
+            """)
+
+    @OptionGroup var hsm: HSMOption
+
+    @Option(help: "Take over the keys of this software vault.", completion: .file())
+    var keyFile: String?
+
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let (file, options) = try hsm.read()
+        let report = TokenReport(options)
+        let data = file.configuration.dataDirectory
+        guard !Files.exists(report.keyring) else {
+            throw CommandFailure(
+                .usage, "this node has its keys, and nothing is overwritten", at: report.keyring,
+                remedy: "for a new HSM: sunny vault enroll; for a new key: sunny vault rotate")
+        }
+        guard keyFile != nil || !Files.exists(data + "/state.sqlite") else {
+            throw CommandFailure(
+                .usage, "this node has data, which new keys would not open", at: data,
+                remedy: "name its software vault by --key-file, or run sunny vault enroll")
+        }
+        let earlier = try keyFile.map { try softwareVault($0, data) }
+        let vault = try VaultFiles.prepareToken(options)
+        let keyring = try VaultFiles.explained { () throws(VaultError) in
+            if !vault.hasKey { try vault.generateKey() }
+            guard let earlier else {
+                return try vault.makeKeyring(random: SystemRandom(), at: CivilClock.now)
+            }
+            return try vault.adopt(earlier.keyring, of: earlier.vault)
+        }
+        try VaultFiles.store(keyring, of: vault)
+        let last = keyFile.map { "\n4. Run sunny vault rotate, and remove every copy of \($0)." }
+        output.tell(
+            report,
+            """
+            \(report.text)
+
+            1. Give custodians their shares: sunny vault custodians FOLDER --config \(hsm.config)
+            2. Start this node.
+            3. On each other node of the jurisdiction: sunny vault enroll --config FILE\(last ?? "")
+            """)
+    }
+
+    private func softwareVault(
+        _ path: String, _ data: String
+    ) throws(CommandFailure) -> (vault: SoftwareKeyVault, keyring: Keyring) {
+        try VaultFiles.explained { () throws(VaultError) in
+            guard Files.exists(path) else {
+                throw .keyFile(path: path, operation: "open", reason: "there is no such file")
+            }
+            let vault = try SoftwareKeyVault(environment: .development, keyFile: path)
+            let stored = try VaultFiles.keyring(in: data).read()
+            let keyring = try vault.keyring(stored: stored, at: CivilClock.now)
+            guard stored == nil || stored == keyring else {
+                throw .keyFile(path: path, operation: "use", reason: "it is not this node's key")
+            }
+            return (vault, keyring)
+        }
+    }
+}

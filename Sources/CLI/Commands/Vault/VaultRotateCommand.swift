@@ -1,0 +1,97 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import Glibc
+import Primitives
+import Settings
+
+struct VaultRotateCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "rotate", abstract: "Replace the data key, and reseal everything.",
+        discussion: """
+            EXAMPLE:
+              sunny vault rotate --admin 127.0.0.1:8081 --operator ./alice
+
+            Rotates the key of the asked node's jurisdiction, or follows the rotation that runs. \
+            It ends when no node has cards, rows or log entries under the old key, so it waits \
+            for nodes that are down. It goes on without this command. Exit code 75 at the timeout.
+            """)
+
+    @Option(help: "How long to wait, in seconds.")
+    var timeout: UInt32 = 3600
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    private static let lookMicroseconds: UInt32 = 500_000
+
+    func run() throws {
+        let end = CivilClock.now.advanced(byMilliseconds: Int64(timeout) * 1000)
+        let version = try (node.askVault("rotate") as [String: UInt32])["version"] ?? 0
+        output.tellProgress("rotating to key \(version)")
+        var (told, wasAway): ([String], Bool) = ([], false)
+        repeat {
+            usleep(Self.lookMicroseconds)
+            guard let page: VaultPage = try? node.page("vault") else {
+                if !wasAway { output.tellProgress("  the node does not answer") }
+                wasAway = true
+                continue
+            }
+            if page.isRotating {
+                for line in page.progressLines where !told.contains(line) {
+                    output.tellProgress(line)
+                }
+                told = page.progressLines
+            } else if page.sealingVersion >= version {
+                return output.tell(page, summary(page))
+            } else if wasAway {
+                // It ended before it had stored the new key.
+                wasAway = (try? node.askVault("rotate") as [String: UInt32]) == nil
+            }
+        } while CivilClock.now < end
+        throw CommandFailure(
+            .tryAgain, "the rotation has not ended after \(timeout) seconds",
+            remedy: "it goes on; sunny vault status shows the nodes that it waits for")
+    }
+
+    private func summary(_ page: VaultPage) -> String {
+        let names = page.nodes.map(\.name).joined(separator: ", ")
+        let retired = page.keys.compactMap { key in
+            key.destruction.map {
+                "\nkey \(key.version) is retired, and will be destroyed on \($0)"
+            }
+        }
+        return "key \(page.sealingVersion) seals everything; 0 cards, 0 rows and 0 entries are "
+            + "under older keys on \(names)" + retired.joined()
+    }
+}
+
+extension VaultPage {
+    /// One line for each node.
+    var progressLines: [String] {
+        nodes.map { node in
+            let state =
+                if node.version == nil {
+                    "does not answer"
+                } else if node.version != keys.last?.version {
+                    "waits for the new key"
+                } else if let cards = node.cards, let rows = node.rows, let entries = node.entries {
+                    "left to reseal: cards \(cards), rows \(rows), entries \(entries)"
+                } else {
+                    "has the new key"
+                }
+            return "  \(node.name): \(state)"
+        }
+    }
+}
+
+extension AdminOption {
+    /// Requests a change of the vault.
+    func askVault<Answer: Decodable>(_ query: String) throws(CommandFailure) -> Answer {
+        let answer = try change("vault", query, remedy: "sunny vault status tells more")
+        guard let decoded = JSON.decode(Answer.self, Array(answer.line.utf8)) else {
+            throw noAnswer(try address())
+        }
+        return decoded
+    }
+}

@@ -1,0 +1,29 @@
+import ArgumentParser
+import CommandKit
+import Glibc
+import Settings
+
+struct WatchOption: ParsableArguments {
+    @Flag(name: .shortAndLong, help: "Show it again every two seconds, until Ctrl-C.")
+    var watch = false
+}
+
+/// A command that only looks, and so can be repeated.
+protocol WatchableCommand: ParsableCommand {
+    var watching: WatchOption { get }
+}
+
+extension WatchableCommand {
+    /// Goes on while the node is away, as that is what one watches for.
+    mutating func watch() throws -> Never {
+        while true {
+            Console.clear()
+            do { try run() } catch let failure as CommandFailure
+                where [.unavailable, .tryAgain].contains(failure.status)
+            {
+                Console.complain("\(failure)")
+            } catch is ExitCode {}
+            sleep(2)
+        }
+    }
+}

@@ -1,0 +1,92 @@
+import CommandKit
+import Ingress
+import NodeTLS
+import Payments
+import Primitives
+import Renewal
+import Settings
+import Synchronization
+import Telemetry
+
+/// The lives of all certificates that a node depends on, by the names that metrics and log use.
+final class CertificateWatch: Sendable {
+    private let channels: TLSChannels?
+    private let listeners: [String: IngressCertificate]
+    /// Files of trusted authorities that are read once, at the start.
+    private let trusted: [String: CertificateLife]
+    /// The operators' own authority, if they have one: it is read for each request.
+    private let operatorAuthorities: String?
+    /// The certificate that ends last, of each operator who has signed a change.
+    private let operators = Mutex<[String: CertificateLife]>([:])
+
+    private static let operatorPrefix = "operator/"
+
+    /// Blocks.
+    init(
+        _ file: NodeFile, _ channels: TLSChannels?, https: IngressCertificate?,
+        monitoring: IngressCertificate?
+    ) {
+        self.channels = channels
+        listeners = ["https": https, "monitoring": monitoring].compactMapValues { $0 }
+        var paths = [
+            "webhooks.authorities": file.webhooks.authorities,
+            "traces.authorities": file.traces?.authorities,
+            "monitoring.client_authorities": file.monitoring?.clientAuthorities,
+        ]
+        if case .bucket(let bucket)? = file.backup?.destination {
+            paths["backup.authorities"] = bucket.authorities
+        }
+        trusted = paths.compactMapValues(Self.lastLife)
+        let path = file.operators.authorities
+        operatorAuthorities = path == file.credentials?.files.authorities ? nil : path
+    }
+
+    /// Remembers the certificate of an accepted request.
+    func note(_ request: OperatorRequest) {
+        guard let life = CertificateFacts.list(pem: request.certificate).first?.life else { return }
+        operators.withLock { known in
+            guard known[request.name].map({ $0.end < life.end }) ?? true else { return }
+            known[request.name] = life
+            if known.count > MetricRegistry.seriesCountMax,
+                let first = known.min(by: { $0.value.end < $1.value.end })
+            {
+                known[first.key] = nil
+            }
+        }
+    }
+
+    /// Operators whose rights have ended are left out: their certificates need no renewal.
+    func lives(revoked: [String], at now: Timestamp) -> [String: CertificateLife] {
+        var lives = trusted
+        lives["node"] = channels?.life
+        lives["authority"] = channels?.authorityLife
+        lives["operators.authorities"] = Self.lastLife(in: operatorAuthorities)
+        for (name, certificate) in listeners {
+            let (begin, end) = certificate.validity
+            lives[name] = CertificateLife(
+                serial: "", begin: Timestamp(milliseconds: begin * 1000),
+                end: Timestamp(milliseconds: end * 1000))
+        }
+        for (name, life) in operators.withLock({ $0 })
+        where now < life.end && !revoked.contains(name) {
+            lives[Self.operatorPrefix + name] = life
+        }
+        return lives
+    }
+
+    static func remedy(for name: String) -> String {
+        switch name {
+        case "node": "sunny cluster renew and SIGHUP, or start the signer"
+        case "https", "monitoring": "replace its files and send SIGHUP"
+        case "authority": "trust a new authority beside it, and issue all certificates anew"
+        case _ where name.hasPrefix(operatorPrefix): "sunny cluster operator create"
+        default: "add its successor to the file of this key, and restart the node"
+        }
+    }
+
+    /// A file of authorities may keep old ones beside their successors.
+    private static func lastLife(in path: String?) -> CertificateLife? {
+        CertificateFacts.list(pem: path.flatMap(Files.read) ?? []).map(\.life)
+            .max { $0.end < $1.end }
+    }
+}

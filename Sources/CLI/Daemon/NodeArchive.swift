@@ -1,0 +1,47 @@
+import Archive
+import CommandKit
+import Environment
+import Glibc
+import Logging
+import Node
+import Primitives
+import Settings
+import Telemetry
+
+extension NodeFile {
+    /// The destination of a node that starts; nil without one. A thread watches it from now on,
+    /// also while the node leads no shard.
+    func openArchive(_ vault: NodeVault, metrics: MetricRegistry, logger: Logger)
+        throws(CommandFailure) -> (any ObjectStore)?
+    {
+        guard let backup else { return nil }
+        let objects = try backup.open(dataFolder: configuration.dataDirectory, isNode: true)
+        let kept = KeptKeyring(objects, cluster: backup.options.cluster, vault: vault)
+        let isUp = metrics.gauge(
+            "sunny_backup_destination_up", "Whether backup.destination can be read.")
+        let isCurrent = metrics.gauge(
+            "sunny_keyring_copy_current", "Whether the kept keyring has the present keys.")
+        // The alert on it does not wait, and the first answer may take a while.
+        isUp.set(1)
+        let pause = UInt32(clamping: min(backup.options.interval.wholeMilliseconds, 60_000) * 1000)
+        startThread {
+            var wasUp = true
+            while true {
+                do {
+                    isCurrent.set(try kept.isCurrent() ? 1 : 0)
+                    if !wasUp { logger.info("backup destination available again") }
+                    wasUp = true
+                } catch {
+                    if wasUp {
+                        logger.error(
+                            "backup destination unavailable", metadata: ["reason": "\(error)"])
+                    }
+                    wasUp = false
+                }
+                isUp.set(wasUp ? 1 : 0)
+                usleep(pause)
+            }
+        }
+        return objects
+    }
+}

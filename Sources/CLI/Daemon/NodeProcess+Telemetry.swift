@@ -1,0 +1,116 @@
+import AdminPages
+import CommandKit
+import Gateway
+import Glibc
+import Logging
+import MerchantAPI
+import Node
+import Primitives
+import Remote
+import Renewal
+import Settings
+import Telemetry
+
+extension NodeProcess {
+    /// The metrics outside the registry.
+    func presentMetrics() async -> String {
+        let (found, build) = (MetricRegistry(), VersionReport())
+        var (disk, limit, time) = (statvfs(), rlimit(), timespec())
+        if statvfs(file.configuration.dataDirectory, &disk) == 0 {
+            found.report(
+                "sunny_disk_free_bytes", "Room on the data folder's disk.",
+                disk.f_bavail &* disk.f_frsize)
+            found.report(
+                "sunny_disk_size_bytes", "The size of that disk.", disk.f_blocks &* disk.f_frsize)
+        }
+        getrlimit(numericCast(RLIMIT_NOFILE.rawValue), &limit)
+        clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
+        found.report(
+            "process_resident_memory_bytes", "Resident memory size in bytes.",
+            Self.residentPageCount * Int(getpagesize()))
+        found.report(
+            "process_open_fds", "Number of open file descriptors.",
+            Files.names(in: "/proc/self/fd").count)
+        found.report("process_max_fds", "Maximum number of open file descriptors.", limit.rlim_cur)
+        found.gauge("sunny_build_info", "The program's build.", labels: "version", "commit").set(
+            1, build.version, build.commit)
+        let lives = certificates.lives(revoked: await node.revokedOperators, at: CivilClock.now)
+        found.report(
+            "sunny_certificate_not_before_seconds", "When a certificate begins, since 1970.",
+            by: "certificate", lives.mapValues { Int($0.begin.seconds) })
+        found.report(
+            "sunny_certificate_not_after_seconds", "When a certificate ends, since 1970.",
+            by: "certificate", lives.mapValues { Int($0.end.seconds) })
+        found.report(
+            "sunny_first_start_offered", "Whether a lost disk would get the mark first-start.",
+            FirstStartMark.isStillOffered)
+        return await NodeMetricsText.text(served) + found.exposition()
+            + NodeMetricsText.seconds(
+                "process_cpu_seconds_total", "User and system CPU time in seconds.",
+                nanoseconds: Int64(time.tv_sec * 1_000_000_000 + time.tv_nsec))
+            + NodeMetricsText.seconds(
+                "process_start_time_seconds", "Start time of the process since 1970.",
+                nanoseconds: started.milliseconds * 1_000_000)
+    }
+
+    private static var residentPageCount: Int {
+        let descriptor = open("/proc/self/statm", O_RDONLY | O_CLOEXEC)
+        defer { close(descriptor) }
+        var bytes = [UInt8](repeating: 0, count: 128)
+        guard read(descriptor, &bytes, bytes.count) > 0 else { return 0 }
+        return String(decoding: bytes, as: UTF8.self).split(separator: " ").dropFirst().first
+            .flatMap { Int($0) } ?? 0
+    }
+
+    /// A page that other nodes may ask for.
+    func peerPage(_ name: String) async -> [UInt8]? {
+        let argument = String(name.drop { $0 != "/" }.dropFirst())
+        return switch name.prefix(while: { $0 != "/" }) {
+        case "metrics": Array((metrics.exposition() + (await presentMetrics())).utf8)
+        case "activity": node.service.activity.page(name)
+        case "cluster": JSON.line(await ClusterPage(served))
+        case "routing": JSON.line(await RoutingPage.Member(node, file.configuration))
+        case "logs": Int(argument).map { JSON.line(LineLog.page(from: $0)) }
+        case "traces":
+            JSON.line(TraceStory.all(of: argument, in: tracer, node: file.configuration.name))
+        default: nil
+        }
+    }
+
+    /// The traces of one request to the collector: a third of a megabyte.
+    private static let exportCountMax = 256
+
+    /// Exports kept traces on a thread of its own. A collector that is down costs traces, and no
+    /// time.
+    func startExport() throws(CommandFailure) {
+        guard let tracer, let settings = file.traces, let endpoint = settings.endpoint else {
+            return
+        }
+        let exporter = try settings.exporter(
+            to: endpoint, cluster: file.clusterName, node: file.configuration.name)
+        let counts = metrics.counter(
+            "sunny_traces_total", "Kept traces, by whether the collector got them.",
+            labels: "outcome")
+        startThread { [logger] in
+            var (next, isFailing) = (0, false)
+            while true {
+                let page = tracer.traces(from: next, count: Self.exportCountMax)
+                next = page.next
+                counts.add(Int64(page.lostCount), "dropped")
+                if !page.elements.isEmpty {
+                    do {
+                        try exporter.export(page.elements)
+                        isFailing = false
+                    } catch {
+                        if !isFailing {
+                            logger.warning("traces not exported", metadata: ["reason": "\(error)"])
+                        }
+                        isFailing = true
+                    }
+                    counts.add(Int64(page.elements.count), isFailing ? "dropped" : "exported")
+                }
+                if page.elements.count < Self.exportCountMax { sleep(1) }
+            }
+        }
+    }
+}

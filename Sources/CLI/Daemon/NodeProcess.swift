@@ -1,0 +1,205 @@
+import AdminPages
+import Cluster
+import CommandKit
+import Environment
+import Gateway
+import Ingress
+import Journal
+import Logging
+import MerchantAPI
+import MerchantConsole
+import Node
+import NodeTLS
+import PostQuantum
+import Settings
+import StateStore
+import Telemetry
+import Transport
+import Vault
+import Webhooks
+
+/// A node on this machine: its loop, its threads, its files, and the lock on its folder.
+struct NodeProcess: Sendable {
+    let file: NodeFile
+    let loop: UVLoop
+    let node: Node
+    let console: ConsoleService
+    let metrics: MetricRegistry
+    /// Nil while traces are off.
+    let tracer: Tracer?
+    let logger: Logger
+    let started = CivilClock.now
+    /// Nil for a node that is alone, as `connections`.
+    let channels: TLSChannels?
+    let connections: PeerConnections?
+    /// For keys and certificates; nil without a signer.
+    let certificateWorker: WorkerThread?
+    /// What merchants are shown; nil without TLS.
+    let ingressCertificate: IngressCertificate?
+    /// The same for the listener of health and metrics.
+    let monitoringCertificate: IngressCertificate?
+    let certificates: CertificateWatch
+    /// The subject of the admin pages.
+    var served: ServedNode {
+        ServedNode(
+            node: node, clusterName: file.clusterName, name: file.configuration.name,
+            region: file.configuration.region, channels: channels, connections: connections,
+            loopLagNanoseconds: { [loop] in loop.lagNanoseconds })
+    }
+    private let workers: [WorkerThread]
+    private let store: StateStore
+    private let lock: FileLock
+
+    /// Opens everything and recovers the node's state. Takes as long as the journal is to be read,
+    /// and for a node that joins a cluster until that answers.
+    ///
+    /// - Parameter signals: checked while the cluster does not answer.
+    init(
+        _ file: NodeFile, signals: Signals, halt: ProcessHalt, logger: Logger
+    ) throws(CommandFailure) {
+        self.file = file
+        self.logger = logger
+        channels = try NodeCertificate.channels(of: file) { CivilClock.now }
+        ingressCertificate = try Self.readCertificate(file)
+        monitoringCertificate = try Self.readCertificate(monitoring: file.monitoring)
+        certificates = CertificateWatch(
+            file, channels, https: ingressCertificate, monitoring: monitoringCertificate)
+        let folder = file.configuration.dataDirectory
+        try Files.makeFolder(folder)
+        guard let lock = try FileLock(folder + "/lock") else {
+            throw CommandFailure(
+                .tryAgain, "another process works in this folder", at: folder,
+                remedy: "end it first, or give this node a folder of its own")
+        }
+        self.lock = lock
+        let vault = try VaultFiles.open(file)
+        ThisProcess.allowPacedWrites()
+        store = try Self.openStore(folder)
+        metrics = MetricRegistry()
+        tracer = file.traces.map { Tracer($0.sampling, seed: SystemRandom().next()) }
+        let objects = try file.openArchive(vault, metrics: metrics, logger: logger)
+        // They are not joined at the end: a bucket may hang, and an object is whole or absent.
+        let archivists: [WorkerThread]
+        do {
+            let loop = try UVLoop(name: "node")
+            try loop.start()
+            self.loop = loop
+            // The journal has everything that the state's writer writes: commits do not wait for
+            // it, and the installation of a snapshot, or the end, can.
+            workers = try [
+                "journal", "state writer", "state reader", "vault", "snapshots", "folders",
+                "passwords",
+            ].map {
+                try WorkerThread(name: $0, loop: loop, yields: $0 == "state writer")
+            }
+            workers[1].submit {
+                ThisProcess.paceWritesOfThisThread()
+            } then: { _ in
+            }
+            archivists = try (objects == nil ? [] : ["archive", "backup"]).map {
+                try WorkerThread(name: $0, loop: loop, yields: $0 == "backup")
+            }
+            certificateWorker =
+                file.credentials?.signer == nil
+                ? nil : try WorkerThread(name: "certificates", loop: loop)
+        } catch {
+            throw CommandFailure(
+                .unavailable, "the system gives no thread: \(error)",
+                remedy: "look at the limits of this process (ulimit -a)")
+        }
+        let network = UVNetwork(loop: loop)
+        let peerChannels = channels.map { [loop] in PostQuantumChannels($0) { loop.now } }
+        let seat = try NodeJoining(
+            file: file, loop: loop, network: network, channels: peerChannels, logger: logger
+        ).seat(signals)
+        connections = Self.makeConnections(
+            seat, file.plan, peerChannels, loop: loop, network: network, random: SystemRandom(),
+            logger: logger)
+        let notices = NoticeLog(logger, loop: loop)
+        let webhooks = try Self.makeWebhookSender(file)
+        var environment = NodeEnvironment(
+            loop: loop, network: network, connections: connections, fileSystem: PosixFileSystem(),
+            journalWorker: workers[0], writeWorker: workers[1], readWorker: workers[2],
+            snapshotWorker: workers[4],
+            random: SystemRandom(), vault: vault, vaultWorker: workers[3], sealer: vault.keys,
+            store: store,
+            halt: halt, webhooks: webhooks,
+            exchange: ExchangeParts(files: PosixExchange(), worker: workers[5], loop: loop),
+            onNotice: { notices.tell($0) })
+        environment.archive = objects.map { ($0, archivists[0], archivists[1]) }
+        environment.tracer = tracer
+        do throws(NodeStartError) {
+            node = try Node(file.configuration, seat, in: environment, metrics: metrics)
+        } catch {
+            throw CommandFailure(
+                .badConfiguration, "\(error)", at: folder,
+                remedy: "the folder is left as it was; keep a copy of it before anything else")
+        }
+        console = ConsoleService(
+            api: node.service, peers: node.pages, worker: workers[6],
+            passkeyDomain: file.passkeyDomain)
+    }
+
+    private static func readCertificate(
+        _ file: NodeFile
+    ) throws(CommandFailure) -> IngressCertificate? {
+        guard let https = file.https else { return nil }
+        do throws(IngressCertificate.Failure) {
+            return try IngressCertificate(
+                certificate: https.certificate, key: https.key, allowsTLS12: https.allowsTLS12)
+        } catch {
+            throw CommandFailure(
+                .badConfiguration, "merchants cannot connect by TLS: \(error)",
+                remedy: "look at listen.certificate and listen.key")
+        }
+    }
+
+    private static func readCertificate(
+        monitoring part: MonitoringPart?
+    ) throws(CommandFailure) -> IngressCertificate? {
+        guard let part, let certificate = part.certificate, let key = part.key else { return nil }
+        do throws(IngressCertificate.Failure) {
+            return try IngressCertificate(
+                certificate: certificate, key: key, clientAuthorities: part.clientAuthorities)
+        } catch {
+            throw CommandFailure(
+                .badConfiguration, "\(error)", remedy: "look at the files under monitoring")
+        }
+    }
+
+    private static func makeWebhookSender(
+        _ file: NodeFile
+    ) throws(CommandFailure) -> HTTPWebhookSender {
+        var options = HTTPWebhookSender.Options()
+        options.allowsPrivateAddresses = file.webhooks.allowsPrivateAddresses
+        options.authorities = file.webhooks.authorities
+        do {
+            return try HTTPWebhookSender(options)
+        } catch {
+            throw CommandFailure(
+                .badConfiguration, "the authorities for webhooks cannot be read",
+                at: file.webhooks.authorities,
+                remedy: "name a file of certificates in PEM, or leave webhooks.authorities out")
+        }
+    }
+
+    private static func openStore(_ folder: String) throws(CommandFailure) -> StateStore {
+        do throws(StateStoreError) {
+            return try StateStore.open(path: folder + "/state.sqlite")
+        } catch {
+            throw CommandFailure(
+                .badConfiguration, "\(error)", at: folder,
+                remedy: "the folder is left as it was; keep a copy of it before anything else")
+        }
+    }
+
+    /// Writes the state back and ends the threads.
+    func stop() async {
+        await node.stop()
+        // The loop ends last: it carries the completions of the others.
+        for worker in workers { worker.stop() }
+        certificateWorker?.stop()
+        loop.stop()
+        try? store.close()
+    }
+}

@@ -1,0 +1,184 @@
+import AdminPages
+import CommandKit
+import Ingress
+import Node
+import Settings
+import Transport
+
+extension NodeService {
+    /// The pages and changes of the admin port.
+    static func adminEndpoint(_ process: NodeProcess) -> AdminEndpoint {
+        let file = process.file
+        let desk = OperatorDesk(
+            node: process.node,
+            gate: OperatorGate(
+                cluster: file.clusterName, node: file.configuration.name,
+                authorities: file.operators.authorities, now: { CivilClock.now }),
+            isRequired: file.operators.areRequired, onSigned: { process.certificates.note($0) })
+        return AdminEndpoint(
+            metrics: process.metrics,
+            supplement: { await process.presentMetrics() },
+            lagNanoseconds: { [loop = process.loop] in loop.lagNanoseconds },
+            unreadyReasons: { [node = process.node] in
+                ReadinessText.lines(await node.unreadyReasons())
+            },
+            ownFaults: { [node = process.node] in ReadinessText.lines(await node.ownFaults()) },
+            dumps: [
+                "/admin/payments": { [node = process.node] in
+                    guard let lines = await node.paymentLines({ JSON.line(PaymentRecord($0)) })
+                    else { return nil }
+                    return { await lines.next() }
+                },
+                "/admin/attempts": { [node = process.node, configuration = file.configuration] in
+                    let found = await node.paymentLines {
+                        RoutedAttempt.lines(of: $0, configuration)
+                    }
+                    guard let lines = found else { return nil }
+                    return { await lines.next() }
+                },
+                "/admin/decisions": { await RiskPage.decisions(of: process.node) },
+                "/admin/payouts": { [node = process.node] in
+                    guard let lines = await node.payoutLines({ JSON.line(PayoutRecord($0)) }) else {
+                        return nil
+                    }
+                    return { await lines.next() }
+                },
+            ],
+            sections: [
+                "cluster": .init(
+                    page: { _ in Array((JSON.text(await ClusterPage(process.served)) + "\n").utf8)
+                    },
+                    change: { [node = process.node] request in
+                        if request.name == "revoke" {
+                            return await desk.change(AdminChange(request), .named) {
+                                let (status, text) = await OperatorRevocation.perform(
+                                    request.parameters, on: node)
+                                return (status, text, nil)
+                            }
+                        }
+                        guard let change = ClusterChange(request.name, request.parameters) else {
+                            return noSuchChange
+                        }
+                        return await desk.change(AdminChange(request), .open) {
+                            let (status, text) = await change.perform(on: node)
+                            return (status, text, nil)
+                        }
+                    }),
+                "links": .init(
+                    page: { [node = process.node] _ in
+                        Array((JSON.text(await LinksPage(node)) + "\n").utf8)
+                    },
+                    change: { [node = process.node] request in
+                        guard let change = LinkRequest(request.name, request.parameters) else {
+                            return noSuchChange
+                        }
+                        return await desk.change(AdminChange(request), .open) {
+                            let (status, text) = await change.perform(on: node)
+                            return (status, text, nil)
+                        }
+                    }),
+                "merchants": .init(
+                    page: { [node = process.node] _ in
+                        await MerchantsPage(node).map { Array((JSON.text($0) + "\n").utf8) }
+                    },
+                    change: { [node = process.node] request in
+                        guard let change = MerchantChange(request.name, request.parameters) else {
+                            return noSuchChange
+                        }
+                        return await desk.change(AdminChange(request), .business) {
+                            await change.perform(on: node)
+                        }
+                    }),
+                "vault": .init(
+                    page: { [node = process.node] _ in
+                        Array((JSON.text(VaultPage(await node.vaultStatus())) + "\n").utf8)
+                    },
+                    change: { [node = process.node] request in
+                        guard let change = VaultChange(request.name, request.parameters) else {
+                            return noSuchChange
+                        }
+                        return await desk.change(AdminChange(request), .named) {
+                            let (status, text) = await change.perform(on: node)
+                            return (status, text, nil)
+                        }
+                    }),
+                "settlement": .init(
+                    page: {
+                        await SettlementPage(process.node, $0).map {
+                            Array((JSON.text($0) + "\n").utf8)
+                        }
+                    },
+                    change: { request in
+                        await desk.change(AdminChange(request), .business) {
+                            await SettlementChange.perform(
+                                request.name, request.parameters, on: process.node)
+                        }
+                    }),
+                "backups": .init(
+                    page: { _ in JSON.line(await BackupPage(process.node)) },
+                    change: { request in
+                        guard request.name == "create" else { return noSuchChange }
+                        return await desk.change(AdminChange(request), .open) {
+                            await BackupPage.create(request.parameters, on: process.node)
+                        }
+                    }),
+                "restore": .init(
+                    page: { _ in await RestorePage(process.node, file.configuration).map(JSON.line)
+                    },
+                    change: { request in
+                        await desk.change(AdminChange(request), .named) {
+                            await RestorePage.perform(
+                                request.parameters, request.body, on: process.node)
+                        }
+                    }),
+                "routing": .init(page: { _ in JSON.line(await RoutingPage(process.node)) }),
+                "plan": .init(page: { JSON.line(await PlanPage(process.node, $0)) }),
+                "peer": .init(page: {
+                    await process.node.pages.page($0["page"] ?? "", of: $0["node"] ?? "")
+                }),
+                "payout-plan": .init(page: {
+                    await PayoutPlanPage(process.node, $0).map {
+                        Array((JSON.text($0) + "\n").utf8)
+                    }
+                }),
+                "payment": .init(page: { [node = process.node] parameters in
+                    await PaymentStories(parameters, node).map {
+                        Array((JSON.text($0) + "\n").utf8)
+                    }
+                }),
+                "risk": .init(
+                    page: { _ in JSON.line(await RiskPage(process.node)) },
+                    change: { request in
+                        await desk.change(AdminChange(request), .business) {
+                            await ModelDesk(
+                                node: process.node, cluster: file.clusterName,
+                                authorities: file.operators.authorities
+                            ).perform(request.name, request.parameters, request.body)
+                        }
+                    }),
+                "team": .init(
+                    page: { await TeamPage(process.node, $0).map(JSON.line) },
+                    change: { request in
+                        await desk.change(AdminChange(request), .business) {
+                            await TeamPage.change(
+                                request.name, request.parameters, on: process.node)
+                        }
+                    }),
+                "audit": .init(page: {
+                    await AuditPage(process.served, $0).map { Array((JSON.text($0) + "\n").utf8) }
+                }),
+            ])
+    }
+
+    private static let noSuchChange = (400, "no such change, or a parameter is missing\n")
+
+}
+
+extension AdminChange {
+    fileprivate init(_ request: AdminEndpoint.Section.Request) {
+        self.init(
+            target: request.target, name: request.name, parameters: request.parameters,
+            certificate: request.header(OperatorProof.certificateHeader),
+            signature: request.header(OperatorProof.signatureHeader))
+    }
+}

@@ -1,0 +1,72 @@
+import AdminPages
+import CommandKit
+import Logging
+import Node
+import Payments
+import Primitives
+import Renewal
+import Settings
+import Telemetry
+import Transport
+
+/// Logs what will harm later unless an operator acts: certificates in the last third of their
+/// lives, and a mark of the first start that is still offered.
+struct StandingWarnings {
+    private static let interval = Duration.seconds(60)
+    /// Operators also sign at other nodes, and have signed before this process began.
+    private static let looksPerAuditRead = 60
+
+    private let process: NodeProcess
+    /// Twice a day: a warning that is repeated more often is not read any more.
+    private var throttle = LogThrottle<String>(interval: .seconds(12 * 3600))
+
+    /// Looks until the loop ends.
+    static func repeatedly(_ process: NodeProcess) async {
+        var warnings = StandingWarnings(process: process)
+        for count in 0... {
+            // Not at the first look, when the log's shard has no leader yet.
+            if count % looksPerAuditRead == 1 { await warnings.readAudit() }
+            await warnings.lookAtCertificates()
+            warnings.lookAtFirstStart()
+            await process.node.pause(for: interval)
+        }
+    }
+
+    private init(process: NodeProcess) {
+        self.process = process
+    }
+
+    private func readAudit() async {
+        for line in await process.node.auditLines(last: OperatorRevocation.auditLineCount) ?? [] {
+            if case .requested(let request) = line.entry { process.certificates.note(request) }
+        }
+    }
+
+    private mutating func lookAtCertificates() async {
+        let now = CivilClock.now
+        let lives = process.certificates.lives(
+            revoked: await process.node.revokedOperators, at: now)
+        for (name, life) in lives.sorted(by: { $0.key < $1.key }) where life.due <= now {
+            let isOver = life.end <= now
+            guard isDue("\(name) \(life.end.seconds) \(isOver)") else { continue }
+            process.logger.log(
+                level: isOver ? .error : .warning,
+                isOver ? "certificate expired" : "certificate expires soon",
+                metadata: [
+                    "certificate": "\(name)", "valid_until": "\(CivilText.text(life.end))",
+                    "remedy": "\(CertificateWatch.remedy(for: name))",
+                ])
+        }
+    }
+
+    private mutating func lookAtFirstStart() {
+        guard FirstStartMark.isStillOffered, isDue("first-start") else { return }
+        process.logger.warning(
+            "first-start is still offered: a node with a lost disk could vote twice",
+            metadata: ["remedy": "kubectl delete configmap first-start, once all pods have begun"])
+    }
+
+    private mutating func isDue(_ key: String) -> Bool {
+        throttle.admit(key, at: process.loop.now) != nil
+    }
+}

@@ -1,0 +1,237 @@
+import AdminPages
+import CommandKit
+import Environment
+import Glibc
+import Payments
+import Primitives
+import Settings
+import Synchronization
+
+/// Nodes in one region and two acquirers, configured as a demo's.
+final class SunnyCluster {
+    struct Merchant {
+        let id: MerchantID
+        let shop: BenchShop
+    }
+
+    /// The processes, by id. They are killed: their data is not needed again.
+    private final class Running: Sendable {
+        let processes: Mutex<[String: DemoProcess]> = Mutex([:])
+
+        func kill(_ id: String) {
+            processes.withLock { processes in
+                guard let process = processes.removeValue(forKey: id) else { return }
+                process.signal(SIGKILL)
+                _ = process.waitForEnd(seconds: 10)
+            }
+        }
+
+        func killAll() {
+            for id in processes.withLock({ Array($0.keys) }) { kill(id) }
+        }
+    }
+
+    let folder: DemoFolder
+    private let program: String
+    private let keepsFiles: Bool
+    private let cleanup: BenchCleanup
+    private var launcher: DemoLauncher
+    private var settings: DemoSettings
+    private let running: Running = Running()
+    /// The processes end by themselves when it is released, also if this one is killed.
+    private let lock: FileLock?
+
+    /// Above any rate of a bench, so that the limit of a key rejects nothing.
+    private static let keyRequestMax: Int = 1_000_000
+
+    /// Starts everything, and returns when payments are taken.
+    init(
+        _ program: String, nodeCount: Int, shardCount: Int?, usesHsm: Bool, in path: String,
+        keepsFiles: Bool, _ cleanup: BenchCleanup
+    ) throws {
+        let folder: DemoFolder = DemoFolder(path: path)
+        self.folder = folder
+        self.program = program
+        self.keepsFiles = keepsFiles
+        self.cleanup = cleanup
+        launcher = DemoLauncher(folder: folder, isSupervised: true, shardCount: shardCount)
+        settings = try DemoSettings.make(
+            nodeCount: nodeCount, regionCount: 1, acquirerCount: 2, isTemporary: true)
+        // Certificates outlast a run.
+        settings.signer = nil
+        settings.usesHsm = usesHsm
+        let nodeIDs: [String] = settings.nodes.map(\.id)
+        lock = try cleanup.uninterrupted {
+            try Files.makeFolder(folder.logs)
+            for id in nodeIDs { try ClusterFiles.allowFirstStart(in: "\(path)/\(id)") }
+            return try FileLock(folder.supervisorLock)
+        }
+        cleanup.add { [running] in running.killAll() }
+        for id in ids { launcher.programs[id] = program }
+        // A port that the system chose may be a connection's by a restart.
+        for index in settings.acquirers.indices {
+            settings.acquirers[index].port = try LocalServer.freePort()
+            settings.acquirers[index].controlPort = try LocalServer.freePort()
+            try startAcquirer(index)
+        }
+        for index in settings.nodes.indices {
+            settings.nodes[index].httpPort = try LocalServer.freePort()
+            settings.nodes[index].httpsPort = try LocalServer.freePort()
+            settings.nodes[index].adminPort = try LocalServer.freePort()
+        }
+        try launcher.waitUntilReady(try nodes.map(startNode))
+        try waitForLinks()
+    }
+
+    deinit {
+        running.killAll()
+        if !keepsFiles { Files.remove(folder.path) }
+    }
+
+    // MARK: Processes
+
+    var nodes: Range<Int> { settings.nodes.indices }
+    var acquirerIDs: [String] { settings.acquirers.map(\.id) }
+    /// Nodes first.
+    var ids: [String] { settings.nodes.map(\.id) + acquirerIDs }
+    /// Of those that run, in the order of `ids`.
+    var pids: [pid_t] { running.processes.withLock { all in ids.compactMap { all[$0]?.pid } } }
+
+    private func note(_ id: String, _ pid: pid_t, mark: String) {
+        running.processes.withLock { $0[id] = DemoProcess(id: id, pid: pid, mark: mark) }
+    }
+
+    func startAcquirer(_ index: Int) throws {
+        try cleanup.uninterrupted {
+            let started: DemoFile.Acquirer = try launcher.startAcquirer(&settings.acquirers[index])
+            note(started.id, started.pid, mark: started.journal)
+        }
+    }
+
+    private func startNode(_ index: Int) throws -> DemoLauncher.StartedNode {
+        try startNode(index) {}
+    }
+
+    private func startNode(_ index: Int, onSpawn: () -> Void) throws -> DemoLauncher.StartedNode {
+        let id: String = ids[index]
+        return try cleanup.uninterrupted {
+            try launcher.startNode(index, of: &settings) { pid in
+                onSpawn()
+                note(id, pid, mark: folder.configuration(of: id))
+            }
+        }
+    }
+
+    func kill(_ id: String) { running.kill(id) }
+
+    func signal(_ number: Int32, to node: Int) {
+        running.processes.withLock { $0[ids[node]]?.signal(number) }
+    }
+
+    /// Kills a node, and returns the time from its new start until it is ready.
+    func crashAndStart(_ node: Int) throws -> Duration {
+        kill(ids[node])
+        var begun: ContinuousClock.Instant = .now
+        try launcher.waitUntilReady([try startNode(node) { begun = .now }])
+        return .now - begun
+    }
+
+    // MARK: Addresses and roles
+
+    func address(of node: Int, isTLS: Bool) -> SocketAddress {
+        let ports: DemoSettings.Node = settings.nodes[node]
+        return SocketAddress(host: "127.0.0.1", port: isTLS ? ports.httpsPort ?? 0 : ports.httpPort)
+    }
+
+    private func admin(of node: Int) -> SocketAddress {
+        SocketAddress(host: "127.0.0.1", port: settings.nodes[node].adminPort)
+    }
+
+    private func page<Page: Decodable>(_ name: String, of node: Int = 0) -> Page? {
+        (try? LocalHTTP.get("/admin/" + name, from: admin(of: node)))
+            .flatMap { JSON.decode(Page.self, $0.body) }
+    }
+
+    /// The node that leads the merchant's shard.
+    func leader(of merchant: Merchant) throws -> Int {
+        try wait(for: "a leader") {
+            guard let page: ClusterPage = page("cluster") else { return nil }
+            let shard: Int = merchant.id.stem.slot.shard(of: page.shards.count)
+            return page.shards.first { $0.shard == shard }?.leader.flatMap(ids.firstIndex)
+        }
+    }
+
+    /// Returns the node that owns the links, once each of them takes payments.
+    @discardableResult
+    func waitForLinks() throws -> Int {
+        try wait(for: "the links to the acquirers") {
+            guard let page: LinksPage = page("links"), let region = page.regions.first,
+                region.links?.allSatisfy({ $0.session == "up" && $0.breaker != "open" }) == true
+            else { return nil }
+            return region.owner.flatMap(ids.firstIndex)
+        }
+    }
+
+    /// Waits until every node is ready, and no replica is behind.
+    func waitUntilWhole() throws {
+        for node in nodes {
+            _ = try command(["cluster", "wait", "--admin", "\(admin(of: node))"])
+        }
+    }
+
+    /// A minute, which is longer than the backoff of a link.
+    private func wait<Value>(for what: String, _ find: () -> Value?) throws -> Value {
+        for _ in 0..<1200 {
+            if let value = find() { return value }
+            usleep(50_000)
+        }
+        throw CommandFailure(
+            .tryAgain, "a minute has passed without \(what)", at: folder.logs,
+            remedy: "run with --dir, which keeps these logs")
+    }
+
+    // MARK: Commands
+
+    func makeMerchant() throws -> Merchant {
+        struct Created: Decodable {
+            struct Account: Decodable {
+                let id: String
+            }
+            let merchant: Account
+            let secretKey: String
+        }
+        let output: String = try command([
+            "merchants", "create", "--name", "Bench", "--key-requests", "\(Self.keyRequestMax)",
+            "--admin", "\(admin(of: 0))", "--operator", folder.operatorFolder, "--output", "json",
+        ])
+        guard let created = JSON.decode(Created.self, Array(output.utf8)),
+            let id = MerchantID(created.merchant.id)
+        else { throw failure(of: ["merchants", "create"]) }
+        return Merchant(id: id, shop: BenchShop(key: created.secretKey))
+    }
+
+    /// Fails unless the nodes and the acquirers agree about every payment.
+    func reconcile() throws {
+        _ = try command(
+            ["reconcile", "--admin", "\(admin(of: 0))"]
+                + acquirerIDs.flatMap { ["--journal", "\($0)=\(folder.journal(of: $0))"] })
+    }
+
+    private func command(_ arguments: [String]) throws -> String {
+        let process: BenchProcess = try cleanup.uninterrupted {
+            let process: BenchProcess = try BenchProcess(
+                program, ["sunny"] + arguments, log: folder.log(of: "commands"))
+            cleanup.add { process.kill() }
+            return process
+        }
+        guard let output = process.finish() else { throw failure(of: arguments) }
+        return output
+    }
+
+    private func failure(of arguments: [String]) -> CommandFailure {
+        let name: String = arguments.prefix { !$0.hasPrefix("-") }.joined(separator: " ")
+        return CommandFailure(
+            .unavailable, "sunny \(name) failed\n\(folder.logTail(of: "commands"))",
+            remedy: "run with --dir, which keeps the logs")
+    }
+}

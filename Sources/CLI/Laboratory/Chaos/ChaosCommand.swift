@@ -1,0 +1,90 @@
+package import ArgumentParser
+import Chaos
+import CommandKit
+import Gateway
+import Settings
+
+package struct ChaosCommand: ParsableCommand {
+    package static let configuration = CommandConfiguration(
+        commandName: "chaos", abstract: LabCommand.chaos.abstract,
+        discussion: """
+            EXAMPLE:
+              sunny chaos list
+              sunny chaos explain leader-killed
+              sunny chaos run leader-killed
+              sunny chaos run --all --junit chaos.xml
+
+            A scenario says what breaks, when, and what has to hold. Chaos/README.md teaches how \
+            to write one.
+            """,
+        subcommands: [
+            ChaosListCommand.self, ChaosExplainCommand.self, ChaosRunCommand.self,
+            ChaosReplayCommand.self, ChaosPreviewCommand.self, ChaosAbortCommand.self,
+            ChaosShopCommand.self, ChaosRandomCommand.self, ChaosGuardCommand.self,
+        ])
+
+    package init() {}
+}
+
+struct ChaosListCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "List the scenarios, or the faults that they can name.")
+
+    @Flag(help: "List the faults instead.")
+    var faults = false
+
+    @Flag(help: "List the faults that a shop can order for a request of test mode.")
+    var shop = false
+
+    @Flag(help: "List what the faults of Jepsen, Toxiproxy, Chaos Mesh and VOPR are here.")
+    var map = false
+
+    @OptionGroup var scenarios: ScenarioOption
+    @OptionGroup var output: OutputOption
+
+    private struct Line: Encodable {
+        let name: String
+        let about: String
+    }
+
+    func run() throws {
+        guard !map else { return tellMap() }
+        let lines =
+            shop
+            ? OrderedFault.allCases.map {
+                Line(name: $0.rawValue, about: "A request " + $0.summary)
+            }
+            : faults
+                ? ChaosFault.allCases.map { Line(name: $0.rawValue, about: $0.summary) }
+                : try scenarios.names().map { name throws(CommandFailure) in
+                    Line(name: name, about: try scenarios.read(name).about)
+                }
+        var table = TextTable(faults || shop ? "FAULT" : "SCENARIO", "WHAT IT DOES")
+        for line in lines { table.add(line.name, line.about) }
+        output.tell(lines, table.text)
+    }
+
+    private func tellMap() {
+        var table = TextTable("TOOL", "ITS FAULT", "HERE", "NOTE")
+        for line in FaultMap.all {
+            table.add(
+                line.tool, line.fault, line.ours.isEmpty ? "–" : line.ours.joined(separator: ", "),
+                line.note ?? "")
+        }
+        output.tell(FaultMap.all, table.text)
+    }
+}
+
+struct ChaosExplainCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "explain", abstract: "Check a scenario, and say it in words.")
+
+    @Argument(help: "A scenario's name, or its file.")
+    var scenario: String
+
+    @OptionGroup var scenarios: ScenarioOption
+
+    func run() throws {
+        Console.print(try scenarios.read(scenario).explanation)
+    }
+}

@@ -1,0 +1,180 @@
+import Chaos
+import CommandKit
+import Foundation
+import Glibc
+import Settings
+import Simulator
+import Synchronization
+
+/// Plays scenarios side by side on one back-end, and prints each verdict when it is there.
+struct ChaosPlayer: Sendable {
+    let output: OutputOption
+    let backend: ChaosBackend
+    /// Further options of the command that replays a scenario.
+    let options: [String]
+    var foreign: ForeignCluster?
+    var isTraced = false
+    var oldRelease: String?
+    var metricsFile: String?
+    /// Also where no person waits.
+    var showsProgress = false
+
+    private typealias Progress = @Sendable (Duration, String) -> Void
+
+    private static let isInterrupted = Atomic(false)
+
+    /// Leaves out the scenarios that the back-end cannot play, and says so.
+    func possible(of scenarios: [ChaosScenario]) -> [ChaosScenario] {
+        scenarios.filter { scenario in
+            guard let obstacle = scenario.obstacle(on: backend) else { return true }
+            output.tellProgress("skipped \(scenario.name): \(obstacle.reason)")
+            return false
+        }
+    }
+
+    func play(_ scenarios: [ChaosScenario], jobs: Int?) throws -> [ChaosVerdict] {
+        try scenarios.forEach(check)
+        if backend != .simulated { try prepareProcess() }
+        if let foreign { output.tellProgress(foreign.legend) }
+        let isLive =
+            scenarios.count == 1
+            && (showsProgress || output.format == .text && Console.isInteractive)
+        let progress: Progress = { time, line in
+            if isLive { Console.complain("\(ChaosText.time(time))  \(line)") }
+        }
+        let jobs = jobs ?? (backend == .simulated ? 2 : 1)
+        let verdicts = try scenarios.mapSideBySide(jobs: jobs) { scenario -> ChaosVerdict? in
+            guard !Self.isInterrupted.load(ordering: .relaxed) else { return nil }
+            let seen =
+                try backend == .simulated
+                ? simulate(scenario, progress) : playWithProcesses(scenario, progress)
+            let verdict = ChaosVerdict(scenario, on: backend, seen, replay: replay(of: scenario))
+            output.tellProgress(verdict.summary)
+            return verdict
+        }
+        let played = verdicts.compactMap { $0 }
+        guard played.count == scenarios.count || played.contains(where: { !$0.isPassed }) else {
+            throw CommandFailure(
+                .failed, "aborted after \(played.count) of \(scenarios.count) scenarios",
+                remedy: "run it again for a verdict on all")
+        }
+        return played
+    }
+
+    /// Refuses a scenario that cannot be played here, before anything is started.
+    private func check(_ scenario: ChaosScenario) throws(CommandFailure) {
+        for step in scenario.steps {
+            guard let reason = foreign?.objection(to: step) else { continue }
+            throw CommandFailure(
+                .usage, reason, at: "\(scenario.name), line \(step.line)",
+                remedy: "change the step or --may-touch, or play it without --dir")
+        }
+        guard let (reason, line) = scenario.obstacle(on: backend) else { return }
+        let other = ChaosBackend.allCases.first { scenario.obstacle(on: $0) == nil }
+        throw CommandFailure(
+            .usage, reason, at: scenario.name + (line.map { ", line \($0)" } ?? ""),
+            remedy: other.map { "take another back-end: --backend \($0.rawValue)" }
+                ?? "no back-end has all of its faults: split it in two")
+    }
+
+    private func prepareProcess() throws(CommandFailure) {
+        if backend == .host {
+            guard geteuid() == 0 else {
+                throw CommandFailure(
+                    .unavailable, "the back-end host needs root, for its network namespaces",
+                    remedy: "run it with sudo, or take --backend proxy")
+            }
+            // Fails with the means that this machine lacks.
+            _ = try NetworkNamespace(host: ChaosMachine.harnessHost)
+        }
+        // During an outage every waiting customer has a connection.
+        ThisProcess.raiseFileLimit(to: 65_536)
+        // Before any other thread begins, so that signals come here.
+        let signals = Signals(SIGINT, SIGTERM)
+        Thread.detachNewThread {
+            _ = signals.next()
+            Self.isInterrupted.store(true, ordering: .relaxed)
+            Console.progress("ending all faults, and checking the money (once more to end at once)")
+            endProcess(Signals.status(of: signals.next()))
+        }
+    }
+
+    private func simulate(
+        _ scenario: ChaosScenario, _ progress: @escaping Progress
+    ) throws -> ChaosObservation {
+        let trace: (@Sendable (String) -> Void)? =
+            isTraced ? { @Sendable line in Console.print(line) } : nil
+        let scrapes = metricsFile.map { _ in SimulatedScrapes() }
+        let seen = try SimulatedChaos.run(
+            scenario, onTraceLine: trace, onProgress: progress, scrapes: scrapes)
+        if let metricsFile, let scrapes { try Files.write(scrapes.text, to: metricsFile) }
+        return seen
+    }
+
+    private func playWithProcesses(
+        _ scenario: ChaosScenario, _ progress: @escaping Progress
+    ) throws -> ChaosObservation {
+        let place = try RunFolder(for: foreign)
+        var keepsLogs = foreign == nil
+        defer { place.close(keepsLogs: keepsLogs) }
+        let network: any ChaosNetwork =
+            try backend == .host ? PacketSwitch(scenario) : ConnectionRelay(scenario)
+        defer { network.close() }
+        let cluster =
+            try foreign.map { try ProcessCluster(attachingTo: $0.folder) }
+            ?? ProcessCluster(
+                scenario.cluster, in: place.folder, on: network, oldRelease: oldRelease)
+        defer { cluster.rigging?.probe.close() }
+        let chaos = try ProcessChaos(scenario, cluster)
+        chaos.run.onProgress = progress
+        chaos.run.objection = { foreign?.objection(to: $0.fault, of: $0.nodes) }
+        let seen = chaos.play { Self.isInterrupted.load(ordering: .relaxed) }
+        let verdict = ChaosVerdict(scenario, on: backend, seen, replay: "")
+        keepsLogs = keepsLogs && !verdict.isPassed
+        if keepsLogs {
+            Console.complain("the logs of \(scenario.name) are in \(place.folder.logs)")
+        }
+        return seen
+    }
+
+    private func replay(of scenario: ChaosScenario) -> String {
+        let stage =
+            foreign?.arguments ?? (backend == .simulated ? [] : ["--backend", backend.rawValue])
+        let words =
+            ["sunny", "chaos", "run", scenario.path ?? scenario.name, "--seed", "\(scenario.seed)"]
+            + stage + options + (oldRelease.map { ["--old-release", $0] } ?? [])
+        return words.map(Self.shellWord).joined(separator: " ")
+    }
+
+    /// A text as a shell takes it for one word.
+    private static func shellWord(_ text: String) -> String {
+        let isPlain = text.allSatisfy {
+            $0.isASCII && ($0.isLetter || $0.isNumber || "._/-,".contains($0))
+        }
+        return isPlain ? text : "'" + text.replacing("'", with: "'\\''") + "'"
+    }
+}
+
+extension ChaosVerdict {
+    /// The verdict in a line, and below it what is wrong.
+    fileprivate var summary: String {
+        var lines = ["\(isPassed ? "passed" : "FAILED")  \(scenario): \(headline)"]
+        if let abortReason { lines.append("  aborted: \(abortReason)") }
+        if let removalMilliseconds {
+            lines.append("  probes found every fault removed after \(removalMilliseconds) ms")
+        }
+        for promise in promises where !promise.isKept {
+            lines.append("  broken: \(promise.promise)")
+            lines += promise.details.prefix(5).map { "    \($0)" }
+        }
+        for figure in figures where !figure.isKept {
+            lines.append("  \(figure.what): \(figure.finding)")
+        }
+        for step in steps where step.evidence == nil {
+            let outcome = step.beginMilliseconds == nil ? "never began" : "had no effect"
+            lines.append("  \(step.name): \(step.fault) \(outcome)")
+        }
+        if !isPassed { lines.append("  again: \(replay)") }
+        return lines.joined(separator: "\n")
+    }
+}

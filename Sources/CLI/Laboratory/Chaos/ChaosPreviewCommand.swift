@@ -1,0 +1,93 @@
+import ArgumentParser
+import Chaos
+import CommandKit
+import Glibc
+import Primitives
+import Settings
+
+struct ChaosPreviewCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "preview", abstract: "Show which machines a scenario would meet, and when.",
+        discussion: """
+            EXAMPLE:
+              sunny chaos preview leader-killed --seed 7
+
+            Nothing is started. What leads at a moment is known only then: here node1 leads \
+            everything, and steps that wait for a condition are left out.
+            """)
+
+    @Argument(help: "A scenario's name, or its file.")
+    var scenario: String
+
+    @Option(help: "Chance, in place of the scenario's own seed.")
+    var seed: UInt64?
+
+    @OptionGroup var scenarios: ScenarioOption
+    @OptionGroup var output: OutputOption
+
+    private struct Line: Encodable {
+        let milliseconds: Int64
+        let what: String
+        let fault: String
+        let subject: String
+    }
+
+    func run() throws {
+        var scenario = try scenarios.read(scenario)
+        if let seed { scenario.seed = seed }
+        let view = ClusterView(
+            places: scenario.cluster.places, leader: 0, topologyLeader: 0, linkOwner: 0)
+        var conductor = ChaosConductor(scenario)
+        var traffic = TrafficLog()
+        var lines: [Line] = []
+        var now = Duration.zero
+        while !conductor.isOver, now < scenario.load.duration + .seconds(120) {
+            traffic.paymentCount =
+                Int(now.wholeMilliseconds) * scenario.load.paymentsInTenSeconds / 10_000
+            for directive in conductor.advance(to: now, view, traffic) {
+                let (what, disturbance): (String, Disturbance)
+                switch directive {
+                case .begin(_, let begun): (what, disturbance) = ("begins", begun)
+                case .end(_, let ended): (what, disturbance) = ("ends", ended)
+                case .abort: continue
+                }
+                lines.append(
+                    Line(
+                        milliseconds: now.wholeMilliseconds, what: what,
+                        fault: disturbance.fault.rawValue, subject: disturbance.subject))
+            }
+            now += .milliseconds(50)
+        }
+        var table = TextTable("AT", "FAULT", "", "TARGET")
+        for line in lines {
+            table.add(
+                ChaosText.time(.milliseconds(line.milliseconds)), line.fault, line.what,
+                line.subject)
+        }
+        output.tell(lines, table.text)
+    }
+}
+
+struct ChaosAbortCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "abort", abstract: "End every fault of the scenarios that run here.",
+        discussion: """
+            EXAMPLE:
+              sunny chaos abort
+
+            Of scenarios with real processes that this user has started. All faults end within a \
+            second; each run then checks the money, and says that it was aborted. Ctrl-C in its \
+            terminal does the same.
+            """)
+
+    func run() throws {
+        let harnesses = RunFolder.harnesses
+        guard !harnesses.isEmpty else {
+            throw CommandFailure(
+                .usage, "no scenario runs here",
+                remedy: "simulated ones end with Ctrl-C, and touch nothing")
+        }
+        for harness in harnesses { kill(harness, SIGINT) }
+        Console.print("asked \(harnesses.count) to end all faults")
+    }
+}

@@ -1,0 +1,66 @@
+import AdminPages
+import Chaos
+import CommandKit
+import Environment
+import Primitives
+import Simulator
+import Topology
+
+/// Asks each node some times a second whether it is ready and what it leads, as a monitor and a
+/// load balancer do. It ends with the front's loop.
+struct ProcessMonitor {
+    let cluster: ProcessCluster
+    let front: RealFront
+    let run: ChaosRun
+    /// The shop's.
+    let shard: GroupID
+
+    func start() {
+        for node in cluster.adminAddresses.indices { watch(node) }
+        watchBreakers()
+    }
+
+    /// Nil for a node that does not answer.
+    static func page<Page: Decodable>(_ name: String, at address: SocketAddress) -> Page? {
+        (try? LocalHTTP.get("/admin/" + name, from: address, seconds: 1))
+            .flatMap { JSON.decode(Page.self, $0.body) }
+    }
+
+    private func watch(_ node: Int) {
+        let address = cluster.adminAddresses[node]
+        front.inbox.work { () -> ClusterPage? in
+            Self.page("cluster", at: address)
+        } then: { page in
+            front.readyNodes.removeAll { $0 == node }
+            if page?.isReady == true { front.readyNodes.append(node) }
+            run.take(page.map(sight), of: node)
+            if cluster.rigging == nil, page?.allowsChaos == false {
+                run.abort("the cluster's flag chaos was turned off")
+            }
+            front.schedule(after: .milliseconds(200)) { watch(node) }
+        }
+    }
+
+    private func sight(_ page: ClusterPage) -> NodeSight {
+        NodeSight(
+            servingTerm: page.shards.first { $0.shard == shard.rawValue && $0.isServing }?.term,
+            leadsTopology: page.topologyLeader == page.node,
+            linkRegions: page.linkShards.filter { $0.leader == page.node }.map(\.region))
+    }
+
+    private func watchBreakers() {
+        let address = cluster.adminAddresses[run.view.leader ?? 0]
+        front.inbox.work { () -> LinksPage? in
+            Self.page("links", at: address)
+        } then: { page in
+            if let links = page?.regions.flatMap({ $0.links ?? [] }) {
+                run.takeBreakers(isAnyOpen: links.contains { $0.breaker != "closed" })
+            }
+            front.schedule(after: .milliseconds(500), watchBreakers)
+        }
+    }
+}
+
+extension ClusterPage {
+    var allowsChaos: Bool { flags.contains { $0.name == ClusterFlag.chaos.name && $0.isOn } }
+}

@@ -1,0 +1,172 @@
+import AdminPages
+import CommandKit
+import Environment
+import Settings
+import Synchronization
+
+// A change in two steps: a node says what it would do, and the operator confirms that very plan.
+//
+//   asked ──▶ plan, with a ticket ── confirmed ──▶ planned again ── the same ──▶ signed, and sent
+//                                                        └─ another ──▶ the new plan, a new ticket
+//
+// A ticket has one outcome: confirmed again, it gives the same answer and sends nothing.
+
+/// Plans changes, and signs those that are confirmed.
+final class ConsoleChanges: Sendable {
+    /// All that the page can have signed.
+    struct Change: Decodable, Sendable {
+        enum Kind: String, Decodable {
+            case drain, undrain, transfer
+            case drainLink = "drain_link"
+            case undrainLink = "undrain_link"
+        }
+
+        let kind: Kind
+        let node: String?
+        let shard: Int?
+        let link: String?
+        let region: String?
+
+        /// Below `/admin`, with its query; nil when a part is missing.
+        fileprivate var target: (path: String, query: String)? {
+            let (path, needed): (String, [(String, String?)]) =
+                switch kind {
+                case .drain: ("cluster/drain", [("node", node)])
+                case .undrain: ("cluster/resume", [("node", node)])
+                case .transfer:
+                    ("cluster/transfer", [("shard", shard.map { "\($0)" }), ("to", node)])
+                case .drainLink: ("links/drain", [("link", link), ("region", region)])
+                case .undrainLink: ("links/undrain", [("link", link), ("region", region)])
+                }
+            return needed.allSatisfy { $0.1 != nil } ? (path, PercentCoding.query(needed)) : nil
+        }
+    }
+
+    struct Offer: Encodable, Sendable {
+        let plan: PlanPage
+        /// Nil for a change that would be refused.
+        let ticket: String?
+    }
+
+    struct Confirmation: Decodable {
+        let ticket: String
+    }
+
+    struct Outcome: Encodable, Sendable {
+        enum State: String, Encodable {
+            case done, refused
+            /// It was sent, and may take effect.
+            case unknown
+            /// Nothing was sent, as the plan is another now.
+            case outdated
+        }
+
+        let state: State
+        let text: String
+        var warning: String?
+        var offer: Offer?
+    }
+
+    private final class Ticket: Sendable {
+        let session: ConsoleSessions.ID
+        let change: Change
+        let plan: PlanPage
+        let end = ContinuousClock.now + ConsoleChanges.ticketLife
+        /// Locked while the change is in flight, so that a second confirmation waits for the first.
+        let outcome = Mutex<Outcome?>(nil)
+
+        init(session: ConsoleSessions.ID, change: Change, plan: PlanPage) {
+            self.session = session
+            self.change = change
+            self.plan = plan
+        }
+    }
+
+    private let watch: ClusterWatch
+    private let signer: OperatorFolder
+    private let tickets = Mutex<[String: Ticket]>([:])
+
+    /// The time to read a plan, and to ask a colleague.
+    private static let ticketLife = Duration.seconds(600)
+    /// More plans than a person reads in that time. The oldest one ends first.
+    private static let ticketCountMax = 256
+
+    init(_ watch: ClusterWatch, signer: OperatorFolder) {
+        self.watch = watch
+        self.signer = signer
+    }
+
+    func plan(_ change: Change, for session: ConsoleSessions.ID) throws -> Offer {
+        offer(try plan(change, at: watch.node().address), of: change, to: session)
+    }
+
+    func perform(_ confirmation: Confirmation, for session: ConsoleSessions.ID) throws -> Outcome {
+        guard let ticket = tickets.withLock({ $0[confirmation.ticket] }), ticket.session == session,
+            .now < ticket.end
+        else {
+            throw ConsoleRefusal(410, "this plan has expired", remedy: "close it, and begin again")
+        }
+        return try ticket.outcome.withLock { outcome in
+            if let outcome { return outcome }
+            let found = try perform(ticket)
+            outcome = found
+            return found
+        }
+    }
+
+    /// Throws only before anything is sent.
+    private func perform(_ ticket: Ticket) throws -> Outcome {
+        let node = try watch.node()
+        let plan = try plan(ticket.change, at: node.address)
+        guard plan == ticket.plan, let (path, query) = ticket.change.target else {
+            return Outcome(
+                state: .outdated, text: "the cluster has changed since this plan was made",
+                offer: offer(plan, of: ticket.change, to: ticket.session))
+        }
+        let target = "/admin/\(path)?\(query)"
+        let headers = try signer.signature(of: target, for: node.page)
+        defer { watch.noteChange() }
+        guard let answer = try? LocalHTTP.post(target, to: node.address, headers: headers) else {
+            return Outcome(state: .unknown, text: "\(node.page.node) did not answer")
+        }
+        let said = ChangeAnswer(String(decoding: answer.body, as: UTF8.self))
+        let state: Outcome.State =
+            switch answer.status {
+            case 200: .done
+            case 400..<500: .refused
+            default: .unknown
+            }
+        return Outcome(state: state, text: said.line, warning: said.warning)
+    }
+
+    private func plan(_ change: Change, at address: SocketAddress) throws -> PlanPage {
+        guard let (path, query) = change.target else { throw ConsoleRefusal.unreadable }
+        let answer = try? LocalHTTP.get(
+            "/admin/plan?change=\(path)&\(query)", from: address, seconds: 15)
+        guard answer?.status != 404 else {
+            throw ConsoleRefusal(
+                409, "the node runs an older release, which makes no plans",
+                remedy: "use sunny cluster or sunny links until it is upgraded")
+        }
+        guard let plan = answer.flatMap({ JSON.decode(PlanPage.self, $0.body) }) else {
+            throw ConsoleRefusal(503, "the node gave no plan", remedy: "try again")
+        }
+        return plan
+    }
+
+    private func offer(
+        _ plan: PlanPage, of change: Change, to session: ConsoleSessions.ID
+    ) -> Offer {
+        guard plan.refusal == nil else { return Offer(plan: plan, ticket: nil) }
+        let name = ConsoleSessions.secret()
+        tickets.withLock { tickets in
+            if tickets.count >= Self.ticketCountMax,
+                let oldest = tickets.min(by: { $0.value.end < $1.value.end })
+            {
+                tickets[oldest.key] = nil
+            }
+            tickets[name] = Ticket(session: session, change: change, plan: plan)
+        }
+        return Offer(plan: plan, ticket: name)
+    }
+}

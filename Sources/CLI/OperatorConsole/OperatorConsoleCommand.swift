@@ -1,0 +1,99 @@
+import AdminPages
+package import ArgumentParser
+import CommandKit
+import Environment
+import Glibc
+import Ingress
+import Logging
+import Settings
+
+package struct OperatorConsoleCommand: ParsableCommand {
+    package static let configuration = CommandConfiguration(
+        commandName: "console", abstract: "Serve the operators' console for a browser.",
+        discussion: """
+            EXAMPLE:
+              sunny console
+              sunny console --dir /tmp/shop
+              sunny console --admin 127.0.0.1:8081 --admin 127.0.0.1:8082 --operator ~/sunny/ada
+
+            Without options it shows the demo that runs on this machine. It listens on the \
+            loopback, and prints an address that signs one browser in. Enter, or SIGUSR1, prints \
+            another one. Name several nodes, so that the console outlives one of them. Changes \
+            are signed with your operator's certificate; without one the console only shows.
+            """)
+
+    @OptionGroup var nodes: ConsoleNodesOption
+
+    @Option(help: "The port on 127.0.0.1. [default: a free one]")
+    var port: UInt16?
+
+    @Flag(help: "Allow no changes and no chaos runs, as for a screen on a wall.")
+    var readOnly = false
+
+    @OptionGroup var scenarios: ScenarioOption
+
+    @Option(
+        help: "The folder of the reports of chaos runs. [default: ~/.local/state/sunny/chaos]",
+        completion: .directory)
+    var reports: String?
+
+    package init() {}
+
+    package func run() throws {
+        let signals = Signals(SIGTERM, SIGINT, SIGHUP, SIGUSR1)
+        try hardenProcess()
+        let (addresses, folder) = try nodes.find()
+        let watch = ClusterWatch(addresses)
+        let page = try watch.node().page
+        let signer = readOnly ? nil : folder
+        let runs = ChaosRuns(scenarios, reports: ChaosReports(folder: reports ?? Self.stateFolder))
+        let site = ConsoleSite(
+            cluster: page.cluster, operatorName: try signer?.name(), isReadOnly: readOnly,
+            watch: watch, changes: signer.map { ConsoleChanges(watch, signer: $0) }, runs: runs,
+            log: ConsoleLog(watch, folder: folder))
+        let server = try IngressServer(
+            options: .forOperators(SocketAddress(host: "127.0.0.1", port: port ?? 0)),
+            role: .site(LocalSite { await site.answer($0) }),
+            logger: LineLog.logger("console", .text)
+        ) { address in
+            let rights = site.operatorName.map { "as \($0)" } ?? "without the right to change it"
+            Console.complain("The console of \(page.cluster), \(rights). Ctrl-C ends it.")
+            site.sessions.listen(at: address)
+            Self.invite(site)
+        }
+        Task { await Self.serve(server) }
+        Self.onEachLine { Self.invite(site) }
+        while signals.next() == SIGUSR1 { Self.invite(site) }
+        runs.stop()
+        endProcess(0)
+    }
+
+    private static func serve(_ server: IngressServer) async {
+        do {
+            try await server.run()
+        } catch {
+            let failure = CommandFailure(
+                .unavailable, "\(error)", remedy: "name another --port, or none")
+            Console.complain("\(failure)")
+        }
+        endProcess(ExitStatus.unavailable.rawValue)
+    }
+
+    private static func invite(_ site: ConsoleSite) {
+        guard let address = site.sessions.invite() else { return }
+        Console.complain("Open this address, which works once. Enter prints another.")
+        Console.print(address)
+    }
+
+    private static func onEachLine(_ body: @escaping @Sendable () -> Void) {
+        // In the background of a terminal the read then fails, and does not stop the process.
+        signal(SIGTTIN, SIG_IGN)
+        startThread { while readLine() != nil { body() } }
+    }
+
+    /// By the XDG Base Directory Specification.
+    private static var stateFolder: String {
+        let home = environmentValue("HOME") ?? "."
+        return (environmentValue("XDG_STATE_HOME") ?? "\(home)/.local/state") + "/sunny/chaos"
+    }
+}
