@@ -217,22 +217,24 @@ let server = layer(
                 nioSSL, lifecycle,
             ]),
         room("Webhooks", ["Environment", "HTTPClient", "Primitives"]),
+        room("ConfigText", [yams]),
         room(
             "Settings",
             [
-                "Clearing", "Cluster", "Environment", "Gateway", "HTTPClient", "Keyring",
-                "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives", "Routing", "Telemetry",
-                "Topology", "Vault", yams,
+                "Clearing", "Cluster", "ConfigText", "Environment", "Gateway", "HTTPClient",
+                "Keyring", "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives", "Routing",
+                "Telemetry", "Topology", "Vault",
             ]),
         room(
-            "Remote", ["Environment", "HTTPClient", "Primitives", "Settings", "Telemetry", "Vault"]),
+            "Remote",
+            ["ConfigText", "Environment", "HTTPClient", "Primitives", "Telemetry", "Vault"]),
         room(
             "AdminPages",
             [
-                "Archive", "Clearing", "Cluster", "Environment", "Gateway", "ISO8583Connector",
-                "Keyring", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Payments",
-                "Primitives", "Renewal", "Resilience", "Risk", "Routing", "Settings", "Telemetry",
-                "Topology", "Vault",
+                "Archive", "Clearing", "Cluster", "ConfigText", "Environment", "Gateway",
+                "ISO8583Connector", "Keyring", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS",
+                "Payments", "Primitives", "Renewal", "Resilience", "Risk", "Routing", "Settings",
+                "Telemetry", "Topology", "Vault",
             ]),
     ])
 
@@ -244,7 +246,7 @@ let simulation = layer(
             "Acquirer",
             ["BackOffice", "Clearing", "Environment", "ISO8583", "Payments", "Primitives", grdb]),
         room("Bank", ["BackOffice", "Clearing", "Environment", "Primitives"]),
-        room("Chaos", ["Primitives", "Settings"]),
+        room("Chaos", ["ConfigText", "Primitives"]),
         room("FraudLab", ["Payments", "Primitives", "Risk"]),
         room("CoreSimulator", ["Linearizability", "Liveness", "Primitives", "Raft"]),
         .systemLibrary(
@@ -274,49 +276,49 @@ let commandLine = layer(
         room(
             "CommandKit",
             [
-                "AdminPages", "Archive", "CProcess", "Chaos", "Cluster", "Environment", "HSM",
-                "Journal", "Keyring", "Node", "NodeTLS", "Payments", "PeerWire", "Primitives",
-                "Remote", "Renewal", "Settings", "StateStore", "Telemetry", "Transport", "Vault",
-                argumentParser, logging,
+                "AdminPages", "Archive", "CProcess", "Chaos", "Cluster", "ConfigText",
+                "Environment", "HSM", "HTTPClient", "Journal", "Keyring", "Node", "NodeTLS",
+                "Payments", "PeerWire", "Primitives", "Remote", "Renewal", "Settings", "StateStore",
+                "Telemetry", "Transport", "Vault", argumentParser, logging, nioPosix,
             ]),
         room(
             "Commands",
             [
                 "Acquirer", "AdminPages", "Archive", "BackOffice", "Bank", "Boosting", "Clearing",
-                "Cluster", "CommandKit", "Environment", "FraudLab", "Gateway", "HSM", "Ingress",
-                "Journal", "Keyring", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS",
-                "Payments", "PostQuantum", "Primitives", "Reconciliation", "Renewal", "Risk",
-                "Routing", "Rules", "Settings", "Signing", "StateStore", "Telemetry", "Topology",
-                "Transport", "Vault", argumentParser, logging,
+                "Cluster", "CommandKit", "ConfigText", "Environment", "FraudLab", "Gateway", "HSM",
+                "Ingress", "Journal", "Keyring", "MerchantAPI", "MerchantConsole", "Node",
+                "NodeTLS", "Payments", "PostQuantum", "Primitives", "Reconciliation", "Renewal",
+                "Risk", "Routing", "Rules", "Settings", "Signing", "StateStore", "Telemetry",
+                "Topology", "Transport", "Vault", argumentParser, logging,
             ]),
         room(
             "Daemon",
             [
-                "AdminPages", "Archive", "Cluster", "CommandKit", "Environment", "Gateway",
-                "Ingress", "Journal", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS",
-                "Payments", "PostQuantum", "Primitives", "Remote", "Renewal", "Resilience",
-                "Settings", "Signing", "StateStore", "Telemetry", "Topology", "Transport", "Vault",
-                "Webhooks", argumentParser, logging, lifecycle,
+                "AdminPages", "Archive", "Cluster", "CommandKit", "ConfigText", "Environment",
+                "Gateway", "Ingress", "Journal", "MerchantAPI", "MerchantConsole", "Node",
+                "NodeTLS", "Payments", "PostQuantum", "Primitives", "Remote", "Renewal",
+                "Resilience", "Settings", "Signing", "StateStore", "Telemetry", "Topology",
+                "Transport", "Vault", "Webhooks", argumentParser, logging, lifecycle,
             ]),
         room(
             "OperatorConsole",
             [
-                "AdminPages", "Chaos", "CommandKit", "Environment", "Ingress", "NodeTLS",
-                "Primitives", "Settings", "Transport", "Vault", "WebAssets", argumentParser,
-                logging,
+                "AdminPages", "Chaos", "CommandKit", "ConfigText", "Environment", "Ingress",
+                "NodeTLS", "Primitives", "Settings", "Transport", "Vault", "WebAssets",
+                argumentParser, logging,
             ]),
         program(
             "sunny",
-            ["CommandKit", "Commands", "Daemon", "OperatorConsole", "Settings", argumentParser]),
+            ["CommandKit", "Commands", "ConfigText", "Daemon", "OperatorConsole", argumentParser]),
         room(
             "Laboratory",
             [
-                "AdminPages", "CFaults", "Chaos", "Cluster", "CommandKit", "CoreSimulator",
-                "Environment", "Gateway", "HSM", "ISO8583", "Ingress", "Journal", "Keyring",
-                "Linearizability", "MerchantAPI", "Node", "NodeTLS", "Payments", "PeerWire",
-                "PostQuantum", "Primitives", "Raft", "Settings", "Simulator", "StateStore",
-                "Topology", "Transport", "Vault", argumentParser, deque, heap, histogram, nio,
-                nioPosix, nioSSL, nioTLS,
+                "AdminPages", "CFaults", "Chaos", "Cluster", "CommandKit", "ConfigText",
+                "CoreSimulator", "Environment", "Gateway", "HSM", "ISO8583", "Ingress", "Journal",
+                "Keyring", "Linearizability", "MerchantAPI", "Node", "NodeTLS", "Payments",
+                "PeerWire", "PostQuantum", "Primitives", "Raft", "Settings", "Simulator",
+                "StateStore", "Topology", "Transport", "Vault", argumentParser, deque, heap,
+                histogram, nio, nioPosix, nioSSL, nioTLS,
             ]),
         program(
             "sunny-lab", ["Commands", "Daemon", "Laboratory", "OperatorConsole", argumentParser]),
@@ -425,10 +427,10 @@ let package = Package(
         tests(
             of: "Settings",
             [
-                "Cluster", "Environment", "Gateway", "MerchantAPI", "Node", "NodeTLS", "Payments",
-                "Primitives", "Topology",
+                "Cluster", "ConfigText", "Environment", "Gateway", "MerchantAPI", "Node", "NodeTLS",
+                "Payments", "Primitives", "Topology",
             ]),
-        tests(of: "Chaos", ["Primitives", "Settings"]),
+        tests(of: "Chaos", ["ConfigText", "Primitives", "Settings"]),
         tests(
             of: "Reconciliation", ["Acquirer", "AdminPages", "ISO8583", "Payments", "Primitives"]),
         tests(of: "MerchantConsole", ["Payments", "Primitives", "Requests"]),

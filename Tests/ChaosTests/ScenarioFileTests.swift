@@ -1,6 +1,6 @@
 import Chaos
+import ConfigText
 import Primitives
-import Settings
 import Testing
 
 private func read(_ text: String) throws(CommandFailure) -> ChaosScenario {

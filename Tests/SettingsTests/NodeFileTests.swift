@@ -1,3 +1,4 @@
+import ConfigText
 import Environment
 import Gateway
 import MerchantAPI

@@ -1,3 +1,4 @@
+import ConfigText
 import Environment
 import Settings
 import Testing

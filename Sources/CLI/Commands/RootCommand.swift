@@ -1,9 +1,9 @@
 import AdminPages
 package import ArgumentParser
 import CommandKit
+import ConfigText
 import Glibc
 import Ingress
-import Settings
 
 /// The command `sunny`, as each of the two programs has it.
 ///

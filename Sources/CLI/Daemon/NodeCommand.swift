@@ -1,5 +1,6 @@
 package import ArgumentParser
 import CommandKit
+import ConfigText
 import Glibc
 import Logging
 import Node

@@ -1,6 +1,7 @@
 import AdminPages
 import Cluster
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
 import Journal

@@ -1,5 +1,6 @@
 import AdminPages
 import CommandKit
+import ConfigText
 import Gateway
 import Glibc
 import Logging

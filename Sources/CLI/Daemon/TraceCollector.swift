@@ -1,4 +1,5 @@
 import CommandKit
+import ConfigText
 import Remote
 import Settings
 

@@ -1,8 +1,8 @@
 import CommandKit
+import ConfigText
 import Environment
 import Foundation
 import Glibc
-import Settings
 import Synchronization
 
 /// A listener on the loopback with a thread for each connection.

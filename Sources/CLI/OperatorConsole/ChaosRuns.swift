@@ -1,8 +1,8 @@
 import Chaos
 import CommandKit
+import ConfigText
 import Glibc
 import Primitives
-import Settings
 import Synchronization
 
 /// Plays one scenario at a time, by `sunny chaos run` in a process of its own. The run makes its

@@ -1,9 +1,9 @@
 import AdminPages
 import CommandKit
+import ConfigText
 import Environment
 import Foundation
 import Primitives
-import Settings
 import Synchronization
 
 // Reads the admin pages of all nodes while a viewer asks, and nothing otherwise. A node is read at

@@ -1,6 +1,6 @@
 import AdminPages
+import ConfigText
 import Ingress
-import Settings
 import WebAssets
 
 /// Why the console does not do what the page asks for.

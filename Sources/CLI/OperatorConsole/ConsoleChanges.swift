@@ -1,7 +1,7 @@
 import AdminPages
 import CommandKit
+import ConfigText
 import Environment
-import Settings
 import Synchronization
 
 // A change in two steps: a node says what it would do, and the operator confirms that very plan.

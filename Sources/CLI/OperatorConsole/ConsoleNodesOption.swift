@@ -1,8 +1,8 @@
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
-import Settings
 
 /// Names the nodes to ask, as `AdminOption` names one.
 struct ConsoleNodesOption: ParsableArguments {

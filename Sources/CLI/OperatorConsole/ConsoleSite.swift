@@ -1,9 +1,9 @@
 import AdminPages
 import CommandKit
+import ConfigText
 import Environment
 import Foundation
 import Ingress
-import Settings
 import WebAssets
 
 // The routes of the console, behind three checks:

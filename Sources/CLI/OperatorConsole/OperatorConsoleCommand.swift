@@ -1,11 +1,11 @@
 import AdminPages
 package import ArgumentParser
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
 import Ingress
 import Logging
-import Settings
 
 package struct OperatorConsoleCommand: ParsableCommand {
     package static let configuration = CommandConfiguration(

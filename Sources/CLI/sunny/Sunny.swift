@@ -1,10 +1,10 @@
 import ArgumentParser
 import CommandKit
 import Commands
+import ConfigText
 import Daemon
 import Glibc
 import OperatorConsole
-import Settings
 
 /// The program of production. For a command of the laboratory the process becomes `sunny-lab`, so
 /// that signals, streams and the exit code need no relay.

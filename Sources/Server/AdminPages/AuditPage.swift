@@ -1,3 +1,4 @@
+import ConfigText
 import Node
 import NodeTLS
 import Payments

@@ -1,5 +1,6 @@
 package import Archive
 import Clearing
+import ConfigText
 import Gateway
 package import Node
 import Payments

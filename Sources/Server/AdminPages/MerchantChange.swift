@@ -1,8 +1,8 @@
+import ConfigText
 import MerchantAPI
 package import Node
 import Payments
 import Primitives
-import Settings
 
 /// The request of a POST below `/admin/merchants`.
 package struct MerchantChange: Sendable {

@@ -1,8 +1,8 @@
+import ConfigText
 import Environment
 package import NodeTLS
 package import Payments
 package import Primitives
-import Settings
 import Synchronization
 
 // How an operator's request shows whose it is. The command signs a text that names the node, the

@@ -1,9 +1,9 @@
+import ConfigText
 import Gateway
 package import Node
 import NodeTLS
 import Primitives
 import Risk
-import Settings
 import Vault
 
 /// `GET /admin/risk`: the models of every shard.

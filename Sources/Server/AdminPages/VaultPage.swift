@@ -1,3 +1,4 @@
+import ConfigText
 import Keyring
 package import Node
 import Primitives

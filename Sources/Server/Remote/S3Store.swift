@@ -1,8 +1,8 @@
+import ConfigText
 import Environment
 import FoundationEssentials
 import HTTPClient
 package import Primitives
-import Settings
 import Vault
 
 /// Objects in a bucket of S3, addressed by path and signed with Signature Version 4.

@@ -1,3 +1,4 @@
+import ConfigText
 package import Node
 
 /// The section `backup`.

@@ -1,5 +1,6 @@
 import Clearing
 public import Cluster
+import ConfigText
 public import Environment
 import Gateway
 import MerchantAPI

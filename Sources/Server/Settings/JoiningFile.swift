@@ -1,4 +1,5 @@
 public import Cluster
+public import ConfigText
 public import Environment
 import NodeTLS
 

@@ -1,4 +1,5 @@
 import Clearing
+import ConfigText
 import Environment
 import Gateway
 import Payments

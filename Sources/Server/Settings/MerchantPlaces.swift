@@ -1,4 +1,5 @@
 import Cluster
+import ConfigText
 import Payments
 import Primitives
 import Topology

@@ -1,4 +1,5 @@
 import Cluster
+public import ConfigText
 import Environment
 public import NodeTLS
 public import Primitives

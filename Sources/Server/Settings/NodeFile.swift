@@ -1,4 +1,5 @@
 public import Cluster
+public import ConfigText
 public import Environment
 import Gateway
 import Keyring
@@ -413,31 +414,5 @@ public struct NodeFile: Sendable {
                     publishableKey: publishable, balanceLimit: limit))
         }
         return (list, entries, limits)
-    }
-}
-
-/// Bytes as pairs of digits.
-public enum Hexadecimal {
-    /// 32 bytes; nil unless there are 64 digits.
-    static func digest(_ text: String) -> [UInt8]? {
-        let digits = text.utf8.compactMap { Character(UnicodeScalar($0)).hexDigitValue }
-        guard text.utf8.count == 64, digits.count == 64 else { return nil }
-        return stride(from: 0, to: 64, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
-    }
-
-    /// Nil unless there are only digits, two a byte.
-    public static func bytes(_ text: String) -> [UInt8]? {
-        let digits = text.utf8.compactMap { Character(UnicodeScalar($0)).hexDigitValue }
-        guard text.utf8.count == digits.count, digits.count.isMultiple(of: 2) else { return nil }
-        return stride(from: 0, to: digits.count, by: 2).map {
-            UInt8(digits[$0] << 4 | digits[$0 + 1])
-        }
-    }
-
-    /// Two lower-case digits a byte.
-    public static func text(_ bytes: [UInt8]) -> String {
-        let digits = Array("0123456789abcdef".utf8)
-        return String(
-            decoding: bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
     }
 }

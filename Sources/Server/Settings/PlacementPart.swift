@@ -1,4 +1,5 @@
 import Cluster
+import ConfigText
 import Primitives
 import Topology
 

@@ -1,3 +1,4 @@
+package import ConfigText
 import Payments
 import Primitives
 package import Routing

@@ -1,3 +1,4 @@
+import ConfigText
 package import Environment
 import Payments
 package import Telemetry

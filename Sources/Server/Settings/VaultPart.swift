@@ -1,3 +1,4 @@
+import ConfigText
 import Keyring
 public import Vault
 

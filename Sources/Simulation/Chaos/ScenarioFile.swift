@@ -1,5 +1,5 @@
+public import ConfigText
 import Primitives
-public import Settings
 
 /// Reads a scenario file. Each mistake is a `CommandFailure` with its line and a remedy, found
 /// before anything is started.

@@ -1,4 +1,5 @@
 import Archive
+package import ConfigText
 package import Environment
 import Node
 import Remote

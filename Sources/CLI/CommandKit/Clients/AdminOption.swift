@@ -1,7 +1,8 @@
 package import AdminPages
 package import ArgumentParser
+package import ConfigText
 package import Environment
-package import Settings
+import Settings
 
 /// Names the node to ask.
 package struct AdminOption: ParsableArguments {

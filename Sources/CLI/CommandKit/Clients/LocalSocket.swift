@@ -2,7 +2,7 @@ package import Environment
 import Glibc
 import Synchronization
 
-/// Blocking TCP to processes on this machine.
+/// Blocking TCP on this machine: free ports, control lines, and the relays of chaos runs.
 package enum LocalSocket {
     /// A child that inherited a socket would keep its connection open.
     private static let streamType = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
@@ -21,19 +21,6 @@ package enum LocalSocket {
         }
         if endsSending { shutdown(descriptor, Int32(SHUT_WR)) }
         return receiveAll(descriptor)
-    }
-
-    /// The same, with the bytes passed to `onBytes` at once; false without an orderly end.
-    package static func exchange(
-        _ text: String, with address: SocketAddress, seconds: Int, _ onBytes: ([UInt8]) -> Void
-    ) -> Bool {
-        guard let descriptor = connect(to: address, seconds: seconds) else { return false }
-        defer { close(descriptor) }
-        let bytes = Array(text.utf8)
-        guard send(descriptor, bytes, bytes.count, Int32(MSG_NOSIGNAL)) == bytes.count else {
-            return false
-        }
-        return receive(descriptor, onBytes)
     }
 
     /// Why a process could not listen at an address now; nil when it could.
@@ -182,21 +169,17 @@ package enum LocalSocket {
         }
     }
 
+    /// Nil when the other side fell silent or broke off.
     private static func receiveAll(_ descriptor: Int32) -> [UInt8]? {
         var received: [UInt8] = []
-        return receive(descriptor) { received += $0 } ? received : nil
-    }
-
-    /// False when the other side fell silent or broke off.
-    private static func receive(_ descriptor: Int32, _ onBytes: ([UInt8]) -> Void) -> Bool {
         var buffer = [UInt8](repeating: 0, count: 64 << 10)
         while true {
             let count = recv(descriptor, &buffer, buffer.count, 0)
-            if count == 0 { return true }
+            if count == 0 { return received }
             if count > 0 {
-                onBytes(Array(buffer[..<count]))
+                received += buffer[..<count]
             } else if errno != EINTR {
-                return false
+                return nil
             }
         }
     }

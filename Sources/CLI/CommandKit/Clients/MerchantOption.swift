@@ -1,8 +1,8 @@
 import AdminPages
 package import ArgumentParser
+package import ConfigText
 package import Environment
 import Glibc
-package import Settings
 
 /// Names the node and the key with which a command acts as a merchant's program.
 package struct MerchantOption: ParsableArguments {

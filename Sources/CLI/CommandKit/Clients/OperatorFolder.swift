@@ -1,10 +1,11 @@
 package import AdminPages
+package import ConfigText
 import Environment
 import Glibc
 package import NodeTLS
 import Primitives
 import Renewal
-package import Settings
+import Settings
 import Transport
 
 /// Where an operator's certificate and key are.

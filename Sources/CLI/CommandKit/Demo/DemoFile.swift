@@ -1,8 +1,8 @@
+package import ConfigText
 package import Environment
 package import Glibc
 import NodeTLS
 import Primitives
-package import Settings
 
 /// `demo.json`: the running processes, for people and scripts. It exists while the demo runs, and
 /// is written when everything is ready.

@@ -1,6 +1,6 @@
 import AdminPages
+package import ConfigText
 import Glibc
-package import Settings
 
 /// Where a demo's things are.
 package struct DemoFolder: Sendable {

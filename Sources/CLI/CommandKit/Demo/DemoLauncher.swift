@@ -1,10 +1,11 @@
 import AdminPages
 import Cluster
+package import ConfigText
 package import Environment
 package import Glibc
 import NodeTLS
 import Primitives
-package import Settings
+import Settings
 
 /// Starts the processes of a demo, and waits until they are ready.
 package struct DemoLauncher: Sendable {

@@ -1,6 +1,6 @@
+package import ConfigText
 import FoundationEssentials
 package import Glibc
-package import Settings
 
 /// A process of a demo, which may or may not be a child of this one.
 package struct DemoProcess: Sendable {

@@ -1,6 +1,6 @@
+import ConfigText
 import HSM
 import Keyring
-import Settings
 import Transport
 package import Vault
 

@@ -1,8 +1,9 @@
+package import ConfigText
 import Environment
 import Node
 package import NodeTLS
 package import Primitives
-package import Settings
+import Settings
 import Transport
 import Vault
 

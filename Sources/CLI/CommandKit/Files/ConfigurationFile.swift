@@ -1,3 +1,4 @@
+package import ConfigText
 import Glibc
 package import Settings
 

@@ -1,7 +1,7 @@
 import CProcess
+package import ConfigText
 import FoundationEssentials
 import Glibc
-package import Settings
 
 /// Small files, whole.
 package enum Files {

@@ -1,4 +1,5 @@
 import Cluster
+package import ConfigText
 import Environment
 import Journal
 import Node

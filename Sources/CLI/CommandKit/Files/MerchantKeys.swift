@@ -1,3 +1,4 @@
+import ConfigText
 import Payments
 import Primitives
 package import Settings

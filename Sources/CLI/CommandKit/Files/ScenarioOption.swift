@@ -1,6 +1,6 @@
 package import ArgumentParser
 package import Chaos
-package import Settings
+package import ConfigText
 
 /// Finds scenarios by name or path.
 package struct ScenarioOption: ParsableArguments {

@@ -1,3 +1,4 @@
+package import ConfigText
 import Environment
 import Glibc
 package import HSM

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Glibc
+import Synchronization
 
 /// Standard output is for data, standard error for talk.
 package enum Console {
@@ -34,10 +35,22 @@ package enum Console {
             if count > 0 {
                 rest = rest.dropFirst(count)
             } else if errno != EINTR {
+                if errno == EPIPE, endsAtBrokenPipe.load(ordering: .relaxed) {
+                    signal(SIGPIPE, SIG_DFL)
+                    raise(SIGPIPE)
+                }
                 return false
             }
         }
         return true
+    }
+
+    private static let endsAtBrokenPipe = Atomic(false)
+
+    /// Ignores SIGPIPE, but `sunny … | head` still ends when its reader has gone.
+    static func replaceBrokenPipeSignal() {
+        // The default action is the null pointer.
+        if signal(SIGPIPE, SIG_IGN) == nil { endsAtBrokenPipe.store(true, ordering: .relaxed) }
     }
 }
 

@@ -1,7 +1,7 @@
 import AdminPages
 import ArgumentParser
+package import ConfigText
 import Glibc
-package import Settings
 
 /// How results are printed.
 package struct OutputOption: ParsableArguments {

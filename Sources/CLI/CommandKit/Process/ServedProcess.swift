@@ -1,10 +1,10 @@
 import AdminPages
 package import ArgumentParser
 import CProcess
+package import ConfigText
 package import Environment
 import Glibc
 package import Logging
-package import Settings
 
 /// Options of `node` and `acquirer` for a parent process: it gets their addresses, and they end
 /// with it.

@@ -3,11 +3,11 @@ import ArgumentParser
 import BackOffice
 import Clearing
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
 import Journal
 import Logging
-import Settings
 import Transport
 
 struct AcquirerCommand: ParsableCommand {

@@ -2,6 +2,7 @@ import AdminPages
 import Archive
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Glibc
 import Node
 import Primitives

@@ -1,5 +1,6 @@
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Keyring
 import Node
 import Settings

@@ -1,6 +1,7 @@
 import Archive
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Gateway
 import Journal
 import Node

@@ -1,5 +1,6 @@
 import Archive
 import CommandKit
+import ConfigText
 import Environment
 import Node
 import Settings

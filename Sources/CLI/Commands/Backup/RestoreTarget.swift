@@ -1,5 +1,6 @@
 import Cluster
 import CommandKit
+import ConfigText
 import Journal
 import Node
 import Primitives

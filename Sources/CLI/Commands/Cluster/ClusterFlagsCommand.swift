@@ -1,7 +1,7 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
-import Settings
+import ConfigText
 import Topology
 
 struct ClusterFlagsCommand: ParsableCommand {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Cluster
 import CommandKit
+import ConfigText
 import Environment
 import Settings
 import Topology

@@ -1,9 +1,9 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Environment
 import NodeTLS
-import Settings
 
 struct ClusterOperatorCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,5 +1,6 @@
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Node
 import NodeTLS
 import Primitives

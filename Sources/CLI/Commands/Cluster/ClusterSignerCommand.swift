@@ -1,10 +1,10 @@
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
 import Logging
 import NodeTLS
-import Settings
 
 struct ClusterSignerCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

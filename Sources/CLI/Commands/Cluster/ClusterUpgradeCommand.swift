@@ -1,8 +1,8 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Primitives
-import Settings
 
 struct ClusterUpgradeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

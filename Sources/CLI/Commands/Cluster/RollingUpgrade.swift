@@ -1,8 +1,8 @@
 import AdminPages
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
-import Settings
 
 /// Restarts the nodes of a cluster one at a time.
 ///

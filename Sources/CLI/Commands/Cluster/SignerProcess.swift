@@ -1,5 +1,6 @@
 import AdminPages
 import CommandKit
+import ConfigText
 import Environment
 import Ingress
 import Logging

@@ -2,6 +2,7 @@ import AdminPages
 import ArgumentParser
 import Cluster
 import CommandKit
+import ConfigText
 import Gateway
 import HSM
 import MerchantAPI

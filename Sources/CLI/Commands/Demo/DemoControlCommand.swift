@@ -1,7 +1,7 @@
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Environment
-import Settings
 
 struct DemoControlCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,7 +1,7 @@
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Glibc
-import Settings
 
 struct DemoKillCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

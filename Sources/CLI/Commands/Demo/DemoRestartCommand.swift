@@ -1,6 +1,6 @@
 import ArgumentParser
 import CommandKit
-import Settings
+import ConfigText
 
 struct DemoRestartCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

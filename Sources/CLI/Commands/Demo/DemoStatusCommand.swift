@@ -1,8 +1,8 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Environment
-import Settings
 
 struct DemoStatusCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,10 +1,10 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
 import Journal
-import Settings
 
 struct JournalCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,9 +1,9 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
-import Settings
 
 struct LinksCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,8 +1,8 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import NodeTLS
-import Settings
 
 struct AuditCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,9 +1,9 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Payments
 import Primitives
-import Settings
 import Transport
 import Vault
 

@@ -1,8 +1,8 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import MerchantAPI
-import Settings
 
 struct MerchantsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,10 +1,10 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import MerchantConsole
 import Payments
 import Primitives
-import Settings
 import Transport
 
 struct MerchantTeamCommand: ParsableCommand {

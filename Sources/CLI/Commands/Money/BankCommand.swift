@@ -3,10 +3,10 @@ import BackOffice
 import Bank
 import Clearing
 import CommandKit
+import ConfigText
 import Glibc
 import Journal
 import Logging
-import Settings
 import Transport
 
 struct BankCommand: ParsableCommand {

@@ -2,9 +2,9 @@ import AdminPages
 import ArgumentParser
 import Clearing
 import CommandKit
+import ConfigText
 import Glibc
 import Primitives
-import Settings
 
 struct ClockCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,10 +1,10 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
 import Primitives
-import Settings
 import Transport
 import Vault
 

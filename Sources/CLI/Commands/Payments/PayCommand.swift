@@ -1,7 +1,7 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
-import Settings
+import ConfigText
 
 struct PayCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

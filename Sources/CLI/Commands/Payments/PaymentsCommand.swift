@@ -1,6 +1,7 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Payments
 import Primitives
 import Settings

@@ -1,7 +1,7 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
-import Settings
+import ConfigText
 
 struct TriggerCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

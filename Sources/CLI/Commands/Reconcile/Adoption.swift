@@ -1,6 +1,7 @@
 import AdminPages
 import Clearing
 import CommandKit
+import ConfigText
 import Gateway
 import Glibc
 import Payments

@@ -3,12 +3,12 @@ import AdminPages
 import ArgumentParser
 import Clearing
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
 import Payments
 import Primitives
 import Reconciliation
-import Settings
 
 struct ReconcileCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

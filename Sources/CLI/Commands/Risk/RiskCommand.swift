@@ -1,8 +1,8 @@
 import ArgumentParser
 import Boosting
 import CommandKit
+import ConfigText
 import Risk
-import Settings
 
 struct RiskCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,10 +1,10 @@
 import ArgumentParser
 import Boosting
 import CommandKit
+import ConfigText
 import FraudLab
 import Glibc
 import Primitives
-import Settings
 
 struct GeneratorOption: ParsableArguments {
     @Option(help: "The same seed gives the same payments.")

@@ -2,10 +2,10 @@ import AdminPages
 import ArgumentParser
 import Boosting
 import CommandKit
+import ConfigText
 import Glibc
 import Primitives
 import Risk
-import Settings
 
 /// A period as `20s`, `30min`, `24h` or `90d`, of at most ten years.
 struct RiskPeriod: ExpressibleByArgument {

@@ -1,9 +1,9 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Primitives
 import Risk
-import Settings
 
 struct RiskModelsCommand: WatchableCommand {
     static let configuration = CommandConfiguration(

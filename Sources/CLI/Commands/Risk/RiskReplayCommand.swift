@@ -1,9 +1,9 @@
 import ArgumentParser
 import Boosting
 import CommandKit
+import ConfigText
 import FraudLab
 import Primitives
-import Settings
 
 struct RiskReplayCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

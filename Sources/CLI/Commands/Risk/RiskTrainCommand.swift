@@ -1,12 +1,12 @@
 import ArgumentParser
 import Boosting
 import CommandKit
+import ConfigText
 import FraudLab
 import NodeTLS
 import Payments
 import Primitives
 import Risk
-import Settings
 import Vault
 
 struct SignerOption: ParsableArguments {

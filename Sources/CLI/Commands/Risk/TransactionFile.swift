@@ -1,9 +1,9 @@
 import ArgumentParser
+import ConfigText
 import FraudLab
 import Glibc
 import Payments
 import Primitives
-import Settings
 
 /// One of the words of an enumeration.
 struct DialectArgument<Word>: ExpressibleByArgument

@@ -1,6 +1,7 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Environment
 import Payments
 import Primitives

@@ -1,8 +1,8 @@
 import AdminPages
 import CommandKit
+import ConfigText
 import Gateway
 import Rules
-import Settings
 
 /// Reads and checks rules before a node sees them.
 enum RuleText {

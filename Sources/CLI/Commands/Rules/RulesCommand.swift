@@ -1,9 +1,9 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Gateway
 import Rules
-import Settings
 
 struct RulesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

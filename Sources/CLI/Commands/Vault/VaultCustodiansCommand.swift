@@ -1,10 +1,10 @@
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Foundation
 import HSM
 import Keyring
 import Primitives
-import Settings
 import Transport
 import Vault
 

@@ -1,10 +1,10 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Gateway
 import Glibc
 import Primitives
-import Settings
 
 struct VaultEraseCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,5 +1,6 @@
 import ArgumentParser
 import CommandKit
+import ConfigText
 import HSM
 import Keyring
 import Node

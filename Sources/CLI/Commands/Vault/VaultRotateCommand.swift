@@ -1,9 +1,9 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Glibc
 import Primitives
-import Settings
 
 struct VaultRotateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

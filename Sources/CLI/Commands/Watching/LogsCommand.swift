@@ -1,8 +1,8 @@
 import AdminPages
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Glibc
-import Settings
 
 struct LogsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,7 +1,7 @@
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Glibc
-import Settings
 
 struct WatchOption: ParsableArguments {
     @Flag(name: .shortAndLong, help: "Show it again every two seconds, until Ctrl-C.")

@@ -1,6 +1,6 @@
 import CommandKit
+import ConfigText
 import Glibc
-import Settings
 import Synchronization
 
 /// A process of a bench, with pipes to its standard input and from its standard output. It is

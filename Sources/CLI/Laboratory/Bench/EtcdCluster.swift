@@ -1,11 +1,11 @@
 import AdminPages
 import CommandKit
+import ConfigText
 import Environment
 import Foundation
 import Glibc
 import NodeTLS
 import Primitives
-import Settings
 
 /// etcd as a cluster of three on this machine: its defaults, and peers with mutual TLS as ours.
 struct EtcdCluster {

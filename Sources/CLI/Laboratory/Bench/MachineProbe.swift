@@ -1,10 +1,10 @@
 import CommandKit
+import ConfigText
 import Environment
 import Foundation
 import Glibc
 import Journal
 import Primitives
-import Settings
 import Synchronization
 
 /// The machine's own limits: the disk's sync, and the loopback's round trip.

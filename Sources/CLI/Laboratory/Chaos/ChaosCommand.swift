@@ -1,8 +1,8 @@
 package import ArgumentParser
 import Chaos
 import CommandKit
+import ConfigText
 import Gateway
-import Settings
 
 package struct ChaosCommand: ParsableCommand {
     package static let configuration = CommandConfiguration(

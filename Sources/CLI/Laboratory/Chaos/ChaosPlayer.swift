@@ -1,8 +1,8 @@
 import Chaos
 import CommandKit
+import ConfigText
 import Foundation
 import Glibc
-import Settings
 import Simulator
 import Synchronization
 

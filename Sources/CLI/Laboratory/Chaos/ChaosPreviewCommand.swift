@@ -1,9 +1,9 @@
 import ArgumentParser
 import Chaos
 import CommandKit
+import ConfigText
 import Glibc
 import Primitives
-import Settings
 
 struct ChaosPreviewCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

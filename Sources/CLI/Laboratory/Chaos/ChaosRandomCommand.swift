@@ -2,8 +2,8 @@ import AdminPages
 import ArgumentParser
 import Chaos
 import CommandKit
+import ConfigText
 import Primitives
-import Settings
 import Simulator
 
 struct ChaosRandomCommand: ParsableCommand {

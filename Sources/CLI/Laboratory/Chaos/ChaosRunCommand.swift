@@ -2,7 +2,7 @@ import AdminPages
 public import ArgumentParser
 public import Chaos
 import CommandKit
-import Settings
+import ConfigText
 
 /// Where reports go.
 struct ChaosReportOption: ParsableArguments {

@@ -2,10 +2,10 @@ import AdminPages
 import ArgumentParser
 import Chaos
 import CommandKit
+import ConfigText
 import Environment
 import Gateway
 import Glibc
-import Settings
 
 struct ChaosShopCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

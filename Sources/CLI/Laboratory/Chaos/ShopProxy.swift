@@ -1,8 +1,8 @@
 import CommandKit
+import ConfigText
 import Environment
 import Foundation
 import Glibc
-import Settings
 import Synchronization
 
 /// Passes a shop's requests on to a node, and orders a fault for some of them.

@@ -1,11 +1,11 @@
 import AdminPages
 import CommandKit
+import ConfigText
 import Environment
 import Foundation
 import Glibc
 import NodeTLS
 import Primitives
-import Settings
 
 /// The processes of a cluster bench. Used by one thread.
 final class BenchCluster {

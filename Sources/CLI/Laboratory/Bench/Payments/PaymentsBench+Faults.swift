@@ -1,7 +1,7 @@
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
-import Settings
 import Synchronization
 
 /// The same load with and without a disturbance, in turn.

@@ -1,7 +1,7 @@
 import CommandKit
+import ConfigText
 import Environment
 import NodeTLS
-import Settings
 
 /// Open loops at rising rates, and reads.
 extension PaymentsBench {

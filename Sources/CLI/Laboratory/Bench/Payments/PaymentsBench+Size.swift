@@ -1,7 +1,7 @@
+import ConfigText
 import Glibc
 import Node
 import Primitives
-import Settings
 
 /// The cost of stored payments and of idle shards.
 extension PaymentsBench {

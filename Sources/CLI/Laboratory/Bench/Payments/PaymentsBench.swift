@@ -1,9 +1,9 @@
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
 import NIOSSL
 import NodeTLS
-import Settings
 
 /// One run of `sunny bench payments`: the servers that its parts share, and the report that they
 /// fill. It blocks, and stays on one thread.

@@ -1,7 +1,7 @@
 import ArgumentParser
 import CommandKit
+import ConfigText
 import Glibc
-import Settings
 
 /// `sunny bench payments`: clusters beside etcd, PostgreSQL, a bare echo and the disk.
 struct PaymentsBenchCommand: ParsableCommand {

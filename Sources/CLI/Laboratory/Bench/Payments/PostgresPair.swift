@@ -1,6 +1,6 @@
 import CommandKit
+import ConfigText
 import Glibc
-import Settings
 
 /// PostgreSQL with one synchronous standby, under pgbench's TPC-B. It listens on sockets in its own
 /// folder only: they need no password, and are the fastest way in.

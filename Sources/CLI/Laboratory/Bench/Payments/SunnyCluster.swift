@@ -1,10 +1,10 @@
 import AdminPages
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
 import Payments
 import Primitives
-import Settings
 import Synchronization
 
 /// Nodes in one region and two acquirers, configured as a demo's.

@@ -1,9 +1,9 @@
 import Chaos
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
 import Primitives
-import Settings
 import Synchronization
 
 /// The network between the processes of a scenario, which the harness can break.

@@ -1,9 +1,9 @@
 import Chaos
 import CommandKit
+import ConfigText
 import Environment
 import Foundation
 import Glibc
-import Settings
 import Synchronization
 
 /// The network of the back-end `proxy`: relays every connection between the processes. It needs no

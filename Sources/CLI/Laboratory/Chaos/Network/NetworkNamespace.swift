@@ -1,8 +1,8 @@
 import CFaults
 import CommandKit
+import ConfigText
 import Glibc
 import Primitives
-import Settings
 
 /// A network stack of its own, with one address and one device, whose packets this process reads
 /// and writes. It has no name and no route to the machine's network, and it ends with its last

@@ -1,8 +1,8 @@
 import Chaos
+import ConfigText
 import Foundation
 import Glibc
 import HeapModule
-import Settings
 import Synchronization
 
 /// The network of the back-end `host`: a namespace for each machine, so that the kernel's own TCP

@@ -1,8 +1,8 @@
 import CFaults
 import CommandKit
+import ConfigText
 import FoundationEssentials
 import Glibc
-import Settings
 
 /// The library that nodes of a scenario load before all others, so that their disk and their wall
 /// clock can be broken without privileges. It is compiled for each run.

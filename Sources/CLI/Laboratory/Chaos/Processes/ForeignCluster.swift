@@ -2,9 +2,9 @@ import AdminPages
 import ArgumentParser
 import Chaos
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
-import Settings
 
 /// Names a running cluster to play against, and the part of it that may be broken.
 struct ForeignClusterOption: ParsableArguments {

@@ -1,7 +1,7 @@
 import CommandKit
+import ConfigText
 import Foundation
 import Glibc
-import Settings
 import Simulator
 import Synchronization
 

@@ -1,11 +1,11 @@
 import AdminPages
 import Chaos
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
 import Payments
 import Primitives
-import Settings
 import Simulator
 
 /// Plays a scenario with real processes on this machine, and checks their books.

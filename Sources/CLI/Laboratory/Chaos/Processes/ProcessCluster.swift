@@ -1,9 +1,9 @@
 import Chaos
 import CommandKit
+import ConfigText
 import Environment
 import Glibc
 import Primitives
-import Settings
 import Simulator
 import StateStore
 import Synchronization

@@ -1,8 +1,8 @@
 import ArgumentParser
 import Chaos
 import CommandKit
+import ConfigText
 import Glibc
-import Settings
 
 /// The folder of one run with real processes, and the guard that outlives the harness.
 final class RunFolder {

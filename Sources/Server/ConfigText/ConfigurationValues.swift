@@ -1,6 +1,3 @@
-public import Environment
-import HTTPClient
-
 // How the values of a configuration file are written.
 
 extension ConfigurationSection {
@@ -24,7 +21,7 @@ extension ConfigurationSection {
     }
 
     /// A path, relative to the folder of its file.
-    func path(_ key: String, from folder: String) throws(CommandFailure) -> String {
+    package func path(_ key: String, from folder: String) throws(CommandFailure) -> String {
         let text = try value(key, expecting: "a path") { text in
             text.isEmpty || text.utf8.contains(0) ? nil : text
         }
@@ -38,31 +35,16 @@ extension ConfigurationSection {
         return text.hasPrefix("/") ? text : "\(folder)/\(text)"
     }
 
+    package func optionalPath(_ key: String, from folder: String) throws(CommandFailure) -> String?
+    {
+        has(key) ? try path(key, from: folder) : nil
+    }
+
     /// `$HOME`, `${HOME}`.
     private static func namesVariable(_ text: String) -> Bool {
         zip(text, text.dropFirst()).contains { dollar, next in
             dollar == "$" && (next.isLetter || next == "{" || next == "_")
         }
-    }
-
-    func address(_ key: String) throws(CommandFailure) -> SocketAddress {
-        let text = try value(
-            key, expecting: "one address, such as 127.0.0.1:8080 or [::1]:8080"
-        ) { $0 }
-        do throws(AddressText.Mistake) {
-            return try AddressText.read(text)
-        } catch {
-            throw failure(key, error.what, remedy: error.remedy)
-        }
-    }
-
-    /// One that others connect to: the system does not choose its port.
-    func addressWithPort(_ key: String) throws(CommandFailure) -> SocketAddress {
-        let address = try address(key)
-        guard address.port > 0 else {
-            throw failure(key, "port 0 cannot be dialled", remedy: "name the port")
-        }
-        return address
     }
 
     package func integer(
@@ -87,7 +69,7 @@ extension ConfigurationSection {
         }
     }
 
-    static let durationMax = Duration.seconds(3600)
+    package static let durationMax = Duration.seconds(3600)
 
     /// `500ms`, `10s`, `2min`, `1h`, with a blank between them or without.
     package func duration(_ key: String, else fallback: Duration) throws(CommandFailure) -> Duration
@@ -117,39 +99,5 @@ extension ConfigurationSection {
     ) throws(CommandFailure) -> Choice where Choice.RawValue == String {
         let words = Choice.allCases.map(\.rawValue).joined(separator: " or ")
         return try value(key, expecting: words, else: fallback) { Choice(rawValue: $0) }
-    }
-}
-
-extension SocketAddress {
-    /// Whether two listeners of one machine cannot have these addresses both. 0 is any port that is
-    /// free.
-    public func collides(with other: SocketAddress) -> Bool {
-        guard port == other.port, port > 0 else { return false }
-        return host == other.host || covers(other) || other.covers(self)
-    }
-
-    /// Whether a listener at this address gets the other's connections too. The name localhost is
-    /// one of two addresses, or both.
-    private func covers(_ other: SocketAddress) -> Bool {
-        switch host {
-        case "::": true
-        case "0.0.0.0": !other.host.contains(":")
-        case "localhost": ["127.0.0.1", "::1"].contains(other.host)
-        default: false
-        }
-    }
-}
-
-extension ConfigurationSection {
-    func optionalPath(_ key: String, from folder: String) throws(CommandFailure) -> String? {
-        has(key) ? try path(key, from: folder) : nil
-    }
-
-    /// Nil without the key.
-    func url(_ key: String) throws(CommandFailure) -> String? {
-        guard has(key) else { return nil }
-        return try value(key, expecting: "a URL with http:// or https://") {
-            HTTPURL($0) == nil ? nil : $0
-        }
     }
 }
