@@ -9,10 +9,12 @@ public struct NodeFileTemplate: Sendable {
     public struct Link: Sendable {
         public let name: String
         public let address: SocketAddress
+        public let isLive: Bool
 
-        public init(name: String, address: SocketAddress) {
+        public init(name: String, address: SocketAddress, isLive: Bool = false) {
             self.name = name
             self.address = address
+            self.isLive = isLive
         }
     }
 
@@ -51,7 +53,8 @@ public struct NodeFileTemplate: Sendable {
     public var links: [Link]
     /// Whether each link, and a bank, has the folder `NAME.files` beside the file.
     public var hasFolders = false
-    public var merchant: Merchant
+    /// A merchant in test mode; nil for none.
+    public var merchant: Merchant?
     /// Whether events may be sent to this machine, as of a demo.
     public var allowsPrivateWebhooks = false
     /// Where merchants connect with TLS, and the certificate and its key; nil without.
@@ -62,12 +65,19 @@ public struct NodeFileTemplate: Sendable {
     public var operatorAuthorities: String?
     /// The domain of the console's passkeys; nil for none.
     public var passkeyDomain: String?
+    /// The addresses and ranges of load balancers.
+    public var trustedProxies: [String] = []
+    public var usesProxyProtocol = false
+    /// The listener for health and metrics; nil without one.
+    public var monitoring: (address: SocketAddress, tokenFile: String)?
+    /// A folder, or a bucket and its region; nil for no backups.
+    public var backup: (destination: String, region: String?)?
 
     public init(
         heading: String, clusterName: String, plan: ClusterPlan, jurisdiction: String,
         dataDirectory: String, shardCount: Int = 4, httpAddress: SocketAddress,
         adminAddress: SocketAddress, vaultKeyFile: String, credentialFolder: String,
-        signer: SocketAddress? = nil, links: [Link], merchant: Merchant
+        signer: SocketAddress? = nil, links: [Link], merchant: Merchant?
     ) {
         self.heading = heading
         self.clusterName = clusterName
@@ -85,7 +95,10 @@ public struct NodeFileTemplate: Sendable {
     }
 
     public var text: String {
-        [heading, cluster, node, listeners, vault, business].joined(separator: "\n\n") + "\n"
+        [
+            heading, cluster, node, listeners, proxiesSection, monitoringSection, vault,
+            backupSection, business,
+        ].compactMap { $0 }.joined(separator: "\n\n") + "\n"
     }
 
     private var cluster: String {
@@ -148,7 +161,7 @@ public struct NodeFileTemplate: Sendable {
               # Where card data has to stay: sealed in one jurisdiction, a card opens in no other.
               jurisdiction: \(jurisdiction)
               # Journal and state. One process at a time.
-              data_directory: \(dataDirectory)
+              data_directory: \(yaml(dataDirectory))
               # How many parts the data has; fixed once there is data, and the same on every node.
               shards: \(shardCount)
             """
@@ -161,8 +174,41 @@ public struct NodeFileTemplate: Sendable {
           http: \(yaml(httpAddress))
         \(httpsLines)
           # /healthz, /readyz, /metrics, /admin/cluster. It has no authentication.
-          admin: \(yaml(adminAddress))\(peerListenerLine)
+          admin: \(yaml(adminAddress))\(peerListenerLine)\(proxyProtocolLines)
         """
+    }
+
+    private var proxyProtocolLines: String {
+        guard usesProxyProtocol else { return "" }
+        return "\n  # Connections to http and https begin with a PROXY header."
+            + "\n  proxy_protocol: true"
+    }
+
+    private var proxiesSection: String? {
+        guard !trustedProxies.isEmpty else { return nil }
+        return "# The load balancers, which may name their clients.\ntrusted_proxies:"
+            + trustedProxies.map { "\n  - \(yaml($0))" }.joined()
+    }
+
+    private var monitoringSection: String? {
+        monitoring.map {
+            """
+            # /healthz for load balancers, and /metrics for the bearer of the token.
+            monitoring:
+              listen: \(yaml($0.address))
+              token_file: \($0.tokenFile)
+            """
+        }
+    }
+
+    private var backupSection: String? {
+        backup.map {
+            """
+            # The same on all nodes of a jurisdiction. docs/restore.md lists what else to keep.
+            backup:
+              destination: \(yaml($0.destination))
+            """ + ($0.region.map { "\n  region: \(yaml($0))" } ?? "")
+        }
     }
 
     private var vault: String {
@@ -196,7 +242,7 @@ public struct NodeFileTemplate: Sendable {
             """
               - name: \(link.name)
                 address: \(yaml(link.address))
-                mode: test
+                mode: \(link.isLive ? "live" : "test")
             """ + (hasFolders ? "\n    folder: \(link.name).files" : "")
         }.joined(separator: "\n")
         let banks = hasFolders ? "\nbanks:\n  - {name: bank, mode: test, folder: bank.files}" : ""
@@ -207,13 +253,7 @@ public struct NodeFileTemplate: Sendable {
             \(links)\(banks)
 
             # Merchants and the SHA-256 of their secret keys; the same on every node.
-            merchants:
-              - id: \(merchant.id)
-                name: \(merchant.name)
-                mode: test
-                secret_key_digests:
-                  - \(merchant.keyDigest)
-                publishable_key: \(merchant.publishableKey)
+            \(merchants)
 
             # Hundredths of a per cent, and a fixed sum in the charge's smallest unit.
             fees:
@@ -230,6 +270,19 @@ public struct NodeFileTemplate: Sendable {
               required: false
               \(authoritiesLine)
             """ + consoleLines
+    }
+
+    private var merchants: String {
+        guard let merchant else { return "merchants: []" }
+        return """
+            merchants:
+              - id: \(merchant.id)
+                name: \(merchant.name)
+                mode: test
+                secret_key_digests:
+                  - \(merchant.keyDigest)
+                publishable_key: \(merchant.publishableKey)
+            """
     }
 
     private var consoleLines: String {
@@ -264,6 +317,8 @@ public struct NodeFileTemplate: Sendable {
     private var authoritiesLine: String {
         operatorAuthorities.map { "authorities: \($0)" } ?? "# authorities: authority.crt"
     }
+
+    private func yaml(_ text: String) -> String { ConfigurationTree.text(text).yaml }
 
     /// An IPv6 address begins like a list in YAML.
     private func yaml(_ address: SocketAddress) -> String {

@@ -3,7 +3,7 @@ import Environment
 import Node
 package import NodeTLS
 package import Primitives
-import Settings
+package import Settings
 import Transport
 import Vault
 
@@ -60,9 +60,9 @@ package enum ClusterFiles {
 
     /// Checks the text of a new node's file like the node itself, before anything is written: an
     /// error is about the given options.
-    package static func check(_ text: String, at path: String) throws(CommandFailure) {
+    package static func check(_ text: String, at path: String) throws(CommandFailure) -> NodeFile {
         do {
-            _ = try NodeFile(path: path, text: text)
+            return try NodeFile(path: path, text: text)
         } catch {
             throw CommandFailure(
                 .usage, "the node's file would be wrong: \(error.what)", remedy: error.remedy)

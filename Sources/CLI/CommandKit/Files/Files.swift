@@ -10,6 +10,12 @@ package enum Files {
         FileManager.default.contents(atPath: path).map { Array($0) }
     }
 
+    /// Reads a file that has to be there.
+    package static func contents(of path: String) throws(CommandFailure) -> [UInt8] {
+        guard let bytes = read(path) else { throw failure("read", path) }
+        return bytes
+    }
+
     /// The one word in a file, which goes into a header.
     package static func token(in path: String) throws(CommandFailure) -> String {
         let words = String(decoding: read(path) ?? [], as: UTF8.self).split {
@@ -34,8 +40,7 @@ package enum Files {
 
     /// Copies a small file, for its owner only.
     package static func copy(_ path: String, to copy: String) throws(CommandFailure) {
-        guard let bytes = read(path) else { throw failure("read", path) }
-        try write(bytes, to: copy)
+        try write(contents(of: path), to: copy)
     }
 
     /// Replaces the file in one step, readable by its owner only: readers see all of the old

@@ -4,57 +4,9 @@ import CommandKit
 import ConfigText
 import Environment
 import Node
-import NodeTLS
 import Primitives
 import Settings
 import Topology
-
-/// `NAME@REGION=HOST:PORT`, or `NAME@REGION/ZONE=HOST:PORT`.
-struct NodeArgument: ExpressibleByArgument {
-    let name: String
-    let region: String
-    /// Empty where there is none.
-    let zone: String
-    let address: SocketAddress
-
-    /// The machine of the node, by its host.
-    var machine: String { address.host }
-
-    init?(argument: String) {
-        guard let equals = argument.firstIndex(of: "="),
-            let address = SocketAddress(String(argument[argument.index(after: equals)...])),
-            address.port > 0
-        else { return nil }
-        let parts = argument[..<equals].split(separator: "@", omittingEmptySubsequences: false)
-        guard parts.count == 2 else { return nil }
-        let places = parts[1].split(separator: "/", omittingEmptySubsequences: false)
-        guard places.count <= 2, let place = places.first,
-            NodeIdentity(cluster: "c", region: String(place), name: String(parts[0])) != nil,
-            place != CertificateSigner.region
-        else { return nil }
-        name = String(parts[0])
-        region = String(place)
-        zone = places.count == 2 ? String(places[1]) : ""
-        // A zone is written as a region is.
-        guard places.count == 1 || NodeIdentity(cluster: "c", region: zone, name: "n") != nil
-        else { return nil }
-        self.address = address
-    }
-}
-
-/// `NAME=HOST:PORT`.
-struct AcquirerArgument: ExpressibleByArgument {
-    let link: NodeFileTemplate.Link
-
-    init?(argument: String) {
-        guard let equals = argument.firstIndex(of: "="), equals != argument.startIndex,
-            let address = SocketAddress(String(argument[argument.index(after: equals)...]))
-        else { return nil }
-        link = NodeFileTemplate.Link(name: String(argument[..<equals]), address: address)
-    }
-
-    static let usual = AcquirerArgument(argument: "acquirer=127.0.0.1:8583")!
-}
 
 struct ClusterInitCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -64,6 +16,7 @@ struct ClusterInitCommand: ParsableCommand {
             EXAMPLE:
               sunny cluster init ./shop --node eu-1@eu=10.0.0.1:7001 \\
                 --node us-1@us=10.0.1.1:7001 --node ap-1@ap=10.0.2.1:7001
+              sunny cluster init ./copy --like safe/node.yaml --node eu-1@eu=10.1.0.1:7001
 
             Makes a folder for each node, to be copied to its machine, and a folder with the \
             cluster's authority, to be kept where no node is. Starts nothing and overwrites \
@@ -81,30 +34,8 @@ struct ClusterInitCommand: ParsableCommand {
             """)
     var nodes: [NodeArgument]
 
-    @Option(help: "The cluster's name: a-z, digits, dots, dashes, underscores.")
-    var name = "sunny"
-
-    @Option(
-        name: .customLong("acquirer"), parsing: .singleValue,
-        help: "An acquirer: NAME=HOST:PORT. May be repeated. [default: 127.0.0.1:8583]")
-    var acquirers: [AcquirerArgument] = []
-
-    @Option(help: "The jurisdiction in which card data stays.")
-    var jurisdiction = "world"
-
-    @Option(help: "The number of shards.")
-    var shards = 4
-
-    @Option(help: "The replicas of each shard, if there are enough nodes: 1, 3, 5 or 7.")
-    var replicas = ClusterPlan.replicaCountDefault
-
-    @Flag(help: "For real cards: the keys are in an HSM, which `sunny vault init` prepares.")
-    var production = false
-
     @OptionGroup var certificates: ValidityOption
-
-    @Option(help: "Where sunny cluster signer will listen, HOST:PORT, to renew certificates.")
-    var signer: String?
+    @OptionGroup var data: DataDirectoryOption
 
     @Option(help: "The API's port. Further nodes of the same host get the next ones.")
     var httpPort: UInt16 = 8080
@@ -112,6 +43,15 @@ struct ClusterInitCommand: ParsableCommand {
     @Option(help: "The admin port. Further nodes of the same host get the next ones.")
     var adminPort: UInt16 = 8081
 
+    @Option(
+        parsing: .singleValue,
+        help: """
+            For a restore: take the settings from this file of a node of the original, and the \
+            files that it names from beside it. Repeat it for each jurisdiction.
+            """, completion: .file())
+    var like: [String] = []
+
+    @OptionGroup(title: "Settings") var settings: ClusterSettingsOptions
     @OptionGroup var output: OutputOption
 
     private struct Report: Encodable {
@@ -129,20 +69,15 @@ struct ClusterInitCommand: ParsableCommand {
         let nodes: [Node]
         /// Where the authority's key is: to be kept where no node is.
         let authority: String
-        let merchant: String
-        /// Of the first shop, shown this once.
-        let secretKey: String
-        let publishableKey: String
+        /// The first shop and its keys, shown this once; left out without one.
+        let merchant: String?
+        let secretKey: String?
+        let publishableKey: String?
     }
 
     func validate() throws {
         guard (1...Topology.nodeCountMax).contains(nodes.count) else {
             throw ValidationError("name 1 to \(Topology.nodeCountMax) nodes")
-        }
-        guard [1, 3, 5, 7].contains(replicas) else {
-            throw ValidationError(
-                "--replicas takes 1, 3, 5 or 7: an even number survives no more failures than one "
-                    + "fewer")
         }
         guard Set(nodes.map(\.name)).count == nodes.count else {
             throw ValidationError("two nodes have the same name")
@@ -153,14 +88,11 @@ struct ClusterInitCommand: ParsableCommand {
         guard Set(nodes.map(\.address)).count == nodes.count else {
             throw ValidationError("two nodes have the same address")
         }
-        guard signer == nil || signerAddress != nil else {
-            throw ValidationError("--signer takes a host and a port, such as 10.0.8.1:7100")
+        guard !data.path.hasPrefix("/") || Set(nodes.map(\.machine)).count == nodes.count else {
+            throw ValidationError("nodes of one machine would share --data-directory")
         }
-        guard NodeIdentity(cluster: name, region: "r", name: "n") != nil else {
-            throw ValidationError("--name takes a-z, digits, dots, dashes and underscores")
-        }
-        guard (1...NodeConfiguration.shardCountMax).contains(shards) else {
-            throw ValidationError("--shards takes 1 to \(NodeConfiguration.shardCountMax)")
+        guard like.isEmpty || settings.isEmpty else {
+            throw ValidationError("--like takes all settings from its file: leave the others out")
         }
         do throws(CommandFailure) {
             _ = try listeners()
@@ -169,8 +101,8 @@ struct ClusterInitCommand: ParsableCommand {
         }
     }
 
-    /// Where each node serves merchants and operators, in the order of the nodes.
-    private func listeners() throws(CommandFailure) -> [NodeListeners] {
+    /// Where each node listens by the options, in the order of the nodes.
+    private func listeners() throws(CommandFailure) -> ([NodeListeners], TakenAddresses) {
         var taken = TakenAddresses()
         for node in nodes {
             taken.add(node.address, on: node.machine, "where peers reach \(node.name)")
@@ -180,13 +112,20 @@ struct ClusterInitCommand: ParsableCommand {
         for node in nodes {
             let steps = counts[node.machine, default: 0]
             counts[node.machine] = steps + 1
-            let listeners = NodeListeners(
+            var listeners = NodeListeners(
                 http: try PortOption.http.address(httpPort, steps: steps, of: node),
                 admin: try PortOption.admin.address(adminPort, steps: steps, of: node))
+            if let port = settings.firstHTTPSPort {
+                listeners.https = try PortOption.https.address(port, steps: steps, of: node)
+            }
+            if let port = settings.monitoringPort {
+                listeners.monitoring = try PortOption.monitoring.address(
+                    port, steps: steps, of: node)
+            }
             try taken.take(listeners, of: node)
             found.append(listeners)
         }
-        return found
+        return (found, taken)
     }
 
     func run() throws {
@@ -196,114 +135,132 @@ struct ClusterInitCommand: ParsableCommand {
                 .usage, "it is there already, and nothing is overwritten", at: folder,
                 remedy: "name another folder; for new certificates: sunny cluster renew \(folder)")
         }
-        let merchant = MerchantKeys.make()
-        let cluster = ClusterFiles.newClusterID()
-        let listeners = try listeners()
-        var texts: [String] = []
-        for (node, listener) in zip(nodes, listeners) {
-            let text = template(node, listener, cluster, merchant).text
-            try ClusterFiles.check(text, at: path(of: node))
-            texts.append(text)
+        let cluster = NewCluster(nodes: nodes, dataDirectory: data.path)
+        // The first shop is in test mode, and useless without a link of that mode.
+        let hasShop = like.isEmpty && settings.links.contains { !$0.isLive }
+        let merchant = hasShop ? MerchantKeys.make() : nil
+        let drafts = like.isEmpty ? try drafts(of: cluster, merchant) : try copies(for: cluster)
+        try write(drafts, of: cluster)
+        output.tell(report(drafts, cluster, merchant), nextSteps(drafts[0], merchant))
+    }
+
+    /// The nodes' folders by the options.
+    private func drafts(of cluster: NewCluster, _ merchant: MerchantKeys?) throws -> [NodeDraft] {
+        let files = try settings.files()
+        return try zip(nodes, listeners().0).map { node, listeners in
+            try NodeDraft(
+                in: "\(folder)/\(node.name)",
+                settings.text(of: node, in: cluster, listeners, merchant), files: files)
         }
+    }
+
+    /// The nodes' folders by the files of `--like`.
+    private func copies(for cluster: NewCluster) throws -> [NodeDraft] {
+        let models = try like.map(ModelNode.init)
+        let founders = cluster.founders(like: models[0].file)
+        var (listeners, taken) = try listeners()
+        return try nodes.enumerated().map { index, node in
+            let jurisdiction = models[0].file.jurisdiction(of: node.region)
+            guard
+                let model = models.first(where: {
+                    $0.file.configuration.jurisdiction == jurisdiction
+                })
+            else {
+                throw CommandFailure(
+                    .usage, "\(node.name) is in \(jurisdiction), and no file of --like is",
+                    remedy: "add --like with the file of a node of \(jurisdiction)")
+            }
+            try taken.take(&listeners[index], like: model.file, for: node)
+            var file = try ModelledFile(
+                like: model.text, for: founders[index], asking: [], listeners[index],
+                dataDirectory: cluster.dataDirectory)
+            file.found(cluster.id, with: founders)
+            let heading = NodeDraft.heading(of: node, in: model.file.clusterName)
+            return try NodeDraft(
+                in: "\(folder)/\(node.name)", "\(heading)\n\n\(file.tree.yaml)\n",
+                files: model.files(for: file))
+        }
+    }
+
+    private func write(_ drafts: [NodeDraft], of cluster: NewCluster) throws {
         try Files.makeFolder(folder)
-        let authority = try ClusterFiles.authority(of: name, in: folder + "/authority")
-        let vaultKey = "\(folder)/\(nodes[0].name)/vault.key"
-        for (node, text) in zip(nodes, texts) {
-            let own = "\(folder)/\(node.name)"
-            try Files.makeFolder(own)
-            if !production {
+        let authority = try ClusterFiles.authority(
+            of: drafts[0].file.clusterName, in: folder + "/authority")
+        let vaultKey = "\(drafts[0].folder)/\(NodeDraft.vaultKeyFile)"
+        for (node, draft) in zip(nodes, drafts) {
+            try Files.makeFolder(draft.folder)
+            if draft.lacksVaultKey {
                 try ClusterFiles.makeVaultKey(at: vaultKey)
-                try Files.copy(vaultKey, to: own + "/vault.key")
+                try Files.copy(vaultKey, to: "\(draft.folder)/\(NodeDraft.vaultKeyFile)")
             }
             try ClusterFiles.issue(
                 to: node.name, region: node.region, by: authority, for: certificates.duration,
-                into: own + "/tls")
-            try FirstStartMark.put(beside: path(of: node), of: node.name, in: cluster)
-            try Files.write(text, to: path(of: node))
+                into: draft.folder + "/tls")
+            try FirstStartMark.put(beside: draft.path, of: node.name, in: cluster.id)
+            try draft.write()
         }
-        output.tell(report(listeners, cluster, merchant), nextSteps(merchant))
     }
 
     private func report(
-        _ listeners: [NodeListeners], _ cluster: ClusterID, _ merchant: MerchantKeys
+        _ drafts: [NodeDraft], _ cluster: NewCluster, _ merchant: MerchantKeys?
     ) -> Report {
         Report(
-            folder: folder, cluster: name, id: String(cluster.rawValue, radix: 16),
-            nodes: zip(nodes, listeners).map { node, listener in
+            folder: folder, cluster: drafts[0].file.clusterName,
+            id: String(cluster.id.rawValue, radix: 16),
+            nodes: zip(nodes, drafts).map { node, draft in
                 Report.Node(
-                    node: node.name, config: path(of: node), http: "\(listener.http)",
-                    admin: "\(listener.admin)")
-            }, authority: folder + "/authority", merchant: merchant.merchant,
-            secretKey: merchant.apiKey, publishableKey: merchant.publishableKey)
+                    node: node.name, config: draft.path, http: "\(draft.file.httpAddress)",
+                    admin: "\(draft.file.adminAddress)")
+            }, authority: folder + "/authority", merchant: merchant?.merchant,
+            secretKey: merchant?.apiKey, publishableKey: merchant?.publishableKey)
     }
 
-    private var signerAddress: SocketAddress? {
-        signer.flatMap { SocketAddress($0) }.flatMap { $0.port > 0 ? $0 : nil }
-    }
-
-    private func path(of node: NodeArgument) -> String { "\(folder)/\(node.name)/node.yaml" }
-
-    private func template(
-        _ node: NodeArgument, _ listeners: NodeListeners, _ cluster: ClusterID,
-        _ merchant: MerchantKeys
-    ) -> NodeFileTemplate {
-        let plan = ClusterPlan(
-            cluster: cluster, ownName: node.name,
-            nodes: nodes.enumerated().map { index, node in
-                ClusterPlan.Node(
-                    id: MemberID(UInt64(index + 1)), name: node.name, region: node.region,
-                    zone: node.zone, address: node.address)
-            }, replicaCount: replicas)
-        var template = NodeFileTemplate(
-            heading: """
-                # Node \(node.name) of the cluster \(name), made by sunny cluster init.
-                #
-                #   sunny config check node.yaml    reads this file and the certificate
-                #   sunny node --config node.yaml   starts the node
-                #
-                # Relative paths count from this file's folder.
-                """,
-            clusterName: name,
-            plan: plan, jurisdiction: jurisdiction, dataDirectory: "data", shardCount: shards,
-            httpAddress: listeners.http, adminAddress: listeners.admin,
-            vaultKeyFile: "vault.key", credentialFolder: "tls", signer: signerAddress,
-            links: (acquirers.isEmpty ? [.usual] : acquirers).map(\.link),
-            merchant: merchant.section(name: "First shop"))
-        if production { (template.isProduction, template.vaultFolder) = (true, "vault") }
-        return template
-    }
-
-    private func nextSteps(_ merchant: MerchantKeys) -> String {
-        let first = nodes[0].name
-        let names = nodes.map(\.name)
+    private func nextSteps(_ first: NodeDraft, _ merchant: MerchantKeys?) -> String {
+        let names = nodes.map(\.name).joined(separator: ", ")
         return """
-            \(folder) is ready: \(names.joined(separator: ", ")) of the cluster \(name).
+            \(folder) is ready: \(names) of the cluster \(first.file.clusterName).
 
-            1. Look through \(path(of: nodes[0])); it explains every key. What is the
+            \(like.isEmpty ? startSteps(first, merchant) : restoreSteps)
+
+            Keep \(folder)/authority where no node is: its key admits any node to the cluster.
+            The nodes' certificates are valid for \(certificates.validity).
+            \(renewalStep(first.file.credentials?.signer))
+            """
+    }
+
+    private func startSteps(_ draft: NodeDraft, _ merchant: MerchantKeys?) -> String {
+        let first = nodes[0].name
+        let vaultStep = draft.usesHSM ? hsmStep : " and the key of the cards."
+        let shop = merchant.map { "Secret key of the first shop, shown this once: \($0.apiKey)" }
+        return """
+            1. Look through \(draft.path); it explains every key. What is the
                same on every node has to stay so.
             2. Copy each folder, such as \(folder)/\(first), to its node's machine, for its owner
                only: it holds the node's key\(vaultStep)
             3. Start each node there:      sunny node --config \(first)/node.yaml
             4. See that they found others: sunny cluster status --config \(first)/node.yaml
 
-            Secret key of the first shop, shown this once: \(merchant.apiKey)
-
-            Keep \(folder)/authority where no node is: its key admits any node to the cluster.
-            The nodes' certificates are valid for \(certificates.validity).
-            \(renewalStep)
+            \(shop ?? "Then make a live key: sunny merchants create, and sunny keys create --live.")
             """
     }
 
-    private var vaultStep: String {
-        guard production else { return " and the key of the cards." }
-        return """
-            . Before a node starts, its HSM needs the key:
-                 on the first node:        sunny vault init --config \(nodes[0].name)/node.yaml
-                 on others, once it runs:  sunny vault enroll --config NAME/node.yaml
-            """
+    private var hsmStep: String {
+        """
+        . Before a node starts, its HSM needs the key:
+             on the first node:        sunny vault init --config \(nodes[0].name)/node.yaml
+             on others, once it runs:  sunny vault enroll --config NAME/node.yaml
+        """
     }
 
-    private var renewalStep: String {
+    private var restoreSteps: String {
+        """
+        1. Copy each folder to its node's machine, for its owner only.
+        2. Give each node the original's keyring, and its HSM the key: sunny vault enroll --share
+        3. Fill each node before any starts: sunny backup restore --latest NAME/node.yaml
+        """
+    }
+
+    private func renewalStep(_ signerAddress: SocketAddress?) -> String {
         guard let signerAddress else {
             return """
                 sunny cluster renew makes new ones in \(folder), and SIGHUP lets a node read its

@@ -34,6 +34,7 @@ struct ClusterJoinCommand: ParsableCommand {
     var node: NodeArgument
 
     @OptionGroup var certificates: ValidityOption
+    @OptionGroup var data: DataDirectoryOption
 
     @Option(help: "The API's port. [default: the next one on the same host]")
     var httpPort: UInt16?
@@ -83,22 +84,17 @@ struct ClusterJoinCommand: ParsableCommand {
         let new = ClusterPlan.Node(
             id: nil, name: node.name, region: node.region, zone: node.zone,
             jurisdiction: model.jurisdiction(of: node.region), address: node.address)
-        let file = try JoiningFile(like: first.text, for: new, asking: known, listeners)
-        let text = text(of: file.tree, like: model)
-        try ClusterFiles.check(text, at: own + "/node.yaml")
+        let file = try ModelledFile(
+            like: first.text, for: new, asking: known, listeners, dataDirectory: data.path)
+        let draft = try NodeDraft(
+            in: own, text(of: file.tree, like: model), files: first.files(for: file))
         let authority = try ClusterFiles.authority(
             of: model.clusterName, in: folder + "/authority")
-        try Files.makeFolder(own)
-        var enrolls = true
-        if case .software(let keyFile) = model.vault {
-            try Files.copy(keyFile, to: own + "/vault.key")
-            enrolls = false
-        }
         try ClusterFiles.issue(
             to: node.name, region: node.region, by: authority, for: certificates.duration,
             into: own + "/tls")
-        let copied = try copy(file.relativePaths, beside: first.path, to: own)
-        try Files.write(text, to: own + "/node.yaml")
+        var written = Set(try draft.write())
+        let copied = file.relativePaths.filter { written.remove($0) != nil }
         let (updated, kept) = list(new, in: others)
         let warning = warning(kept)
         output.tell(
@@ -108,28 +104,16 @@ struct ClusterJoinCommand: ParsableCommand {
                 https: listeners.https.map { "\($0)" },
                 monitoring: listeners.monitoring.map { "\($0)" }, copied: copied,
                 updated: updated.map(\.path), warning: warning),
-            nextSteps(own, updated, enrolls: enrolls) + takenOver(listeners, copied, first),
+            nextSteps(own, updated, enrolls: draft.usesHSM) + takenOver(listeners, copied, first),
             warning: warning)
     }
 
-    /// A node of the folder: its file, as it is read and as it is written.
-    private struct Other {
-        let path: String
-        let text: String
-        let file: NodeFile
-
-        var name: String { file.plan.ownName }
-    }
-
-    private func others() throws(CommandFailure) -> [Other] {
+    private func others() throws(CommandFailure) -> [ModelNode] {
         guard Files.exists(folder + "/authority/authority.key") else { return [] }
-        var others: [Other] = []
+        var others: [ModelNode] = []
         for name in Files.names(in: folder) {
             let path = "\(folder)/\(name)/node.yaml"
-            guard Files.exists(path), let bytes = Files.read(path) else { continue }
-            let text = String(decoding: bytes, as: UTF8.self)
-            others.append(
-                Other(path: path, text: text, file: try NodeFile(path: path, text: text)))
+            if Files.read(path) != nil { others.append(try ModelNode(path: path)) }
         }
         return others
     }
@@ -146,7 +130,7 @@ struct ClusterJoinCommand: ParsableCommand {
 
     private func listeners(
         like model: NodeFile, beside files: [NodeFile], _ known: [ClusterPlan.Node]
-    ) throws(CommandFailure) -> JoiningFile.Listeners {
+    ) throws(CommandFailure) -> NodeListeners {
         var taken = TakenAddresses()
         for other in known {
             taken.add(
@@ -172,15 +156,9 @@ struct ClusterJoinCommand: ParsableCommand {
         reserved.add(http, on: node.machine, "")
         let admin = try address(
             adminPort, .admin, after: neighbours.map(\.adminAddress), reserved)
-        try taken.take(NodeListeners(http: http, admin: admin), of: node)
-        var listeners = JoiningFile.Listeners(http: http, admin: admin)
-        let machine = model.plan.own.address.host
-        if let https = model.https {
-            listeners.https = try taken.take(like: https.address, of: machine, for: node)
-        }
-        if let monitoring = model.monitoring {
-            listeners.monitoring = try taken.take(like: monitoring.address, of: machine, for: node)
-        }
+        var listeners = NodeListeners(http: http, admin: admin)
+        try taken.take(listeners, of: node)
+        try taken.take(&listeners, like: model, for: node)
         return listeners
     }
 
@@ -203,27 +181,8 @@ struct ClusterJoinCommand: ParsableCommand {
             remedy: "name one: \(option.rawValue)")
     }
 
-    /// Copies the files that lie in the model's folder, and returns their paths. Paths that leave
-    /// the folder lead to the same place from the new one.
-    private func copy(
-        _ paths: [String], beside model: String, to own: String
-    ) throws(CommandFailure) -> [String] {
-        let source = model.dropLast("node.yaml".count)
-        var copied: [String] = []
-        for path in paths {
-            let parts = path.split(separator: "/")
-            guard !parts.contains(".."), !Files.exists("\(own)/\(path)"),
-                let bytes = Files.read(source + path)
-            else { continue }
-            try Files.makeFolder(([own[...]] + parts.dropLast()).joined(separator: "/"))
-            try Files.write(bytes, to: "\(own)/\(path)")
-            copied.append(path)
-        }
-        return copied
-    }
-
     private func takenOver(
-        _ listeners: JoiningFile.Listeners, _ copied: [String], _ model: Other
+        _ listeners: NodeListeners, _ copied: [String], _ model: ModelNode
     ) -> String {
         let lines = [
             listeners.https.map { "Merchants connect by TLS at \($0)." },
@@ -248,10 +207,10 @@ struct ClusterJoinCommand: ParsableCommand {
     /// Adds the node to the lists of the others, where that can be done without changing anything
     /// else in their files.
     private func list(
-        _ new: ClusterPlan.Node, in others: [Other]
-    ) -> (updated: [Other], kept: [Other]) {
-        var updated: [Other] = []
-        var kept: [Other] = []
+        _ new: ClusterPlan.Node, in others: [ModelNode]
+    ) -> (updated: [ModelNode], kept: [ModelNode]) {
+        var updated: [ModelNode] = []
+        var kept: [ModelNode] = []
         for other in others where !other.file.lists(new) {
             guard let text = other.file.listing(new, in: other.text, at: other.path)
             else {
@@ -269,14 +228,14 @@ struct ClusterJoinCommand: ParsableCommand {
         return (updated, kept)
     }
 
-    private func warning(_ kept: [Other]) -> String? {
+    private func warning(_ kept: [ModelNode]) -> String? {
         guard !kept.isEmpty else { return nil }
         return "\(node.name) was not added to cluster.nodes of "
             + kept.map(\.path).joined(separator: ", ")
             + ": add it there by hand, if there is room; a node that has lost its disk asks those"
     }
 
-    private func nextSteps(_ own: String, _ updated: [Other], enrolls: Bool) -> String {
+    private func nextSteps(_ own: String, _ updated: [ModelNode], enrolls: Bool) -> String {
         let enrollment = enrolls ? "sunny vault enroll --config \(node.name)/node.yaml\n  " : ""
         var text = """
             \(own) is ready. Copy it to the node's machine, for its owner only, and start it there:

@@ -1,17 +1,14 @@
+import Cluster
 import ConfigText
 import Environment
 import Settings
-
-/// Where a node serves merchants and operators.
-struct NodeListeners {
-    let http: SocketAddress
-    let admin: SocketAddress
-}
 
 /// The option that a listener's port comes from.
 enum PortOption: String {
     case http = "--http-port"
     case admin = "--admin-port"
+    case https = "--https-port"
+    case monitoring = "--monitoring-port"
 
     /// The distance between the ports of two nodes: each has two.
     static let step = 2
@@ -21,6 +18,8 @@ enum PortOption: String {
         switch self {
         case .http: 8080
         case .admin: 8081
+        case .https: 8443
+        case .monitoring: 9464
         }
     }
 
@@ -28,6 +27,16 @@ enum PortOption: String {
         switch self {
         case .http: "where merchants reach"
         case .admin: "the admin port of"
+        case .https: "the HTTPS port of"
+        case .monitoring: "the monitoring port of"
+        }
+    }
+
+    /// Listeners without TLS or a token stay on the loopback.
+    private func host(of node: NodeArgument) -> String {
+        switch self {
+        case .http, .admin: "127.0.0.1"
+        case .https, .monitoring: node.address.host.contains(":") ? "::" : "0.0.0.0"
         }
     }
 
@@ -36,7 +45,7 @@ enum PortOption: String {
     func address(
         _ first: UInt16, steps: Int, of node: NodeArgument
     ) throws(CommandFailure) -> SocketAddress {
-        guard first > 0 else { return SocketAddress(host: "127.0.0.1", port: 0) }
+        guard first > 0 else { return SocketAddress(host: host(of: node), port: 0) }
         guard let port = UInt16(exactly: Int(first) + Self.step * steps) else {
             throw CommandFailure(
                 .usage,
@@ -44,7 +53,7 @@ enum PortOption: String {
                     + "would get a port above \(UInt16.max)",
                 remedy: "name a lower \(rawValue)")
         }
-        return SocketAddress(host: "127.0.0.1", port: port)
+        return SocketAddress(host: host(of: node), port: port)
     }
 }
 
@@ -65,22 +74,37 @@ struct TakenAddresses {
     mutating func take(
         _ listeners: NodeListeners, of node: NodeArgument
     ) throws(CommandFailure) {
-        for (address, option) in [
-            (listeners.http, PortOption.http), (listeners.admin, PortOption.admin),
+        for case (let address?, let option) in [
+            (listeners.http, PortOption.http), (listeners.admin, .admin),
+            (listeners.https, .https), (listeners.monitoring, .monitoring),
         ] {
             if let holder = holder(of: address, on: node.machine) {
+                let options: [PortOption] =
+                    option == .http || option == .admin ? [.http, .admin] : [option]
                 throw CommandFailure(
                     .usage, "\(node.name) would listen on \(address), which is \(holder)",
-                    remedy: "name other ports: \(PortOption.http.rawValue), "
-                        + PortOption.admin.rawValue)
+                    remedy: "name other ports: " + options.map(\.rawValue).joined(separator: ", "))
             }
             add(address, on: node.machine, "\(option.what) \(node.name)")
         }
     }
 
+    /// Adds the model's listeners for TLS and monitoring to those of a new node.
+    mutating func take(
+        _ listeners: inout NodeListeners, like model: NodeFile, for node: NodeArgument
+    ) throws(CommandFailure) {
+        let machine = model.plan.own.address.host
+        if let https = model.https {
+            listeners.https = try take(like: https.address, of: machine, for: node)
+        }
+        if let monitoring = model.monitoring {
+            listeners.monitoring = try take(like: monitoring.address, of: machine, for: node)
+        }
+    }
+
     /// Reserves an address for a listener like one of another node: at the same port or the next
     /// free one, and at the new node's host in place of one that belongs to another machine.
-    mutating func take(
+    private mutating func take(
         like model: SocketAddress, of machine: String, for node: NodeArgument
     ) throws(CommandFailure) -> SocketAddress {
         let suits = model.isWildcard || model.isLoopback || machine == node.machine

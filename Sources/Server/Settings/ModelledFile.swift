@@ -2,22 +2,24 @@ public import Cluster
 public import ConfigText
 public import Environment
 import NodeTLS
+public import Primitives
 
-/// The file of a node that joins, modelled on that of a member.
-public struct JoiningFile: Sendable {
-    /// The listeners of the new node. Those that the model lacks are nil.
-    public struct Listeners: Sendable {
-        public let http: SocketAddress
-        public let admin: SocketAddress
-        public var https: SocketAddress?
-        public var monitoring: SocketAddress?
+/// Where a node listens, other than for its peers.
+public struct NodeListeners: Sendable {
+    public let http: SocketAddress
+    public let admin: SocketAddress
+    public var https: SocketAddress?
+    public var monitoring: SocketAddress?
 
-        public init(http: SocketAddress, admin: SocketAddress) {
-            self.http = http
-            self.admin = admin
-        }
+    public init(http: SocketAddress, admin: SocketAddress) {
+        self.http = http
+        self.admin = admin
     }
+}
 
+/// The file of a new node, modelled on that of another: for a node that joins the model's cluster,
+/// or founds a cluster with the same settings.
+public struct ModelledFile: Sendable {
     public private(set) var tree: ConfigurationTree
     /// The paths in it that were taken over and count from the file's folder.
     public private(set) var relativePaths: [String] = []
@@ -31,7 +33,7 @@ public struct JoiningFile: Sendable {
     ///   - known: the nodes that the new one can ask, without itself.
     public init(
         like text: String, for node: ClusterPlan.Node, asking known: [ClusterPlan.Node],
-        _ listeners: Listeners
+        _ listeners: NodeListeners, dataDirectory: String
     ) throws(CommandFailure) {
         let model = try NodeFile(path: Self.folder + "node.yaml", text: text)
         let effective = model.effective
@@ -48,12 +50,19 @@ public struct JoiningFile: Sendable {
         ] { tree["listen"]?[key] = address.map { .text("\($0)") } }
         tree["monitoring"] = effective["monitoring"]
         tree["monitoring"]?["listen"] = listeners.monitoring.map { .text("\($0)") }
+        tree["node"]?["data_directory"] = .text(dataDirectory)
         tree["node"]?["cache_megabytes"] = effective["node"]?["cache_megabytes"]
         if model.operators.authorities != model.credentials?.files.authorities {
             tree["operators"] = effective["operators"]
         }
         self.tree = tree
         self.tree = restoringPaths(tree)
+    }
+
+    /// Replaces the model's cluster by a new one.
+    public mutating func found(_ cluster: ClusterID, with founders: [ClusterPlan.Node]) {
+        tree["cluster"]?["id"] = .text(String(cluster.rawValue, radix: 16))
+        tree["cluster"]?["nodes"] = .list(founders.map(NodeFile.effective))
     }
 
     private mutating func restoringPaths(_ tree: ConfigurationTree) -> ConfigurationTree {

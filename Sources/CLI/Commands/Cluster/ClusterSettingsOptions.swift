@@ -1,0 +1,175 @@
+import ArgumentParser
+import Cluster
+import CommandKit
+import ConfigText
+import Environment
+import Node
+import NodeTLS
+import Primitives
+import Settings
+import Transport
+
+/// `NAME=HOST:PORT`.
+struct AcquirerArgument: ExpressibleByArgument {
+    let name: String
+    let address: SocketAddress
+
+    init?(argument: String) {
+        guard let equals = argument.firstIndex(of: "="), equals != argument.startIndex,
+            let address = SocketAddress(String(argument[argument.index(after: equals)...]))
+        else { return nil }
+        name = String(argument[..<equals])
+        self.address = address
+    }
+
+    static let usual = AcquirerArgument(argument: "acquirer=127.0.0.1:8583")!
+}
+
+/// The options of `sunny cluster init` that all nodes' files share. `--like` replaces them, so
+/// each is nil or empty unless it was given.
+struct ClusterSettingsOptions: ParsableArguments {
+    @Option(help: "The cluster's name: a-z, digits, dots, dashes, underscores. [default: sunny]")
+    var name: String?
+
+    @Option(
+        name: .customLong("acquirer"), parsing: .singleValue,
+        help: """
+            An acquirer in test mode: NAME=HOST:PORT. May be repeated. [default: 127.0.0.1:8583, \
+            unless there is a live one]
+            """)
+    var acquirers: [AcquirerArgument] = []
+
+    @Option(
+        name: .customLong("live-acquirer"), parsing: .singleValue,
+        help: "An acquirer in live mode: NAME=HOST:PORT. May be repeated.")
+    var liveAcquirers: [AcquirerArgument] = []
+
+    @Option(help: "The jurisdiction in which card data stays. [default: world]")
+    var jurisdiction: String?
+
+    @Option(help: "The number of shards. [default: 4]")
+    var shards: Int?
+
+    @Option(
+        help: "The replicas of each shard, if there are enough nodes: 1, 3, 5 or 7. [default: 5]")
+    var replicas: Int?
+
+    @Flag(help: "For real cards: the keys are in an HSM, which `sunny vault init` prepares.")
+    var production = false
+
+    @Option(help: "Where sunny cluster signer will listen, HOST:PORT, to renew certificates.")
+    var signer: String?
+
+    @Option(help: "The API's certificate and its chain, in PEM.", completion: .file())
+    var httpsCertificate: String?
+
+    @Option(help: "The key of that certificate, in PEM.", completion: .file())
+    var httpsKey: String?
+
+    @Option(help: "The API's port with TLS, on all addresses. [default: 8443]")
+    var httpsPort: UInt16?
+
+    @Option(
+        name: .customLong("trusted-proxy"), parsing: .singleValue,
+        help: "A load balancer's address or range, which may name its clients. May be repeated.")
+    var trustedProxies: [String] = []
+
+    @Flag(help: "Connections to the API begin with a PROXY header.")
+    var proxyProtocol = false
+
+    @Option(help: "The port of health and metrics, on all addresses. Makes a token for metrics.")
+    var monitoringPort: UInt16?
+
+    @Option(help: "Where backups go: a folder that the nodes share, or s3://BUCKET/PREFIX.")
+    var backup: String?
+
+    @Option(help: "The region of that bucket. [default: us-east-1]")
+    var backupRegion: String?
+
+    private static let certificateFile = "https.crt"
+    private static let keyFile = "https.key"
+    private static let tokenFile = "monitoring.token"
+
+    func validate() throws {
+        guard replicas.map([1, 3, 5, 7].contains) ?? true else {
+            throw ValidationError(
+                "--replicas takes 1, 3, 5 or 7: an even number survives no more failures than one "
+                    + "fewer")
+        }
+        guard signer == nil || signerAddress != nil else {
+            throw ValidationError("--signer takes a host and a port, such as 10.0.8.1:7100")
+        }
+        guard NodeIdentity(cluster: clusterName, region: "r", name: "n") != nil else {
+            throw ValidationError("--name takes a-z, digits, dots, dashes and underscores")
+        }
+        guard shards.map((1...NodeConfiguration.shardCountMax).contains) ?? true else {
+            throw ValidationError("--shards takes 1 to \(NodeConfiguration.shardCountMax)")
+        }
+        guard (httpsCertificate == nil) == (httpsKey == nil), httpsPort == nil || httpsKey != nil
+        else { throw ValidationError("TLS needs both --https-certificate and --https-key") }
+        guard backupRegion == nil || backup != nil else {
+            throw ValidationError("--backup-region needs --backup")
+        }
+    }
+
+    /// Whether none of the options was given.
+    var isEmpty: Bool {
+        [name, jurisdiction, signer, httpsCertificate, backup].allSatisfy { $0 == nil }
+            && shards == nil && replicas == nil && monitoringPort == nil
+            && acquirers.isEmpty && liveAcquirers.isEmpty && trustedProxies.isEmpty
+            && !production && !proxyProtocol
+    }
+
+    /// The port with TLS of a machine's first node; nil without a certificate.
+    var firstHTTPSPort: UInt16? { httpsKey == nil ? nil : httpsPort ?? PortOption.https.usual }
+
+    var links: [NodeFileTemplate.Link] {
+        let tests = acquirers.isEmpty && liveAcquirers.isEmpty ? [.usual] : acquirers
+        return tests.map { NodeFileTemplate.Link(name: $0.name, address: $0.address) }
+            + liveAcquirers.map {
+                NodeFileTemplate.Link(name: $0.name, address: $0.address, isLive: true)
+            }
+    }
+
+    /// The files that every node's file names, by their names.
+    func files() throws(CommandFailure) -> [String: [UInt8]] {
+        var files: [String: [UInt8]] = [:]
+        for case (let name, let path?) in [
+            (Self.certificateFile, httpsCertificate), (Self.keyFile, httpsKey),
+        ] { files[name] = try Files.contents(of: path) }
+        if monitoringPort != nil {
+            files[Self.tokenFile] = Array((Base62.random(32, from: SystemRandom()) + "\n").utf8)
+        }
+        return files
+    }
+
+    func text(
+        of node: NodeArgument, in cluster: NewCluster, _ listeners: NodeListeners,
+        _ merchant: MerchantKeys?
+    ) -> String {
+        let plan = ClusterPlan(
+            cluster: cluster.id, ownName: node.name, nodes: cluster.founders(),
+            replicaCount: replicas ?? ClusterPlan.replicaCountDefault)
+        var template = NodeFileTemplate(
+            heading: NodeDraft.heading(of: node, in: clusterName), clusterName: clusterName,
+            plan: plan, jurisdiction: jurisdiction ?? "world",
+            dataDirectory: cluster.dataDirectory, httpAddress: listeners.http,
+            adminAddress: listeners.admin, vaultKeyFile: NodeDraft.vaultKeyFile,
+            credentialFolder: "tls", signer: signerAddress, links: links,
+            merchant: merchant?.section(name: "First shop"))
+        if let shards { template.shardCount = shards }
+        if production { (template.isProduction, template.vaultFolder) = (true, "vault") }
+        template.https = listeners.https.map { ($0, Self.certificateFile, Self.keyFile) }
+        template.monitoring = listeners.monitoring.map { ($0, Self.tokenFile) }
+        template.trustedProxies = trustedProxies
+        template.usesProxyProtocol = proxyProtocol
+        template.backup = backup.map { ($0, backupRegion) }
+        return template.text
+    }
+
+    private var clusterName: String { name ?? "sunny" }
+
+    private var signerAddress: SocketAddress? {
+        signer.flatMap { SocketAddress($0) }.flatMap { $0.port > 0 ? $0 : nil }
+    }
+}

@@ -1,0 +1,73 @@
+"""The commands of docs/production.md and docs/restore.md, read from the pages and run."""
+
+import json
+import os
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from support.machines import ROOT, Network, commands, write_package
+from support.waiting import eventually
+
+NODES = {"eu-1": 1, "eu-2": 2, "eu-3": 3}
+
+# The page's "Before you begin".
+PREPARATION = """
+echo 10.0.0.10 pay.example.com > /etc/hosts
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pay.example.com \\
+    -addext subjectAltName=DNS:pay.example.com -keyout api.key -out api.crt
+export CURL_CA_BUNDLE=api.crt
+"""
+
+
+@pytest.fixture
+def network(tmp_path: Path) -> Iterator[Network]:
+    if os.geteuid() != 0:
+        pytest.skip("needs root")
+    network = Network(tmp_path)
+    try:
+        for name, number in (NODES | {"balancer": 10}).items():
+            network.add(name, number)
+        yield network
+    finally:
+        network.close()
+
+
+def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
+    network: Network, tmp_path: Path
+) -> None:
+    before, after = tmp_path / "before", tmp_path / "after"
+    before.mkdir()
+    write_package(before / "sunny.deb")
+    setup = commands("production.md") + commands("restore.md", "What to keep")
+    printed = network.run(PREPARATION + setup, before)
+    [key] = re.findall(r"(?m)^sk_live_\w+$", printed)
+    [payment] = [json.loads(line) for line in printed.splitlines() if line.startswith("{")]
+    assert (payment["status"], payment["livemode"]) == ("succeeded", True)
+
+    for name, number in NODES.items():
+        network.destroy(name)
+        network.add(name, number)
+    after.mkdir()
+    safe = (before / "safe").rename(after / "safe")
+    (after / "acquirer.sqlite").symlink_to(before / "acquirer.sqlite")
+    for number in (4, 5):
+        (safe / f"share-{number}.txt").unlink()
+    listed = re.findall(r"(?m)^\|([^|]*)", (ROOT / "docs/restore.md").read_text())
+    for file in safe.iterdir():
+        assert file.name.startswith("share-") or f"`{file.name}`" in "".join(listed)
+    # The only change: adoption listens for one and a half of these, by default half a minute.
+    file = safe / "node.yaml"
+    file.write_text(
+        file.read_text().replace("mode: live\n", "mode: live\n    echo_interval: 500ms\n")
+    )
+
+    printed = network.run(commands("restore.md", "Restore", "Open the copy", "Check it"), after)
+    assert f"{payment['id']}  1099 eur  succeeded" in printed
+    retrieve = (
+        f"curl -fsS --cacert safe/https.crt -u {key}: "
+        f"https://pay.example.com/v1/payment_intents/{payment['id']}"
+    )
+    found = eventually(lambda: network.run(retrieve, after))
+    assert json.loads(found)["amount_received"] == 1099
