@@ -6,12 +6,12 @@ import Testing
 
 struct ListenerAddressTests {
     private func listener(at address: String, allowsInsecure: Bool) throws -> IngressServer {
-        let endpoint = AdminEndpoint(
+        let backend = AdminBackend(
             metrics: MetricRegistry(), supplement: { "" }, lagNanoseconds: { 0 },
             unreadyReasons: { [] }, sections: [:])
         return try IngressServer(
             options: IngressOptions(address: try #require(SocketAddress(address))),
-            role: .administration(endpoint), allowsInsecure: allowsInsecure,
+            role: .administration(backend), allowsInsecure: allowsInsecure,
             logger: Logger(label: "test"), onListening: { _ in })
     }
 

@@ -7,7 +7,7 @@ import Transport
 
 extension NodeService {
     /// The pages and changes of the admin port.
-    static func adminEndpoint(_ process: NodeProcess) -> AdminEndpoint {
+    static func adminBackend(_ process: NodeProcess) -> AdminBackend {
         let file = process.file
         let desk = OperatorDesk(
             node: process.node,
@@ -15,7 +15,7 @@ extension NodeService {
                 cluster: file.clusterName, node: file.configuration.name,
                 authorities: file.operators.authorities, now: { CivilClock.now }),
             isRequired: file.operators.areRequired, onSigned: { process.certificates.note($0) })
-        return AdminEndpoint(
+        return AdminBackend(
             metrics: process.metrics,
             supplement: { await process.presentMetrics() },
             lagNanoseconds: { [loop = process.loop] in loop.lagNanoseconds },
@@ -175,7 +175,7 @@ extension NodeService {
 }
 
 extension AdminChange {
-    fileprivate init(_ request: AdminEndpoint.Section.Request) {
+    fileprivate init(_ request: AdminBackend.Section.Request) {
         self.init(
             target: request.target, name: request.name, parameters: request.parameters,
             certificate: request.header(OperatorProof.certificateHeader),

@@ -52,12 +52,12 @@ final class NodeService: Sendable {
         options.connectionCountMax =
             FileLimit.raise(for: listenerCount * options.connectionCountMax, logger) / listenerCount
         do throws(IngressError) {
-            let endpoint = Self.merchantEndpoint(process)
+            let backend = Self.merchantBackend(process)
             let merchants = try IngressServer(
-                options: options, role: .merchants(endpoint),
+                options: options, role: .merchants(backend),
                 allowsInsecure: process.file.allowsInsecure, logger: logger
             ) { addresses.add("http", $0) }
-            let pages = Self.adminEndpoint(process)
+            let pages = Self.adminBackend(process)
             let administration = try IngressServer(
                 options: .forOperators(process.file.adminAddress),
                 role: .administration(pages), logger: logger
@@ -69,7 +69,7 @@ final class NodeService: Sendable {
                 secured.certificate = certificate
                 services.append(
                     try IngressServer(
-                        options: secured, role: .merchants(endpoint), logger: logger
+                        options: secured, role: .merchants(backend), logger: logger
                     ) { addresses.add("https", $0) })
             }
             if let (options, token) = monitoring {
@@ -150,8 +150,8 @@ final class NodeService: Sendable {
         return (options, try part.tokenFile.map(Files.token).map { Array($0.utf8) })
     }
 
-    private static func merchantEndpoint(_ process: NodeProcess) -> MerchantEndpoint {
-        MerchantEndpoint(
+    private static func merchantBackend(_ process: NodeProcess) -> MerchantBackend {
+        MerchantBackend(
             service: process.node.service, console: process.console,
             now: { [loop = process.loop] in loop.now },
             metrics: process.metrics)

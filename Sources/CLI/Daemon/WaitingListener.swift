@@ -23,14 +23,14 @@ final class WaitingListener: Sendable {
         let reasons = [ReadinessText.waitsForSeat, FirstStartMark.advice(for: file)].compactMap {
             $0
         }
-        let endpoint = AdminEndpoint(
+        let backend = AdminBackend(
             metrics: MetricRegistry(), supplement: { "" },
             lagNanoseconds: { loop.lagNanoseconds },
             unreadyReasons: { reasons }, sections: [:])
         do {
             let server = try IngressServer(
                 options: .forOperators(file.adminAddress),
-                role: .administration(endpoint), logger: logger
+                role: .administration(backend), logger: logger
             ) { address in
                 logger.info(
                     "listening", metadata: ["for": "admin", "at": "http://\(address)"])

@@ -68,15 +68,15 @@ final class ConsoleChanges: Sendable {
     }
 
     private final class Ticket: Sendable {
-        let session: ConsoleSessions.ID
+        let signIn: ConsoleAccess.ID
         let change: Change
         let plan: PlanPage
         let end = ContinuousClock.now + ConsoleChanges.ticketLife
         /// Locked while the change is in flight, so that a second confirmation waits for the first.
         let outcome = Mutex<Outcome?>(nil)
 
-        init(session: ConsoleSessions.ID, change: Change, plan: PlanPage) {
-            self.session = session
+        init(signIn: ConsoleAccess.ID, change: Change, plan: PlanPage) {
+            self.signIn = signIn
             self.change = change
             self.plan = plan
         }
@@ -96,12 +96,12 @@ final class ConsoleChanges: Sendable {
         self.signer = signer
     }
 
-    func plan(_ change: Change, for session: ConsoleSessions.ID) throws -> Offer {
-        offer(try plan(change, at: watch.node().address), of: change, to: session)
+    func plan(_ change: Change, for signIn: ConsoleAccess.ID) throws -> Offer {
+        offer(try plan(change, at: watch.node().address), of: change, to: signIn)
     }
 
-    func perform(_ confirmation: Confirmation, for session: ConsoleSessions.ID) throws -> Outcome {
-        guard let ticket = tickets.withLock({ $0[confirmation.ticket] }), ticket.session == session,
+    func perform(_ confirmation: Confirmation, for signIn: ConsoleAccess.ID) throws -> Outcome {
+        guard let ticket = tickets.withLock({ $0[confirmation.ticket] }), ticket.signIn == signIn,
             .now < ticket.end
         else {
             throw ConsoleRefusal(410, "this plan has expired", remedy: "close it, and begin again")
@@ -121,7 +121,7 @@ final class ConsoleChanges: Sendable {
         guard plan == ticket.plan, let (path, query) = ticket.change.target else {
             return Outcome(
                 state: .outdated, text: "the cluster has changed since this plan was made",
-                offer: offer(plan, of: ticket.change, to: ticket.session))
+                offer: offer(plan, of: ticket.change, to: ticket.signIn))
         }
         let target = "/admin/\(path)?\(query)"
         let headers = try signer.signature(of: target, for: node.page)
@@ -155,17 +155,17 @@ final class ConsoleChanges: Sendable {
     }
 
     private func offer(
-        _ plan: PlanPage, of change: Change, to session: ConsoleSessions.ID
+        _ plan: PlanPage, of change: Change, to signIn: ConsoleAccess.ID
     ) -> Offer {
         guard plan.refusal == nil else { return Offer(plan: plan, ticket: nil) }
-        let name = ConsoleSessions.secret()
+        let name = ConsoleAccess.secret()
         tickets.withLock { tickets in
             if tickets.count >= Self.ticketCountMax,
                 let oldest = tickets.min(by: { $0.value.end < $1.value.end })
             {
                 tickets[oldest.key] = nil
             }
-            tickets[name] = Ticket(session: session, change: change, plan: plan)
+            tickets[name] = Ticket(signIn: signIn, change: change, plan: plan)
         }
         return Offer(plan: plan, ticket: name)
     }

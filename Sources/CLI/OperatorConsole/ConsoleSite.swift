@@ -10,7 +10,7 @@ import WebAssets
 //
 //   Host is the loopback      against a foreign name that was made to resolve to this machine
 //   Origin is the page's own  against requests of other sites, and of other ports
-//   there is a session        against other users of this machine; below /api
+//   there is a sign-in        against other users of this machine; below /api
 
 /// Answers the browser.
 struct ConsoleSite: Sendable {
@@ -22,7 +22,7 @@ struct ConsoleSite: Sendable {
     let changes: ConsoleChanges?
     let runs: ChaosRuns
     let log: ConsoleLog
-    let sessions = ConsoleSessions()
+    let access = ConsoleAccess()
 
     private struct Identity: Encodable {
         let cluster: String
@@ -41,12 +41,12 @@ struct ConsoleSite: Sendable {
                 ConsoleRefusal(403, "cross-site request", remedy: "use the console's own page"))
         }
         if (request.method, request.path) == ("POST", "/api/sign-in") { return signIn(request) }
-        guard let session = sessions.session(of: request) else {
+        guard let signIn = access.signIn(of: request) else {
             return .refusal(ConsoleRefusal(401, "not signed in", remedy: Self.signInRemedy))
         }
         // Nodes and files are read by blocking calls. The listener bounds the threads.
         return await withCheckedContinuation { continuation in
-            Thread.detachNewThread { continuation.resume(returning: perform(request, session)) }
+            Thread.detachNewThread { continuation.resume(returning: perform(request, signIn)) }
         }
     }
 
@@ -81,7 +81,7 @@ struct ConsoleSite: Sendable {
 
     private func signIn(_ request: LocalSite.Request) -> LocalSite.Answer {
         guard let code = JSON.decode([String: String].self, request.body)?["code"],
-            let (cookie, proof) = sessions.signIn(code: code)
+            let (cookie, proof) = access.signIn(code: code)
         else {
             return .refusal(
                 ConsoleRefusal(
@@ -93,10 +93,10 @@ struct ConsoleSite: Sendable {
     }
 
     private func perform(
-        _ request: LocalSite.Request, _ session: ConsoleSessions.ID
+        _ request: LocalSite.Request, _ signIn: ConsoleAccess.ID
     ) -> LocalSite.Answer {
         do {
-            return try route(request, session)
+            return try route(request, signIn)
         } catch let failure as CommandFailure {
             return .refusal(ConsoleRefusal(failure))
         } catch {
@@ -105,7 +105,7 @@ struct ConsoleSite: Sendable {
     }
 
     private func route(
-        _ request: LocalSite.Request, _ session: ConsoleSessions.ID
+        _ request: LocalSite.Request, _ signIn: ConsoleAccess.ID
     ) throws -> LocalSite.Answer {
         func body<Body: Decodable>() throws -> Body {
             guard let body = JSON.decode(Body.self, request.body) else {
@@ -119,11 +119,11 @@ struct ConsoleSite: Sendable {
             return .json(Identity(cluster: cluster, operator: operatorName, isReadOnly: isReadOnly))
         case ("POST", "/api/sign-out"):
             var answer = LocalSite.Answer.json([String: String]())
-            answer.headers.append(("Set-Cookie", sessions.signOut(session)))
+            answer.headers.append(("Set-Cookie", access.signOut(signIn)))
             return answer
         case ("GET", "/api/cluster"): return .json(watch.view())
-        case ("POST", "/api/plan"): return .json(try signing().plan(body(), for: session))
-        case ("POST", "/api/change"): return .json(try signing().perform(body(), for: session))
+        case ("POST", "/api/plan"): return .json(try signing().plan(body(), for: signIn))
+        case ("POST", "/api/change"): return .json(try signing().perform(body(), for: signIn))
         case ("GET", "/api/log"):
             return .json(try log.page(before: request.parameters["before"].flatMap { UInt64($0) }))
         case ("GET", "/api/log/check"): return .json(try log.check())

@@ -58,7 +58,7 @@ package struct OperatorConsoleCommand: ParsableCommand {
         ) { address in
             let rights = site.operatorName.map { "as \($0)" } ?? "without the right to change it"
             Console.complain("The console of \(page.cluster), \(rights). Ctrl-C ends it.")
-            site.sessions.listen(at: address)
+            site.access.listen(at: address)
             Self.invite(site)
         }
         Task { await Self.serve(server) }
@@ -80,7 +80,7 @@ package struct OperatorConsoleCommand: ParsableCommand {
     }
 
     private static func invite(_ site: ConsoleSite) {
-        guard let address = site.sessions.invite() else { return }
+        guard let address = site.access.invite() else { return }
         Console.complain("Open this address, which works once. Enter prints another.")
         Console.print(address)
     }

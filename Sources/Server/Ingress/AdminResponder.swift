@@ -7,7 +7,7 @@ import struct Environment.SocketAddress
 
 /// The pages of the operator's listener. It has no authentication: it listens on the loopback only,
 /// and shows no card data and no key.
-public struct AdminEndpoint: Sendable {
+public struct AdminBackend: Sendable {
     /// Counters that live elsewhere, as text in the registry's format.
     public typealias Supplement = @Sendable () async -> String
     /// All objects in their present state, as lines: the returned function gives the next portion
@@ -88,7 +88,7 @@ public struct AdminEndpoint: Sendable {
 
 /// `/livez`, `/healthz`, `/readyz`, `/metrics`, `/admin/payments`, and the sections below `/admin`.
 struct AdminResponder: HTTPResponder {
-    let endpoint: AdminEndpoint
+    let backend: AdminBackend
 
     /// A loop that has not turned for so long is stuck, and asking it would only wait too.
     private static let stuckNanoseconds: Int64 = 10_000_000_000
@@ -103,10 +103,10 @@ struct AdminResponder: HTTPResponder {
     }
 
     func answer(_ request: Request) async throws -> Response {
-        let isStuck = endpoint.lagNanoseconds() > Self.stuckNanoseconds
+        let isStuck = backend.lagNanoseconds() > Self.stuckNanoseconds
         let path = request.uri.path.split(separator: "/", omittingEmptySubsequences: false)
             .map { String($0) }
-        let section = path.count > 2 && path[1] == "admin" ? endpoint.sections[path[2]] : nil
+        let section = path.count > 2 && path[1] == "admin" ? backend.sections[path[2]] : nil
         if let change = section?.change, path.count == 4 {
             guard !isStuck else { return .text(.serviceUnavailable, "stuck\n") }
             return await perform(change, named: path[3], request)
@@ -118,23 +118,23 @@ struct AdminResponder: HTTPResponder {
         case "/livez":
             return isStuck ? .text(.serviceUnavailable, "stuck\n") : .text(.ok, "live\n")
         case "/healthz":
-            let faults = isStuck ? ["the process is stuck"] : await endpoint.ownFaults()
+            let faults = isStuck ? ["the process is stuck"] : await backend.ownFaults()
             guard faults.isEmpty else {
                 let lines = (["not healthy"] + faults).joined(separator: "\n")
                 return .text(.serviceUnavailable, "\(lines)\n")
             }
             return .text(.ok, "healthy\n")
         case "/readyz":
-            let reasons = isStuck ? ["the process is stuck"] : await endpoint.unreadyReasons()
+            let reasons = isStuck ? ["the process is stuck"] : await backend.unreadyReasons()
             guard reasons.isEmpty else {
                 let lines = (["not ready"] + reasons).joined(separator: "\n")
                 return .text(.serviceUnavailable, "\(lines)\n")
             }
             return .text(.ok, "ready\n")
         case "/metrics":
-            let supplement = isStuck ? "" : await endpoint.supplement()
+            let supplement = isStuck ? "" : await backend.supplement()
             return .text(
-                .ok, endpoint.metrics.exposition() + supplement,
+                .ok, backend.metrics.exposition() + supplement,
                 type: "text/plain; version=0.0.4; charset=utf-8")
         default:
             guard let section, path.count == 3 else { return try await dump(request.uri.path) }
@@ -148,7 +148,7 @@ struct AdminResponder: HTTPResponder {
 
     /// Such as `POST /admin/cluster/transfer?shard=0&to=eu-1`.
     private func perform(
-        _ change: AdminEndpoint.Section.Change, named name: String, _ request: Request
+        _ change: AdminBackend.Section.Change, named name: String, _ request: Request
     ) async -> Response {
         guard request.method == .post else { return .text(.methodNotAllowed, "only POST\n") }
         guard !Self.mayBeABrowser(request) else {
@@ -160,7 +160,7 @@ struct AdminResponder: HTTPResponder {
         }
         let headers = request.headers
         let (status, text) = await change(
-            AdminEndpoint.Section.Request(
+            AdminBackend.Section.Request(
                 name: name, parameters: parameters, target: request.uri.string,
                 header: { name in HTTPField.Name(name).flatMap { headers[$0] } },
                 body: Array(body.readableBytesView)))
@@ -186,8 +186,8 @@ struct AdminResponder: HTTPResponder {
     }
 
     private func dump(_ path: String) async throws -> Response {
-        guard let dump = endpoint.dumps[path] else {
-            let paths = endpoint.paths.joined(separator: ", ")
+        guard let dump = backend.dumps[path] else {
+            let paths = backend.paths.joined(separator: ", ")
             return .text(.notFound, "no such page: \(paths)\n")
         }
         guard let next = await dump() else {

@@ -12,11 +12,11 @@ public import struct Environment.SocketAddress
 /// The responder of a listener.
 public enum IngressRole: Sendable {
     /// The merchants' API.
-    case merchants(MerchantEndpoint)
+    case merchants(MerchantBackend)
     /// The operator's pages.
-    case administration(AdminEndpoint)
+    case administration(AdminBackend)
     /// Their health and metrics alone, for the bearer of a token where there is one.
-    case monitoring(AdminEndpoint, token: [UInt8]?)
+    case monitoring(AdminBackend, token: [UInt8]?)
     /// The operators' console.
     case site(LocalSite)
 }
@@ -68,21 +68,21 @@ public struct IngressServer: Service {
     /// - Throws: `IngressError.cannotListen`.
     public func run() async throws {
         switch role {
-        case .merchants(let endpoint):
+        case .merchants(let backend):
             let configuration = HTTP1Channel.Configuration(
                 additionalChannelHandlers: [
-                    ConnectionRulesInstaller(), HeadRefusalHandler(onRefusal: endpoint.refused),
+                    ConnectionRulesInstaller(), HeadRefusalHandler(onRefusal: backend.refused),
                 ],
                 idleTimeout: TimeAmount(options.idleTimeout),
                 httpDecoderConfiguration: decoderConfiguration)
             try await run(
-                MerchantResponder(endpoint: endpoint, options: options), configuration,
-                onDrop: { endpoint.drops.add(1, $0.rawValue) })
-        case .administration(let endpoint):
-            try await run(AdminResponder(endpoint: endpoint), plainConfiguration)
-        case .monitoring(let endpoint, let token):
+                MerchantResponder(backend: backend, options: options), configuration,
+                onDrop: { backend.drops.add(1, $0.rawValue) })
+        case .administration(let backend):
+            try await run(AdminResponder(backend: backend), plainConfiguration)
+        case .monitoring(let backend, let token):
             try await run(
-                MonitoringResponder(admin: AdminResponder(endpoint: endpoint), token: token),
+                MonitoringResponder(admin: AdminResponder(backend: backend), token: token),
                 plainConfiguration)
         case .site(let site):
             try await run(LocalSiteResponder(site: site), plainConfiguration)

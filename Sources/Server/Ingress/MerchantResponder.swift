@@ -7,7 +7,7 @@ package import Primitives
 package import Telemetry
 
 /// The merchants' API as a listener sees it.
-public struct MerchantEndpoint: Sendable {
+public struct MerchantBackend: Sendable {
     let service: MerchantService
     let console: ConsoleService
     let now: @Sendable () -> MonotonicInstant
@@ -53,7 +53,7 @@ public struct MerchantEndpoint: Sendable {
 /// The way in and the way out are one hop each between the server's thread and the node's loop. The
 /// body is read here, so that a slow sender holds nothing of the node.
 struct MerchantResponder: HTTPResponder {
-    let endpoint: MerchantEndpoint
+    let backend: MerchantBackend
     let options: IngressOptions
 
     private static let forwardedScheme = HTTPField.Name("x-forwarded-proto")!
@@ -70,7 +70,7 @@ struct MerchantResponder: HTTPResponder {
     }
 
     func respond(to request: Request, context: ConnectionContext) async throws -> Response {
-        let receivedAt = endpoint.now()
+        let receivedAt = backend.now()
         let response: Response
         if let refusal = refusal(ofHeadOf: request) {
             response = refuse(refusal, unread: request.body, on: context)
@@ -80,15 +80,15 @@ struct MerchantResponder: HTTPResponder {
                 unread: request.body, on: context)
         } else {
             do {
-                guard !request.isUpload || endpoint.uploads.take() else {
+                guard !request.isUpload || backend.uploads.take() else {
                     throw RequestRefusal.tooManyUploads
                 }
-                defer { if request.isUpload { endpoint.uploads.release() } }
+                defer { if request.isUpload { backend.uploads.release() } }
                 let body = try await body(of: request, since: receivedAt, context.channel)
-                let answer = await endpoint.respond(
+                let answer = await backend.respond(
                     to: APIRequest(
                         request.head, body: body,
-                        receivedAt: request.isUpload ? endpoint.now() : receivedAt,
+                        receivedAt: request.isUpload ? backend.now() : receivedAt,
                         connection: context.connection,
                         origin: origin(of: request)))
                 // Ordered by a merchant of test mode.
@@ -98,8 +98,8 @@ struct MerchantResponder: HTTPResponder {
                 response = refuse(refusal, unread: nil, on: context)
             }
         }
-        let elapsed = endpoint.now() - receivedAt
-        endpoint.duration.observe(
+        let elapsed = backend.now() - receivedAt
+        backend.duration.observe(
             microseconds: elapsed.wholeNanoseconds / 1000, "\(response.status.code / 100)xx")
         return response
     }
@@ -109,16 +109,16 @@ struct MerchantResponder: HTTPResponder {
     private func misdirection(
         of request: Request, _ receivedAt: MonotonicInstant, _ context: ConnectionContext
     ) async -> APIResponse? {
-        guard endpoint.service.hasForeignMerchants || request.isUpload, request.method == .post
+        guard backend.service.hasForeignMerchants || request.isUpload, request.method == .post
         else { return nil }
         let head = APIRequest(
             request.head, body: SensitiveBytes(), receivedAt: receivedAt,
             connection: context.connection, origin: origin(of: request))
-        if ConsoleService.serves(head.path) { return await endpoint.console.refusal(ofHead: head) }
-        if request.isUpload, let answer = await endpoint.service.refusal(ofUpload: head) {
+        if ConsoleService.serves(head.path) { return await backend.console.refusal(ofHead: head) }
+        if request.isUpload, let answer = await backend.service.refusal(ofUpload: head) {
             return answer
         }
-        return await endpoint.service.misdirection(of: head)
+        return await backend.service.misdirection(of: head)
     }
 
     /// Why a request is refused before its body is read; nil when it is not.
@@ -160,7 +160,7 @@ struct MerchantResponder: HTTPResponder {
             }
             // A body that stops coming is ended by the idle timeout, one that trickles here.
             guard
-                endpoint.now() - start
+                backend.now() - start
                     < (request.isUpload ? options.uploadTimeout : options.bodyTimeout)
             else {
                 throw RequestRefusal.bodyTooSlow
@@ -175,7 +175,7 @@ struct MerchantResponder: HTTPResponder {
     private func refuse(
         _ refusal: RequestRefusal, unread: RequestBody?, on context: ConnectionContext
     ) -> Response {
-        endpoint.refused(refusal)
+        backend.refused(refusal)
         var response = Response(
             status: refusal.status, headers: [.contentType: "application/json"])
         if case .bodyEncoded = refusal { response.headers[.acceptEncoding] = "identity" }

@@ -1,9 +1,9 @@
-// Requests to `sunny console`. A session is a cookie and a proof: ConsoleSessions.swift says why.
+// Requests to `sunny console`. A sign-in is a cookie and a proof: ConsoleAccess.swift says why.
 import { sentence } from "./words";
 
 const PROOF = "sunny.operator-proof";
 
-/** Sent to the window when the console knows the session no more. */
+/** Sent to the window when the sign-in has ended. */
 export const SIGNED_OUT = "sunny-signed-out";
 
 export class Refusal extends Error {

@@ -10,7 +10,7 @@ type Entry =
   | { state: "in"; identity: Identity }
   | { state: "out"; error?: Error };
 
-/** Signs in with the code in the address, or else goes on with the session of this browser. */
+/** Signs in with the code in the address, or else goes on with the sign-in of this browser. */
 async function enter(): Promise<Entry> {
   const code = /^#code=(.*)$/.exec(location.hash)?.[1];
   let error: Error | undefined;

@@ -103,12 +103,12 @@ struct SignerProcess: Sendable {
     private func serveOperator(
         _ onListening: @escaping @Sendable (SocketAddress) -> Void
     ) async throws {
-        let endpoint = AdminEndpoint(
+        let backend = AdminBackend(
             metrics: metrics, supplement: { certificateText },
             lagNanoseconds: { [loop] in loop.lagNanoseconds }, unreadyReasons: { [] },
             sections: ["cluster": .init(page: { _ in Array((JSON.text(page) + "\n").utf8) })])
         try await IngressServer(
-            options: .forOperators(adminAddress), role: .administration(endpoint),
+            options: .forOperators(adminAddress), role: .administration(backend),
             logger: logger, onListening: onListening
         ).run()
     }

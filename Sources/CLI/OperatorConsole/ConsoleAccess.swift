@@ -7,23 +7,23 @@ import Vault
 
 // Access to the console.
 //
-//   printed code ── used once, within ten minutes ──▶ session ── signed out, or 12 hours ──▶ ended
+//   printed code ── used once, within ten minutes ──▶ sign-in ── signed out, or 12 hours ──▶ ended
 //
-// A session is two secrets, and a request needs both. The cookie is hidden from scripts, but
+// A sign-in is two secrets, and a request needs both. The cookie is hidden from scripts, but
 // browsers send it to every port of the loopback, also to other users' servers. The proof is in
 // the page's storage, which no other port can read, and goes in a header, which no other site can
 // make a browser send.
 
-/// The codes and sessions of one console. They end with its process.
-final class ConsoleSessions: Sendable {
-    /// The digest of a session's secrets.
+/// The codes and sign-ins of one console. They end with its process.
+final class ConsoleAccess: Sendable {
+    /// The digest of a sign-in's secrets.
     typealias ID = [UInt8]
 
     private struct State {
         var address: SocketAddress?
         /// By their digests, so that the time of a search tells nothing; with their ends.
         var codes: [[UInt8]: ContinuousClock.Instant] = [:]
-        var sessions: [ID: ContinuousClock.Instant] = [:]
+        var signIns: [ID: ContinuousClock.Instant] = [:]
     }
 
     private let state = Mutex(State())
@@ -31,8 +31,8 @@ final class ConsoleSessions: Sendable {
     static let proofHeader = "Sunny-Console-Proof"
     private static let codeLife = Duration.seconds(600)
     /// A shift.
-    private static let sessionLife = Duration.seconds(12 * 3600)
-    /// Of codes, and of sessions: more browsers than a person has. The oldest one ends first.
+    private static let signInLife = Duration.seconds(12 * 3600)
+    /// Of codes, and of sign-ins: more browsers than a person has. The oldest one ends first.
     private static let countMax = 32
 
     /// 190 bits.
@@ -57,13 +57,13 @@ final class ConsoleSessions: Sendable {
             guard let end = state.codes.removeValue(forKey: Self.digest(code)), .now < end else {
                 return false
             }
-            Self.add(Self.digest("\(cookie) \(proof)"), for: Self.sessionLife, to: &state.sessions)
+            Self.add(Self.digest("\(cookie) \(proof)"), for: Self.signInLife, to: &state.signIns)
             return true
         }
-        return isAdmitted ? (setCookie(cookie, life: Self.sessionLife), proof) : nil
+        return isAdmitted ? (setCookie(cookie, life: Self.signInLife), proof) : nil
     }
 
-    func session(of request: LocalSite.Request) -> ID? {
+    func signIn(of request: LocalSite.Request) -> ID? {
         guard let proof = request.header(Self.proofHeader) else { return nil }
         let prefix = cookieName + "="
         // Another port's server may have set a second cookie of the name.
@@ -71,13 +71,13 @@ final class ConsoleSessions: Sendable {
             .filter { $0.hasPrefix(prefix) }
             .map { Self.digest("\($0.dropFirst(prefix.count)) \(proof)") }
         return state.withLock { state in
-            ids.first { id in state.sessions[id].map { .now < $0 } ?? false }
+            ids.first { id in state.signIns[id].map { .now < $0 } ?? false }
         }
     }
 
     /// Returns the value of `Set-Cookie`.
     func signOut(_ id: ID) -> String {
-        state.withLock { $0.sessions[id] = nil }
+        state.withLock { $0.signIns[id] = nil }
         return setCookie("", life: .zero)
     }
 
