@@ -121,7 +121,7 @@ import Testing
             standing: .open, epoch: 0, inFlightCount: 0, shutKinds: [.hold, .recurring])
         #expect(status.encoded == [1, 97, 0, 1, 0, 0b10101, 0, 0, 0])
         var reader = ByteReader(status.encoded)
-        #expect(try reader.read(LinkStatus.self) == status)
+        #expect(try reader.field(LinkStatus.self) == status)
     }
 
     @Test("the bytes of version 1 stay as they are")

@@ -97,10 +97,10 @@ struct CodingTests {
     private func entry(_ debits: [(UInt8, Int64)], isPayout: Bool = false) -> [UInt8] {
         var writer = ByteWriter()
         for byte in isPayout ? [7, 0, 0] : [0, 0, 0, 0] as [UInt8] { writer.write(byte) }
-        writer.write(Samples.at)
+        writer.fields(Samples.at)
         writer.writeVarint(UInt64(debits.count))
         for (account, debit) in debits {
-            writer.write(account)
+            writer.fields(account)
             writer.writeSigned(debit)
         }
         return writer.bytes

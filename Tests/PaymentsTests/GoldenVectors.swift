@@ -69,12 +69,12 @@ extension Walk {
     /// A decision's context, as `Tests/WebAssembly/Exports.swift` reads it.
     fileprivate var contextBytes: [UInt8] {
         var writer = ByteWriter()
-        writer.write(now)
-        writer.writeOptional(link)
+        writer.fields(now)
+        writer.fields(link)
         writer.writeSigned(fees.basisPoints)
         writer.writeSigned(fees.fixedMinorUnits)
         writer.writeSigned(fees.disputeMinorUnits)
-        writer.write(offer)
+        writer.fields(offer)
         writer.writeVarint(UInt64(traces.shard))
         writer.writeVarint(traces.next)
         return writer.bytes

@@ -81,7 +81,7 @@ struct RecordedPaymentTests {
         var bytes = ByteWriter()
         bytes.write(UInt8(2))
         bytes.write(false)
-        bytes.write(Samples.at)
+        bytes.fields(Samples.at)
         bytes.write(steps[1].event.encoded)
         #expect(throws: DecodingError.self) { try RecordedPayment(encoded: bytes.bytes) }
     }

@@ -106,6 +106,23 @@ struct BytesTests {
         #expect(reader.remainingCount == 3)
     }
 
+    @Test("a field's type gives its bytes")
+    func fields() throws {
+        var writer = ByteWriter()
+        writer.fields(3, UInt8(200), [UInt8(200), 7], MemberID(200))
+        writer.fields(Int64(-2), "a", UInt64?.none, Bool?.some(false))
+        #expect(writer.bytes == [3, 200, 2, 200, 7, 200, 1, 3, 1, 97, 0, 1, 0])
+        var reader = ByteReader(writer.bytes)
+        #expect(try reader.field(Int.self) == 3)
+        #expect(try reader.field(UInt8.self) == 200)
+        #expect(try reader.field([UInt8].self) == [200, 7])
+        #expect(try reader.field(MemberID.self) == MemberID(200))
+        #expect(throws: DecodingError.truncated(offset: 0)) {
+            var short = ByteReader([3, 1, 2])
+            _ = try short.field([UInt8].self)
+        }
+    }
+
     @Test("text is UTF-8 or an error")
     func text() throws {
         var writer = ByteWriter()
@@ -171,7 +188,7 @@ struct BytesTests {
                     case 2: _ = try reader.readString()
                     case 3: _ = try reader.readBytes()
                     case 4: _ = try reader.readFixed(UInt32.self)
-                    default: _ = try reader.readOptionalString()
+                    default: _ = try reader.field(String?.self)
                     }
                 }
                 finished += 1

@@ -102,8 +102,8 @@ struct FallbackTests {
         ]
         #expect(event.encoded.starts(with: [28, 0] + route))
         var reader = ByteReader(event.encoded + paying.payment.encoded)
-        #expect(try reader.read(PaymentEvent.self) == event)
-        #expect(try reader.read(Payment.self) == paying.payment)
+        #expect(try reader.field(PaymentEvent.self) == event)
+        #expect(try reader.field(Payment.self) == paying.payment)
         #expect(paying.payment.erased.attempts[1].start.route?.encoded == route)
     }
 }

@@ -82,6 +82,25 @@ enum Checks {
         }
     }
 
+    /// Codecs that go past `fields` and `field` to the calls that `Primitives` builds them of.
+    static func codecStyle(_ file: SourceFile) -> [String] {
+        guard let room = file.room, room != "Primitives", file.has(".swift"),
+            ["ByteWriter", "ByteReader", "PeerFrameWriter"].contains(where: file.text.contains)
+        else { return [] }
+        let calls =
+            #/
+            \b (?: write(?:Varint|Signed) | read(?:Varint|Signed|String|Bool|Bytes) ) \(
+            | (?: writer | payload | \$0 ) \.write\( (?!\w+:)
+            | \.write\(UInt8\(
+            /#
+        return SwiftText(file.text).code.enumerated().compactMap { index, line in
+            guard line.contains("write") || line.contains("read") else { return nil }
+            return line.firstMatch(of: calls.wordBoundaryKind(.simple)).map {
+                "\(file.path):\(index + 1): \($0.output) in place of fields or field"
+            }
+        }
+    }
+
     static func links(_ file: SourceFile, exists: (String) -> Bool) -> [String] {
         guard file.has(".md") else { return [] }
         let folder = file.path.split(separator: "/").dropLast().map(String.init)

@@ -109,6 +109,28 @@ struct PlantedTests {
         }
     }
 
+    @Test("of a codec in another style")
+    func codecStyle() {
+        let head = "func encode(to writer: inout ByteWriter) {\n"
+        let planted = [
+            "writer.write(name)", "body.write(UInt8(3))", "writer.writeVarint(term)",
+            "writeSigned(amount)", "writer.writeArray(names) { $0.write($1) }",
+            "frame.payload.write(tag)", "name = try reader.readString()", "try readBool()",
+        ]
+        for text in planted {
+            #expect(Checks.codecStyle(file(head + text)).count == 1, "\(text)")
+            let base = file(head + text, at: "Sources/Core/Primitives/A.swift")
+            #expect(Checks.codecStyle(base) == [])
+        }
+        let innocent = [
+            "writer.fields(3, name)", "writer.writeFixed(id)", "writer.write(source: method)",
+            "try reader.readByte()", "try reader.readAmount()", "try file.write(writer.bytes)",
+            "// writer.write(name)",
+        ]
+        for text in innocent { #expect(Checks.codecStyle(file(head + text)) == [], "\(text)") }
+        #expect(Checks.codecStyle(file("try writer.write(rows)")) == [])
+    }
+
     @Test("of a link that leads nowhere")
     func links() {
         let existing: Set<String> = ["README.md", "docs/a.md", "docs"]

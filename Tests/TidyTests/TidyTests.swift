@@ -65,6 +65,11 @@ struct TidyTests {
         #expect(files.flatMap { Checks.silentInvariants($0) } == [])
     }
 
+    @Test("binary codecs are written with fields and field")
+    func codecStyle() {
+        #expect(files.flatMap { Checks.codecStyle($0) } == [])
+    }
+
     @Test("relative links in Markdown lead somewhere")
     func links() {
         #expect(files.flatMap { Checks.links($0, exists: repository.exists) } == [])

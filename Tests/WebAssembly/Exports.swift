@@ -77,7 +77,7 @@ public func decide(
         case .success(let events):
             var writer = ByteWriter()
             writer.writeVarint(traces.next)
-            writer.writeArray(events)
+            writer.fields(events)
             return .value(writer.bytes)
         }
     }
@@ -115,15 +115,15 @@ private func readContext(
     _ bytes: [UInt8]
 ) throws(DecodingError) -> (DecisionContext, TraceAllocator) {
     var reader = ByteReader(bytes)
-    let now = try reader.read(Timestamp.self)
-    let link = try reader.readOptionalString()
+    let now = try reader.field(Timestamp.self)
+    let link = try reader.field(String?.self)
     let start = reader.offset
     let (basisPoints, fixed) = (try reader.readSigned(), try reader.readSigned())
     let dispute = try reader.readSigned()
     guard (0...10_000).contains(basisPoints), (0...Money.chargeMaximum).contains(fixed),
         (0...Money.chargeMaximum).contains(dispute)
     else { throw .invalid(what: "fees", offset: start) }
-    let offer = try reader.read(HoldOptions.self)
+    let offer = try reader.field(HoldOptions.self)
     let traces = TraceAllocator(
         shard: try reader.readInteger(UInt32.self), next: try reader.readVarint())
     try reader.finish()

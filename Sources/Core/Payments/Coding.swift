@@ -5,18 +5,6 @@ package import Primitives
 // its elements. Unknown tags are rejected, never skipped: an unknown event must not count as one
 // without effect.
 
-extension ByteWriter {
-    package mutating func writeOptionalSigned(_ value: Int64?) {
-        fields(value != nil)
-        if let value { fields(value) }
-    }
-
-    package mutating func writeOptionalEnum(_ value: (some RawRepresentable<UInt8>)?) {
-        fields(value != nil)
-        if let value { fields(value.rawValue) }
-    }
-}
-
 extension ByteReader {
     /// One byte that is the raw value of an enumeration.
     mutating func readEnum<Value: RawRepresentable<UInt8>>(
@@ -33,10 +21,6 @@ extension ByteReader {
         _ type: Value.Type = Value.self
     ) throws(DecodingError) -> Value? {
         try field(Bool.self) ? try readEnum() : nil
-    }
-
-    package mutating func readOptionalSigned() throws(DecodingError) -> Int64? {
-        try field(Bool.self) ? try field(Int64.self) : nil
     }
 
     /// Reads the number of a part: not negative, and within the longest list of a payment.

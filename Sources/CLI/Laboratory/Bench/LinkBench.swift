@@ -93,7 +93,7 @@ struct LinkBench {
         let begun = clock.now
         for _ in 0..<(Self.frameCount / messagesOfFrame) {
             var writer = PeerFrameWriter(capacity: messagesOfFrame * (message.count + 2))
-            for _ in 0..<messagesOfFrame { writer.payload.write(message) }
+            for _ in 0..<messagesOfFrame { writer.payload.fields(message) }
             decoder.feed(try writer.finish(header))
             while let frame = try decoder.next() {
                 var reader = ByteReader(frame.payload)

@@ -296,8 +296,8 @@ actor ShardGateway: LoopActor {
 
     // MARK: Entities
 
-    /// Commands wait while this many rows are unwritten, about 100 MiB: its thread yields to the
-    /// loop's, and on a busy machine would fall behind without bound.
+    /// Commands wait while this many rows are unwritten, about 100 MiB: the store's thread yields
+    /// to the loop's, and on a busy machine would fall behind without bound.
     private static let unwrittenCountMax = 24_576
 
     func passToMerchant(_ request: MerchantRequest) async -> CommandReply {
@@ -399,16 +399,4 @@ actor ShardGateway: LoopActor {
         else { return nil }
         return LinkSubject(payment: place.payment, request: request)
     }
-}
-
-// For `TransactionActor+sending`, until it calls the parts itself.
-extension ShardGateway {
-    nonisolated var links: RegionLinks? { routing.links }
-    func randomBits() -> UInt64 { random.next() }
-    func payment(_ id: PaymentID) async -> Payment? { await replica.payment(id) }
-    func method(_ id: PaymentMethodID) async -> PaymentMethod? { await replica.method(id) }
-    func verificationCode(_ id: PaymentMethodID) async -> Secret<[UInt8]>? {
-        await codes.code(of: id)
-    }
-    func dropVerificationCode(_ id: PaymentMethodID) async { await codes.drop(of: id) }
 }

@@ -90,7 +90,7 @@ extension ByteReader {
     /// The number of a charge or refund, within the range of ids. It is written as an `Int64`.
     mutating func readPartNumber() throws(DecodingError) -> Int {
         let start = offset
-        let number = try readSigned()
+        let number: Int64 = try field()
         guard (0..<Int64(PartID.countMax)).contains(number) else {
             throw .invalid(what: "part number", offset: start)
         }

@@ -112,7 +112,7 @@ extension ListPage: BinaryCodable {
 extension ByteReader {
     mutating func readPageLimit() throws(DecodingError) -> Int {
         let start = offset
-        guard let limit = Int(exactly: try readSigned()), pageLimits.contains(limit) else {
+        guard let limit = Int(exactly: try field(Int64.self)), pageLimits.contains(limit) else {
             throw .invalid(what: "limit of a page", offset: start)
         }
         return limit
