@@ -1,43 +1,5 @@
 public import Primitives
 
-/// The parts of the API that a restricted key may be allowed to use.
-public enum APIResource: UInt8, CaseIterable, Sendable {
-    case account = 0
-    case charges, customers, events, paymentIntents, paymentMethods, refunds, setupIntents, tokens
-    case webhookEndpoints
-    case balance, balanceTransactions, disputes, files, payouts, radar
-    case checkoutSessions, paymentLinks
-
-    /// The version of the cluster from which it is served, and can be granted.
-    public var version: ClusterVersion {
-        if rawValue >= Self.checkoutSessions.rawValue { return ClusterFeature.checkout.version }
-        return rawValue < Self.balance.rawValue ? .first : ClusterFeature.settlement.version
-    }
-
-    public var name: String {
-        switch self {
-        case .account: "account"
-        case .charges: "charges"
-        case .customers: "customers"
-        case .events: "events"
-        case .paymentIntents: "payment_intents"
-        case .paymentMethods: "payment_methods"
-        case .refunds: "refunds"
-        case .setupIntents: "setup_intents"
-        case .tokens: "tokens"
-        case .webhookEndpoints: "webhook_endpoints"
-        case .balanceTransactions: "balance_transactions"
-        case .balance: "balance"
-        case .disputes: "disputes"
-        case .files: "files"
-        case .payouts: "payouts"
-        case .radar: "radar"
-        case .checkoutSessions: "checkout_sessions"
-        case .paymentLinks: "payment_links"
-        }
-    }
-}
-
 /// What a key may do.
 public enum KeyAccess: Hashable, Sendable {
     case all

@@ -1,0 +1,37 @@
+public import Primitives
+
+/// The parts of the API that a restricted key may be allowed to use.
+public enum APIResource: UInt8, CaseIterable, Sendable {
+    case account = 0
+    case charges, customers, events, paymentIntents, paymentMethods, refunds, setupIntents, tokens
+    case webhookEndpoints
+    case balance, balanceTransactions, disputes, files, payouts, radar
+    case checkoutSessions, paymentLinks
+
+    public var name: String { row.name }
+    /// The version of the cluster from which it can be granted.
+    public var version: ClusterVersion { row.feature?.version ?? .first }
+
+    private var row: (name: String, feature: ClusterFeature?) {
+        switch self {
+        case .account: ("account", nil)
+        case .charges: ("charges", nil)
+        case .customers: ("customers", nil)
+        case .events: ("events", nil)
+        case .paymentIntents: ("payment_intents", nil)
+        case .paymentMethods: ("payment_methods", nil)
+        case .refunds: ("refunds", nil)
+        case .setupIntents: ("setup_intents", nil)
+        case .tokens: ("tokens", nil)
+        case .webhookEndpoints: ("webhook_endpoints", nil)
+        case .balanceTransactions: ("balance_transactions", .settlement)
+        case .balance: ("balance", .settlement)
+        case .disputes: ("disputes", .settlement)
+        case .files: ("files", .settlement)
+        case .payouts: ("payouts", .settlement)
+        case .radar: ("radar", .settlement)
+        case .checkoutSessions: ("checkout_sessions", .checkout)
+        case .paymentLinks: ("payment_links", .checkout)
+        }
+    }
+}
