@@ -222,8 +222,8 @@ let server = layer(
             "Settings",
             [
                 "Clearing", "Cluster", "ConfigText", "Environment", "Gateway", "HTTPClient",
-                "Keyring", "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives", "Routing",
-                "Telemetry", "Topology", "Vault",
+                "Keyring", "Links", "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives",
+                "Routing", "Telemetry", "Topology", "Vault",
             ]),
         room(
             "Remote",
@@ -232,9 +232,9 @@ let server = layer(
             "AdminPages",
             [
                 "Archive", "Clearing", "Cluster", "ConfigText", "Environment", "Gateway",
-                "ISO8583Connector", "Keyring", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS",
-                "Payments", "Primitives", "Renewal", "Resilience", "Risk", "Routing", "Settings",
-                "Telemetry", "Topology", "Vault",
+                "ISO8583Connector", "Keyring", "Links", "MerchantAPI", "MerchantConsole", "Node",
+                "NodeTLS", "Payments", "Primitives", "Renewal", "Resilience", "Risk", "Routing",
+                "Settings", "Telemetry", "Topology", "Vault",
             ]),
     ])
 
@@ -286,7 +286,7 @@ let commandLine = layer(
             [
                 "Acquirer", "AdminPages", "Archive", "BackOffice", "Bank", "Boosting", "Clearing",
                 "Cluster", "CommandKit", "ConfigText", "Environment", "FraudLab", "Gateway", "HSM",
-                "Ingress", "Journal", "Keyring", "MerchantAPI", "MerchantConsole", "Node",
+                "Ingress", "Journal", "Keyring", "Links", "MerchantAPI", "MerchantConsole", "Node",
                 "NodeTLS", "Payments", "PostQuantum", "Primitives", "Reconciliation", "Renewal",
                 "Risk", "Routing", "Rules", "Settings", "Signing", "StateStore", "Telemetry",
                 "Topology", "Transport", "Vault", argumentParser, logging,
@@ -295,7 +295,7 @@ let commandLine = layer(
             "Daemon",
             [
                 "AdminPages", "Archive", "Cluster", "CommandKit", "ConfigText", "Environment",
-                "Gateway", "Ingress", "Journal", "MerchantAPI", "MerchantConsole", "Node",
+                "Gateway", "Ingress", "Journal", "Links", "MerchantAPI", "MerchantConsole", "Node",
                 "NodeTLS", "Payments", "PostQuantum", "Primitives", "Remote", "Renewal",
                 "Resilience", "Settings", "Signing", "StateStore", "Telemetry", "Topology",
                 "Transport", "Vault", "Webhooks", argumentParser, logging, lifecycle,
@@ -427,8 +427,8 @@ let package = Package(
         tests(
             of: "Settings",
             [
-                "Cluster", "ConfigText", "Environment", "Gateway", "MerchantAPI", "Node", "NodeTLS",
-                "Payments", "Primitives", "Topology",
+                "Cluster", "ConfigText", "Environment", "Gateway", "Links", "MerchantAPI", "Node",
+                "NodeTLS", "Payments", "Primitives", "Topology",
             ]),
         tests(of: "Chaos", ["ConfigText", "Primitives", "Settings"]),
         tests(

@@ -3,6 +3,7 @@ import ConfigText
 import Environment
 import Gateway
 import Glibc
+import Links
 import Node
 import NodeTLS
 import Primitives

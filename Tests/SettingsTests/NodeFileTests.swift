@@ -1,6 +1,7 @@
 import ConfigText
 import Environment
 import Gateway
+import Links
 import MerchantAPI
 import Node
 import Payments

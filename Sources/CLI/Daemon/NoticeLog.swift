@@ -1,6 +1,7 @@
 import AdminPages
 import Gateway
 import Journal
+import Links
 import Logging
 import Node
 import Primitives
@@ -81,15 +82,15 @@ final class NoticeLog: Sendable {
         }
     }
 
-    private func tell(_ notice: GatewayNotice) {
+    private func tell(_ notice: LinkNotice) {
         switch notice {
-        case .linkIsUp(let link, let region):
+        case .up(let link, let region):
             logger.info("acquirer link up", metadata: ["link": "\(link)", "region": "\(region)"])
-        case .linkIsLost(let link, let region, let reason):
+        case .lost(let link, let region, let reason):
             logger.warning(
                 "acquirer link lost",
                 metadata: ["link": "\(link)", "region": "\(region)", "reason": "\(reason)"])
-        case .linkCannotConnect(let link, let region, let reason):
+        case .cannotConnect(let link, let region, let reason):
             // It is tried every few seconds.
             let heldBack = failures.withLock { $0.admit("\(link) \(region)", at: loop.now) }
             guard let heldBack else { return }
@@ -113,6 +114,12 @@ final class NoticeLog: Sendable {
             } else {
                 logger.info("circuit breaker state changed", metadata: metadata)
             }
+        }
+    }
+
+    private func tell(_ notice: GatewayNotice) {
+        switch notice {
+        case .link(let notice): tell(notice)
         case .reversalBegun(let payment, let link):
             logger.warning(
                 "reversal started", metadata: ["payment": "\(payment)", "link": "\(link)"])

@@ -1,4 +1,5 @@
 import Gateway
+import Links
 import Resilience
 
 extension LinkRequest {

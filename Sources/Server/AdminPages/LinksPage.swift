@@ -1,5 +1,6 @@
 import Cluster
 import Gateway
+import Links
 package import Node
 import Primitives
 import Resilience

@@ -1,4 +1,5 @@
 import Gateway
+import Links
 package import Node
 package import Primitives
 

@@ -1,3 +1,2 @@
-// Requests and links are the interface of this target: its callers need no further import.
-@_exported public import Links
+// Requests are the interface of this target: a caller of the gateway needs no second import.
 @_exported public import Requests

@@ -53,7 +53,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
         let parts = LinkParts(
             options: links, connectors: connectors, routing: options.routing, cards: cards,
             loop: loop, network: network, random: random, metrics: metrics.links,
-            onOwned: onLinksOwned, onNotice: { onNotice(GatewayNotice($0)) },
+            onOwned: onLinksOwned, onNotice: { onNotice(.link($0)) },
             onLateApproval: { box.approvedLate($0) })
         let directory = LinkDirectory(parts, ownRegion: region, home: home)
         self.links = directory

@@ -1,6 +1,7 @@
 import Cluster
 import Environment
 import Gateway
+import Links
 import MerchantAPI
 import Payments
 import Primitives

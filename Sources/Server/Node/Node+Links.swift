@@ -1,4 +1,5 @@
-public import Gateway
+import Gateway
+public import Links
 public import Resilience
 
 extension Node {

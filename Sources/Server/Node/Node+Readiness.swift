@@ -1,6 +1,7 @@
 import Cluster
 import Environment
-public import Gateway
+import Gateway
+public import Links
 public import Primitives
 import Topology
 public import Vault

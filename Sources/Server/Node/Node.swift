@@ -4,6 +4,7 @@ public import Environment
 package import Gateway
 import Journal
 import Keyring
+import Links
 public import MerchantAPI
 public import Payments
 package import Primitives

@@ -3,6 +3,7 @@ public import Cluster
 import ConfigText
 public import Environment
 import Gateway
+import Links
 import MerchantAPI
 import Node
 import NodeTLS

@@ -2,6 +2,7 @@ import Clearing
 import ConfigText
 import Environment
 import Gateway
+import Links
 import Payments
 import Primitives
 

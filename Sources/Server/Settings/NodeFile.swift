@@ -3,6 +3,7 @@ public import ConfigText
 public import Environment
 import Gateway
 import Keyring
+import Links
 public import MerchantAPI
 public import Node
 public import NodeTLS

@@ -5,6 +5,7 @@ import CommandKit
 import ConfigText
 import Gateway
 import HSM
+import Links
 import MerchantAPI
 import Node
 import NodeTLS

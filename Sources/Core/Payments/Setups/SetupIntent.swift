@@ -18,7 +18,7 @@ public import Primitives
 //  processing             not sent, unanswered     requiresPaymentMethod  decideFailure
 //  requires…              cancel                   canceled               decideCancel
 //
-// A verification requests no money (0100 with an amount of zero), so that an unanswered one has
+// A verification requests no money (its amount is zero), so that an unanswered one has
 // nothing to reverse: it failed, and may be retried.
 
 /// A setup intent: `seti_<stem>`.

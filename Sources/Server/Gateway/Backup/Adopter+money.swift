@@ -1,6 +1,7 @@
 import Archive
 import Clearing
 import Cluster
+import Links
 import Payments
 import Primitives
 import StateStore

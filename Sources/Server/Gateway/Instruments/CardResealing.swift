@@ -1,5 +1,6 @@
 import Cluster
 import Environment
+package import Links
 import Payments
 package import Primitives
 import StateStore

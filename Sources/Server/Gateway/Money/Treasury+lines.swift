@@ -1,6 +1,7 @@
 import Clearing
 import Cluster
 import Environment
+import Links
 import Payments
 import Primitives
 import StateStore

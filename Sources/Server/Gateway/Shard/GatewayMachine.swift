@@ -1,4 +1,5 @@
 public import Cluster
+import Links
 import Payments
 public import Primitives
 import Risk

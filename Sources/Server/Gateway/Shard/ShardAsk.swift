@@ -1,3 +1,4 @@
+import Links
 import Primitives
 
 /// A peer's ask of a merchant shard's leader. Its first bytes say which:

@@ -1,3 +1,4 @@
+public import Links
 public import Payments
 public import Primitives
 import StateStore

@@ -1,5 +1,6 @@
 import Cluster
 import Gateway
+import Links
 import MerchantAPI
 import Payments
 import Primitives

@@ -1,6 +1,7 @@
 import Chaos
 import Cluster
 import Gateway
+import Links
 import Node
 import Primitives
 import Resilience
