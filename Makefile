@@ -34,7 +34,7 @@ BUILD_PACKAGES := pkg-config libuv1-dev libssl-dev libsqlite3-dev libsofthsm2-de
   libmimalloc-dev esbuild node-react node-react-dom node-qrcode-generator python3-yaml
 TEST_PACKAGES := openssl python3 python3-venv nodejs node-typescript spin gcc libc6-dev \
   debootstrap iproute2 nftables gdb prometheus buildah haproxy jq curl
-BROWSER := chromium fonts-noto-core
+BROWSER := chromium-headless-shell fonts-noto-core
 # Only `bench-payments` needs these.
 RIVALS := etcd-server postgresql
 REQUIREMENTS := Tests/Clients/requirements.txt
