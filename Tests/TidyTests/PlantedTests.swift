@@ -131,6 +131,16 @@ struct PlantedTests {
         #expect(Checks.codecStyle(file("try writer.write(rows)")) == [])
     }
 
+    @Test("of a version that is asked for by its ordinal")
+    func ordinalVersions() {
+        for text in ["guard version >= .seventh else {}", "var needed = ClusterVersion.eighth"] {
+            #expect(Checks.ordinalVersions(file(text)).count == 1, "\(text)")
+        }
+        for text in ["version.supports(.checkout)", "let version = civil.second"] {
+            #expect(Checks.ordinalVersions(file(text)) == [], "\(text)")
+        }
+    }
+
     @Test("of a link that leads nowhere")
     func links() {
         let existing: Set<String> = ["README.md", "docs/a.md", "docs"]

@@ -70,6 +70,11 @@ struct TidyTests {
         #expect(files.flatMap { Checks.codecStyle($0) } == [])
     }
 
+    @Test("cluster versions are asked for by feature")
+    func ordinalVersions() {
+        #expect(files.flatMap { Checks.ordinalVersions($0) } == [])
+    }
+
     @Test("relative links in Markdown lead somewhere")
     func links() {
         #expect(files.flatMap { Checks.links($0, exists: repository.exists) } == [])
