@@ -27,7 +27,7 @@ extension Message {
 
     /// Sets a data element to the text's UTF-8 bytes.
     public mutating func set(_ number: FieldNumber, text: some StringProtocol) {
-        set(number, Array(text.utf8))
+        set(number, text.utf8)
     }
 
     /// Sets a data element to the text, with blanks on the right up to `width` (the standard's rule
