@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -18,6 +19,14 @@ echo 10.0.0.10 pay.example.com > /etc/hosts
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pay.example.com \\
     -addext subjectAltName=DNS:pay.example.com -keyout api.key -out api.crt
 export CURL_CA_BUNDLE=api.crt
+"""
+
+# The one addition to the pages' commands. A restore waits for three rounds of the archive, and
+# adoption for one and a half of the links' echo: by default half a minute each.
+ARCHIVE_SECONDS = 0.4
+SHORTER_TIMERS = f"""
+sed -i -e '/^backup:/a \\  archive_interval: {ARCHIVE_SECONDS * 1000:.0f}ms' \\
+    -e '/mode: live/a \\    echo_interval: 500ms' shop/*/node.yaml
 """
 
 
@@ -41,6 +50,7 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     before.mkdir()
     write_package(before / "sunny.deb")
     setup = commands("production.md") + commands("restore.md", "What to keep")
+    setup = setup.replace("for node in", SHORTER_TIMERS + "for node in", 1)
     printed = network.run(PREPARATION + setup, before)
     [key] = re.findall(r"(?m)^sk_live_\w+$", printed)
     [payment] = [json.loads(line) for line in printed.splitlines() if line.startswith("{")]
@@ -57,11 +67,9 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     listed = re.findall(r"(?m)^\|([^|]*)", (ROOT / "docs/restore.md").read_text())
     for file in safe.iterdir():
         assert file.name.startswith("share-") or f"`{file.name}`" in "".join(listed)
-    # The only change: adoption listens for one and a half of these, by default half a minute.
-    file = safe / "node.yaml"
-    file.write_text(
-        file.read_text().replace("mode: live\n", "mode: live\n    echo_interval: 500ms\n")
-    )
+    files = [it for it in (tmp_path / "srv").rglob("*") if it.is_file()]
+    silent_from = max(it.stat().st_mtime for it in files) + 3 * ARCHIVE_SECONDS
+    eventually(lambda: time.time() > silent_from)
 
     printed = network.run(commands("restore.md", "Restore", "Open the copy", "Check it"), after)
     assert f"{payment['id']}  1099 eur  succeeded" in printed

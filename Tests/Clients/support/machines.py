@@ -31,8 +31,9 @@ touch /run/bin/sunny
 mount --bind "$PROGRAM" /run/bin/sunny
 ip link set lo up
 read -r pid _ < /proc/self/stat
+[ $$ != 1 ] || mount -t proc proc /proc
 echo $pid
-exec cat
+cat
 """
 
 
@@ -109,12 +110,13 @@ class Network:
                 stderr=stderr,
                 start_new_session=True,
             )
-        try:
-            assert shell.wait(SCRIPT_SECONDS) == 0, output.read_text() + trace.read_text()[-3000:]
-        finally:
-            with suppress(ProcessLookupError):
-                os.killpg(shell.pid, 0)
-                self._running_groups.append(shell.pid)
+        with suppress(subprocess.TimeoutExpired):
+            shell.wait(SCRIPT_SECONDS)
+        # The id of a group that has ended may be given to another.
+        with suppress(ProcessLookupError):
+            os.killpg(shell.pid, 0)
+            self._running_groups.append(shell.pid)
+        assert shell.returncode == 0, output.read_text()[-1500:] + trace.read_text()[-1500:]
         return output.read_text()
 
     def close(self) -> None:
