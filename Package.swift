@@ -430,7 +430,7 @@ let package = Package(
                 "Cluster", "ConfigText", "Environment", "Gateway", "Links", "MerchantAPI", "Node",
                 "NodeTLS", "Payments", "Primitives", "Topology",
             ]),
-        tests(of: "Chaos", ["ConfigText", "Primitives", "Settings"]),
+        tests(of: "Chaos", ["ConfigText", "Primitives"]),
         tests(
             of: "Reconciliation", ["Acquirer", "AdminPages", "ISO8583", "Payments", "Primitives"]),
         tests(of: "MerchantConsole", ["Payments", "Primitives", "Requests"]),

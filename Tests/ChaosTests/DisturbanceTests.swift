@@ -1,6 +1,5 @@
 import Chaos
 import Primitives
-import Settings
 import Testing
 
 private func scenario(_ text: String) throws -> ChaosScenario {
