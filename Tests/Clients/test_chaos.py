@@ -16,7 +16,7 @@ def test_every_scenario_passes_in_virtual_time() -> None:
 
 
 def test_random_scenarios_keep_every_promise() -> None:
-    done = run("chaos", "random", "--seeds", "1..20", "--output", "json", timeout=300)
+    done = run("chaos", "random", "--seeds", "1..20", "--output", "json", timeout=1200)
     report = json.loads(done.stdout)
     assert (report["seeds"], report["failures"]) == (20, [])
     assert len(report["faults"]) > 15

@@ -5,7 +5,6 @@ import shutil
 import signal
 import stat
 import subprocess
-import time
 import uuid
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -212,6 +211,10 @@ def test_nothing_is_lost_while_the_node_that_leads_stands_still(cluster: Cluster
         base = address(cluster.node_called(name)["http"])
         return wire.send(base, "POST", PAYMENTS, parameters, headers)
 
+    def is_given_up() -> bool:
+        members = [member for name in others for member in cluster.status(name)["members"]]
+        return {member["link"] for member in members if member["name"] == leader} == {"down"}
+
     def strike() -> None:
         cluster.signal(leader, signal.SIGSTOP)
         try:
@@ -221,7 +224,7 @@ def test_nothing_is_lost_while_the_node_that_leads_stands_still(cluster: Cluster
                 retry = eventually(
                     lambda: (answer := send(others[0])).status == 200 and answer, within=30
                 )
-                time.sleep(8)
+                eventually(is_given_up, within=60)
                 cluster.signal(leader, signal.SIGCONT)
                 assert late.result().body == retry.body
         finally:

@@ -6,7 +6,8 @@ import subprocess
 import threading
 from contextlib import suppress
 from http.client import HTTPException
-from http.server import HTTPServer, SimpleHTTPRequestHandler
+from http.server import BaseHTTPRequestHandler, HTTPServer, SimpleHTTPRequestHandler
+from pathlib import Path
 
 import pytest
 from support.demo import Demo, binary
@@ -49,6 +50,8 @@ def upgrade(install):
 
 
 def test_a_cluster_is_upgraded_under_load_and_held_until_it_is_confirmed(demo, tmp_path):
+    # Without this floor under the usual p99, a pause of a busy machine could count as harm.
+    demo.control("delay all 10")
     load = Load(demo, thread_count=1)
     try:
         load.await_answers(100)
@@ -87,6 +90,61 @@ def test_an_upgrade_that_does_harm_goes_back(demo, tmp_path):
     assert (tmp_path / "steps").read_text().splitlines() == steps
     assert not any(flag["is_set"] for flag in must("cluster", "status")["flags"])
     demo.assert_reconciled()
+
+
+class ScriptedNode(BaseHTTPRequestHandler):
+    """A node's admin port, at which every request takes as long as the last of `steps` says."""
+
+    cluster: str
+    build: str
+    steps: Path
+    requests = 0
+
+    def do_GET(self) -> None:
+        if self.path != "/metrics":
+            return self.answer(self.cluster)
+        *earlier, seconds = self.steps.read_text().split()
+        ScriptedNode.requests += 100
+        return self.answer(
+            f"{self.build}\nprocess_start_time_seconds {1 + len(earlier)}\n"
+            f"sunny_http_request_seconds_count {self.requests}\n"
+            f'sunny_http_request_seconds_bucket{{le="{seconds}"}} {self.requests}\n'
+        )
+
+    def do_POST(self) -> None:
+        self.answer("done\n")
+
+    def answer(self, text: str) -> None:
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(text.encode())
+
+
+def test_harm_begins_above_the_slowdown_and_a_quarter_second(
+    new_demo: Demo, tmp_path: Path
+) -> None:
+    """By scripted metrics: the pauses of a busy machine would blur the bounds."""
+    eventually(lambda: "held_back_by" not in new_demo.page("/admin/cluster")[2])
+    ScriptedNode.cluster = new_demo.page("/admin/cluster")[2]
+    metrics = new_demo.page("/metrics")[2].splitlines()
+    [ScriptedNode.build] = [line for line in metrics if line.startswith("sunny_build_info")]
+    ScriptedNode.steps = steps = tmp_path / "steps"
+    with HTTPServer(("127.0.0.1", 0), ScriptedNode) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        for before, after, code, told in [
+            (0.0625, 0.25, 0, "all nodes are upgraded"),
+            (0.0625, 0.251, 1, "rose from 62 to 251 ms"),
+            (0.25, 0.75, 0, "all nodes are upgraded"),
+            (0.25, 0.751, 1, "rose from 250 to 751 ms"),
+        ]:
+            steps.write_text(f"{before}\n")
+            assert told in refused(
+                code,
+                *("cluster", "upgrade", "--admin", f"127.0.0.1:{server.server_port}"),
+                *("--observe", 0, "--max-slowdown", 3),
+                *("--install", f"echo {after} >>{steps}", "--revert", f"echo {before} >>{steps}"),
+            )
+        server.shutdown()
 
 
 def test_an_upgrade_that_makes_requests_fail_goes_back(demo, tmp_path):

@@ -98,7 +98,8 @@ def bucket_server(bucket: str) -> Iterator[Front]:
     front = Front("http://{}:{}".format(*moto.get_host_and_port()))
     threading.Thread(target=front.serve_forever, daemon=True).start()
     try:
-        requests.put(f"{front.behind}/{bucket}", timeout=30).raise_for_status()
+        # The first request loads moto's S3.
+        requests.put(f"{front.behind}/{bucket}", timeout=300).raise_for_status()
         yield front
     finally:
         front.shutdown()

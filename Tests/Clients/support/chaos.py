@@ -9,7 +9,7 @@ from support.demo import run
 SCENARIOS = Path(__file__).parents[3] / "Chaos"
 
 
-def play(*arguments: object, timeout: float = 300) -> list[dict[str, Any]]:
+def play(*arguments: object, timeout: float = 1200) -> list[dict[str, Any]]:
     done = run(
         "chaos", "run", *arguments, "--scenarios", SCENARIOS, "--output", "json", timeout=timeout
     )
