@@ -3,7 +3,7 @@
 Tests share one demo where they only make objects of their own, and have one to themselves where
 they break something.
 
-A node holds a sixth of a gigabyte of disk for its journal before the first payment, and some
+A node holds a sixth of a gigabyte for its journal before the first payment, and some
 hundred nodes run here; therefore a folder goes with its test, unless the test has failed.
 """
 
@@ -12,6 +12,7 @@ import os
 import re
 import shutil
 import subprocess
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -24,21 +25,54 @@ from support.site import Site, running_site
 
 CLONE_NEWNET = 0x4000_0000
 
+# Tests wait for timers about as long as they compute.
+WORKER_COUNT = 5
+
+# On one disk, every node's sync would wait for the writes of all other tests.
+MEMORY_FOLDER = "/dev/shm"
+# Two dozen journals and a Debian, twice over.
+MEMORY_BYTES_MIN = 10 << 30
+
+# The long files begin first, so that none of them runs alone in the end. Those that compute stand
+# between those that wait.
+LONGEST = [
+    *("membership", "shops", "restore", "chaos", "operator_console", "chaos_processes"),
+    *("console_pages", "cluster", "package", "signer", "backups", "alerts", "rolling_upgrade"),
+    *("routing", "openapi", "vault_cluster", "bench", "manual", "crashes", "vault", "checkout"),
+    *("settlement", "checkout_page", "console", "telemetry", "lifecycle", "links", "webhooks"),
+]
+
 # The folders that are given back, each with how many tests had failed when it was lent.
 RETURNED = pytest.StashKey[list[tuple[Path, int]]]()
 
 
 def pytest_xdist_auto_num_workers() -> int:
-    """Two files at a time, where each can have a network of its own."""
+    """Several files at a time, where each can have a network of its own."""
     probe = subprocess.run(["unshare", "--net", "true"], capture_output=True, check=False)
-    return 2 if probe.returncode == 0 else 0
+    return WORKER_COUNT if probe.returncode == 0 else 0
+
+
+def has_memory_folder() -> bool:
+    """Whether it has room, and may hold the programs and devices of a Debian."""
+    if not os.access(MEMORY_FOLDER, os.W_OK):
+        return False
+    found = os.statvfs(MEMORY_FOLDER)
+    is_restricted = found.f_flag & (os.ST_NOEXEC | os.ST_NODEV)
+    return not is_restricted and found.f_bavail * found.f_frsize >= MEMORY_BYTES_MIN
 
 
 def pytest_configure() -> None:
+    if "TMPDIR" not in os.environ and has_memory_folder():
+        os.environ["TMPDIR"] = tempfile.tempdir = MEMORY_FOLDER
     # Otherwise one worker could take the port of a node that another has just killed.
     if "PYTEST_XDIST_WORKER" in os.environ:
         assert ctypes.CDLL(None).unshare(CLONE_NEWNET) == 0
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+
+
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    places = {f"test_{name}": place for place, name in enumerate(LONGEST)}
+    items.sort(key=lambda item: places.get(item.path.stem, len(places)))
 
 
 @pytest.hookimpl(wrapper=True)
@@ -56,7 +90,7 @@ def pytest_runtest_protocol(item: pytest.Item) -> Iterator[None]:
 def lent(request: pytest.FixtureRequest, factory: pytest.TempPathFactory) -> Iterator[Path]:
     """A folder that is removed after its tests, if none of them failed."""
     failures = request.session.testsfailed
-    folder = factory.mktemp(re.sub(r"\W", "_", request.node.name)[:40])
+    folder = factory.mktemp(re.sub(r"\W", "_", request.node.name)[:40] or "session")
     yield folder
     request.session.stash.setdefault(RETURNED, []).append((folder, failures))
 
@@ -88,9 +122,12 @@ def started(folder: Path) -> Iterator[Demo]:
 
 
 @pytest.fixture(scope="session")
-def demo(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Demo]:
+def demo(
+    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[Demo]:
     """The demo that all tests share which leave it as they found it."""
-    yield from started(tmp_path_factory.mktemp("demo"))
+    for folder in lent(request, tmp_path_factory):
+        yield from started(folder)
 
 
 @pytest.fixture

@@ -20,6 +20,7 @@ import pytest
 import requests
 from support import cards
 from support.demo import address, binary, read_page
+from support.files import without_zeros
 from support.formats import token
 from support.hooks import hook_server
 from support.made_cluster import free_ports
@@ -58,14 +59,6 @@ NEEDLES = {
 
 def search(content: bytes) -> list[str]:
     return [name for name, needle in NEEDLES.items() if content.find(needle) >= 0]
-
-
-def without_zeros(path: Path) -> bytes:
-    """A file with its long runs of zeros cut short: they are most of a core and of a journal."""
-    zeros = bytes(1 << 16)
-    with path.open("rb") as file:
-        pieces = iter(lambda: file.read(len(zeros)), b"")
-        return b"".join(zeros[:32] if piece == zeros else piece for piece in pieces)
 
 
 @functools.cache

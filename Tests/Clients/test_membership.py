@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from support.cluster import pay, while_shopping
 from support.demo import START_SECONDS, read_page, run
+from support.files import without_zeros
 from support.made_cluster import MadeCluster
 from support.waiting import eventually
 
@@ -362,7 +363,7 @@ def test_nothing_that_merchants_say_is_readable_on_a_disk(three: MadeCluster) ->
     for name in names:
         for file in (three.shop / name / "data").rglob("*"):
             if file.is_file():
-                content = file.read_bytes().lower()
+                content = without_zeros(file).lower()
                 looked_at.add(file.name.split(".")[-1])
                 for words in said:
                     assert words.lower().encode() not in content, f"{file}: {words}"

@@ -1,6 +1,7 @@
 """Card numbers and keys are nowhere but where they have to be."""
 
 import http.client
+import os
 import stat
 import uuid
 from pathlib import Path
@@ -10,6 +11,7 @@ import stripe
 from support import cards
 from support.amounts import next_amount
 from support.demo import Demo
+from support.files import without_zeros
 from support.memory import find_in_memory
 from support.waiting import eventually
 from support.wire import FORM, encode
@@ -108,8 +110,12 @@ def test_a_card_number_does_not_stay_in_the_memory_of_the_node(new_demo: Demo) -
 def test_a_card_number_that_is_written_down_would_be_found(tmp_path: Path) -> None:
     (tmp_path / "plain.log").write_text(f"paid with {cards.VISA}\n")
     (tmp_path / "packed.bin").write_bytes(b"\x01" + bytes.fromhex(cards.MASTERCARD) + b"\x00" * 9)
+    with (tmp_path / "allocated.journal").open("wb") as file:
+        os.posix_fallocate(file.fileno(), 0, 1 << 24)
+        file.seek((1 << 23) - 5)
+        file.write(cards.AMEX.encode("utf-16-le"))
     found = cards.find_card_numbers(tmp_path)
-    assert len(found) == 2
+    assert len(found) == 3
 
 
 @pytest.mark.parametrize("path", ["/metrics", "/admin/payments", "/readyz", "/livez"])
@@ -126,7 +132,7 @@ def test_the_secret_key_is_in_the_files_that_hand_it_out_and_nowhere_else(demo: 
     with_key = {
         path.name
         for path in demo.folder.rglob("*")
-        if path.is_file() and demo.key.encode() in path.read_bytes()
+        if path.is_file() and demo.key.encode() in without_zeros(path)
     }
     assert with_key == {"demo.json", "settings.json"}
 

@@ -6,9 +6,11 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from axe_playwright_python.sync_playwright import Axe
+from axe_playwright_python.base import AXE_SCRIPT, AxeResults
 from playwright.sync_api import Browser, ConsoleMessage, Page, expect, sync_playwright
 
+# The whole browser draws its own window for every context, which doubles the work of a test.
+CHROMIUM = "/usr/bin/chromium-headless-shell"
 # Far above what a page takes on a loaded machine.
 PATIENCE_MILLISECONDS = 30_000
 WCAG_AA = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]
@@ -18,7 +20,7 @@ WCAG_AA = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]
 def running_browser() -> Iterator[Browser]:
     expect.set_options(timeout=PATIENCE_MILLISECONDS)
     with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path="/usr/bin/chromium")
+        browser = playwright.chromium.launch(executable_path=CHROMIUM, args=["--disable-gpu"])
         try:
             yield browser
         finally:
@@ -54,5 +56,7 @@ def inspect(page: Page, name: str) -> None:
         "resultTypes": ["violations"],
         "preload": False,
     }
-    results = Axe().run(page, options=options)
-    assert results.violations_count == 0, f"{name}: {results.generate_report()}"
+    if not page.evaluate("'axe' in window"):
+        page.evaluate(AXE_SCRIPT)
+    violations = page.evaluate("async (options) => (await axe.run(options)).violations", options)
+    assert not violations, f"{name}: {AxeResults({'violations': violations}).generate_report()}"

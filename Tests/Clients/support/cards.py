@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+from support.files import without_zeros
+
 VISA = "4242424242424242"
 MASTERCARD = "5555555555554444"
 AMEX = "378282246310005"
@@ -129,10 +131,9 @@ def find_card_numbers(folder: Path) -> list[str]:
     for path in sorted(folder.rglob("*")):
         if not path.is_file():
             continue
-        # Files that grow in large steps end in zeros.
-        content = path.read_bytes().rstrip(b"\0")
+        content = without_zeros(path)
         for last_four, form, text in forms:
-            place = content.find(text)
-            if place >= 0:
+            if text in content:
+                place = path.read_bytes().find(text)
                 found.append(f"{path} has the card …{last_four} at byte {place} ({form})")
     return found

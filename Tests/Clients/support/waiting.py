@@ -6,8 +6,9 @@ from typing import TypeVar
 
 Value = TypeVar("Value")
 
-# Between two looks: far below what any of the awaited things takes, and no load.
-PAUSE_SECONDS = 0.02
+# Between two looks, at least and at most. A pause is four times as long as its look, so that looks
+# that start a program leave the processor to what they wait for.
+PAUSE_SECONDS_MIN, PAUSE_SECONDS_MAX = 0.02, 0.25
 
 
 def eventually(look: Callable[[], Value], within: float = 20, what: str = "") -> Value:
@@ -18,13 +19,14 @@ def eventually(look: Callable[[], Value], within: float = 20, what: str = "") ->
     """
     deadline = time.monotonic() + within
     while True:
-        failure = None
+        failure, begun = None, time.monotonic()
         try:
             found = look()
             if found:
                 return found
         except AssertionError as error:
             failure = error
-        if time.monotonic() > deadline:
+        now = time.monotonic()
+        if now > deadline:
             raise failure or AssertionError(f"not within {within} s: {what or look.__name__}")
-        time.sleep(PAUSE_SECONDS)
+        time.sleep(min(max(4 * (now - begun), PAUSE_SECONDS_MIN), PAUSE_SECONDS_MAX))
