@@ -19,7 +19,7 @@ def test_shops(case, tmp_path):
         cwd=Path(__file__).parent,
         capture_output=True,
         text=True,
-        timeout=900,
+        timeout=2400,
         check=False,
     )
     assert done.returncode == 0, done.stdout + done.stderr

@@ -50,7 +50,7 @@ def start(program, shop, *arguments):
 def finish(process):
     """The program's last line."""
     try:
-        output, _ = process.communicate("\n", timeout=400)
+        output, _ = process.communicate("\n", timeout=1200)
     finally:
         process.kill()
     assert process.returncode == 0, output

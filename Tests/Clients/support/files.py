@@ -26,4 +26,5 @@ def without_zeros(path: Path) -> bytes:
                 if error.errno != errno.ENXIO:
                     raise
                 break
-    return b"".join(pieces)
+    # Pages and batches end in zeros too.
+    return b"".join(pieces).replace(bytes(256), KEPT)

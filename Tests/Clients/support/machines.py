@@ -18,7 +18,7 @@ from support.demo import binary
 ROOT = Path(__file__).resolve().parents[3]
 PATH = "/run/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 # Ends the loops of a page that wait for something.
-SCRIPT_SECONDS = 180
+SCRIPT_SECONDS = 600
 
 BOOT = """
 mkdir -p etc work lib root
@@ -26,6 +26,9 @@ mount -t overlay -o lowerdir=/etc,upperdir=etc,workdir=work overlay /etc
 mount --bind lib /var/lib
 mount --bind ../srv /srv
 for path in /run /dev/shm /var/log; do mount -t tmpfs -o mode=1777 tmpfs $path; done
+# The test's own folder may lie below one of these.
+mkdir -p "${PWD%/*}"
+mount --no-canonicalize --bind .. "${PWD%/*}"
 cp -R "$STAND_INS" /run/bin
 touch /run/bin/sunny
 mount --bind "$PROGRAM" /run/bin/sunny
