@@ -19,7 +19,7 @@ ARGS ?=
 
 # Two builds (docs/decisions/0009): the optimized one, whose objects programs and tests share, and a
 # quick one for `check` and `demo`. Full debug information would only cost time in either.
-BUILD_FLAGS := -debug-info-format none -Xswiftc -gline-tables-only --disable-index-store
+BUILD_FLAGS := -debug-info-format none -Xswiftc -gline-tables-only
 SWIFT_FLAGS := -c release --scratch-path "$(SUNNY_SCRATCH)" $(BUILD_FLAGS)
 QUICK_FLAGS := --scratch-path "$(SUNNY_SCRATCH)/quick" $(BUILD_FLAGS) \
   -Xswiftc -assert-config -Xswiftc Release
