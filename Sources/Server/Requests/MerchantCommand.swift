@@ -144,7 +144,7 @@ extension MerchantCommand {
             self = .createPayment(
                 NewPayment(
                     terms: terms, method: method, confirm: confirm > 0,
-                    presence: confirm == 2 ? try reader.field() : nil))
+                    presence: confirm == 2 ? try reader.field(ConfirmationContext.self) : nil))
         case 2:
             self = .confirmPayment(
                 try reader.field(), method: try reader.readSource(code), nil)
