@@ -19,7 +19,7 @@ extension RiskDecision {
     public var run: CardTesting? {
         var reader = ByteReader(evidence)
         guard (try? reader.field(Assessment.self)) != nil else { return nil }
-        return try? reader.field()
+        return try? reader.field(CardTesting?.self)
     }
 
     /// The decision in lines for an operator, without personal data.
