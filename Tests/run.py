@@ -88,6 +88,7 @@ class SwiftTests:
         with subprocess.Popen(
             command if real_time else ["nice", "-n", "19", *command],
             cwd=ROOT,
+            env={**os.environ, "NO_COLOR": "1"},
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
@@ -109,7 +110,8 @@ class SwiftTests:
             say(f"{''.join(lines)}{suite} FAILED; {count} of its {len(names)} tests ran")
         else:
             # Explorers and simulations print how much they have visited.
-            say("".join(line for line in lines if line[0].isascii()) + f"{suite}: {count} passed")
+            printed = "".join(line for line in lines if re.match(r"[a-z]+\b", line))
+            say(f"{printed}{suite}: {tally.outcomes['passed']} passed")
         return tally
 
     def summary(self) -> str:
