@@ -248,6 +248,8 @@ def test_payments_go_on_while_every_node_gets_a_new_certificate(tmp_path: Path) 
             eventually(lambda: sum(log().count(over) for log in logs) >= 3, within=120, what=over)
             cluster.await_all_ready()
             for name in cluster.names:
+                # It may be renewed once more at any moment.
+                seen[name].add(cluster.serial(name))
                 serial = eventually(lambda name=name: cluster.shown_serial(name))
                 assert serial != before[name]
                 assert serial in seen[name] | {cluster.serial(name)}
