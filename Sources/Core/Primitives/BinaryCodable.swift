@@ -35,61 +35,6 @@ extension [UInt8] {
     }
 }
 
-extension ByteWriter {
-    @inlinable
-    public mutating func write(_ value: some BinaryCodable) {
-        value.encode(to: &self)
-    }
-
-    @inlinable
-    public mutating func writeOptional(_ value: (some BinaryCodable)?) {
-        write(value != nil)
-        if let value { write(value) }
-    }
-
-    @inlinable
-    public mutating func writeArray(_ values: [some BinaryCodable]) {
-        writeVarint(UInt64(values.count))
-        for value in values { write(value) }
-    }
-
-    @inlinable
-    public mutating func writeOptional(_ value: String?) {
-        write(value != nil)
-        if let value { write(value) }
-    }
-}
-
-extension ByteReader {
-    @inlinable
-    public mutating func read<Value: BinaryCodable>(
-        _ type: Value.Type = Value.self
-    ) throws(DecodingError) -> Value {
-        try Value(from: &self)
-    }
-
-    @inlinable
-    public mutating func readOptional<Value: BinaryCodable>(
-        _ type: Value.Type = Value.self
-    ) throws(DecodingError) -> Value? {
-        try readBool() ? try Value(from: &self) : nil
-    }
-
-    @inlinable
-    public mutating func readArray<Value: BinaryCodable>(
-        _ type: Value.Type = Value.self
-    ) throws(DecodingError) -> [Value] {
-        try readArray { (reader: inout ByteReader) throws(DecodingError) -> Value in
-            try Value(from: &reader)
-        }
-    }
-
-    @inlinable
-    public mutating func readOptionalString() throws(DecodingError) -> String? {
-        try readBool() ? try readString() : nil
-    }
-}
-
 extension Timestamp: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.writeSigned(milliseconds)
