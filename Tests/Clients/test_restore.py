@@ -277,10 +277,6 @@ def test_each_jurisdiction_is_restored_from_its_own_destination_with_its_own_hsm
 def test_latest_never_guesses_the_first_state_of_a_recovered_cluster(site: Site) -> None:
     original = SiteCluster(site).start()
     original.back_up()
-    # An orderly end writes all rows: a recovery finds the archive's history only among those.
-    original.processes["eu-1"].terminate()
-    assert original.processes["eu-1"].wait(30) == 0
-    original.start()
     # Only the survivor gets the payment.
     volume = site.backups.rename(site.folder / "volume")
     original.pay(1100)

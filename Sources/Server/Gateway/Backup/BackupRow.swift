@@ -40,7 +40,7 @@ public struct Restoration: Hashable, Sendable {
     }
 
     /// The original's history; empty where it had no archive.
-    package let history: String
+    package var history: String
     /// An entry of it that is in the state; later ones may be missing.
     package let index: LogIndex
     /// Idempotency keys from here on are lost.

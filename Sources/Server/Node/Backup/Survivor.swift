@@ -61,7 +61,12 @@ package struct Survivor {
             guard let payload = sealing.open(entry) else {
                 throw ArchiveError("the log is sealed under keys that this vault does not have")
             }
-            copy.restoration.stamp = try ShardEntry.stamp(of: payload)
+            let command = try ShardEntry(encoded: payload)
+            copy.restoration.stamp = command.stamp
+            // The stored rows may be older than the history, whose original has to be fenced.
+            for case .backup(.catalog(let catalog)) in command.events {
+                copy.restoration.history = catalog.history
+            }
             copy.payloads.append(payload)
         }
         return copy
