@@ -381,7 +381,7 @@ let package = Package(
             optimized: true),
         .target(name: "ScriptKit", path: "Tests/ScriptKit", swiftSettings: strict),
         tests(of: "Raft", ["Primitives", "ScriptKit"], optimized: true),
-        tests(of: "Resilience", ["Primitives"]),
+        tests(of: "Resilience", ["Primitives"], optimized: true),
         tests(of: "Routing", ["Payments", "Primitives"]),
         tests(of: "Risk", ["Boosting", "CAllocations", "FraudLab", "Primitives"], optimized: true),
         tests(of: "Rules", ["Primitives"]),
@@ -423,7 +423,7 @@ let package = Package(
             [
                 "Cluster", "Connectors", "Environment", "Journal", "Linearizability", "Links",
                 "MerchantAPI", "Payments", "PeerWire", "Primitives", "Raft", "StateStore",
-            ]),
+            ], optimized: true),
         tests(
             of: "Settings",
             [

@@ -25,8 +25,9 @@ from support.site import Site, running_site
 
 CLONE_NEWNET = 0x4000_0000
 
-# Tests wait for timers about as long as they compute.
-WORKER_COUNT = 5
+# Tests wait for timers about as long as they compute, and `make test` fills the gaps with Swift
+# tests. More workers end no sooner on two cores, and make nodes miss their heartbeats.
+WORKER_COUNT = 3
 
 # On one disk, every node's sync would wait for the writes of all other tests.
 MEMORY_FOLDER = "/dev/shm"

@@ -3,8 +3,11 @@
 import csv
 import io
 import json
+import signal
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, closing
+from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote, urlsplit
@@ -26,7 +29,7 @@ from support.console import (
     join,
     totp,
 )
-from support.demo import run
+from support.demo import address, run
 from support.hooks import hook_server
 from support.money import PDF, Merchant, advance, operate
 from support.site import SiteCluster, must
@@ -321,10 +324,22 @@ def test_a_refund_that_is_sent_twice_is_made_once_and_logged(cluster, shop, owne
 
 def test_one_team_cannot_crowd_the_others_out_of_the_log(cluster, owner):
     other = Person(cluster, invite(cluster, Merchant(cluster).id), Authenticator())
-    with ThreadPoolExecutor(40) as threads:
-        flood = threads.map(lambda _: owner.post("/v1/customers").status, range(80))
+    node = cluster.nodes[owner.node]
+    headers = {"Sunny-Console": owner.mode, "Cookie": owner.cookie, "Content-Type": wire.FORM}
+    with ExitStack() as stack:
+        host = urlsplit(address(node["http"])).netloc
+        flood = [HTTPConnection(host, timeout=wire.TIMEOUT_SECONDS) for _ in range(80)]
+        for connection in flood:
+            stack.enter_context(closing(connection)).connect()
+        # The node finds them all at once, however slowly they are sent.
+        cluster.signal(node["id"], signal.SIGSTOP)
+        try:
+            for connection in flood:
+                connection.request("POST", "/console/api/v1/customers", b"", headers)
+        finally:
+            cluster.signal(node["id"], signal.SIGCONT)
         other.must("POST", "/v1/customers")
-        found = list(flood)
+        found = [connection.getresponse().status for connection in flood]
     assert set(found) == {200, 429}
     assert len(owner.must("GET", "/v1/customers?limit=100")["data"]) == found.count(200)
 

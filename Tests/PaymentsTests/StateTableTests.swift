@@ -21,7 +21,8 @@ struct StateTableTests {
     private static func rows() throws -> [Row] {
         let folder = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
         let source = try String(
-            contentsOfFile: "/\(folder)/Sources/Core/Payments/Payment.swift", encoding: .utf8)
+            contentsOfFile: "/\(folder)/Sources/Core/Payments/Payments/Payment.swift",
+            encoding: .utf8)
         let lines = source.split(separator: "\n")
         let head = try #require(lines.firstIndex { $0.hasPrefix("//  from ") })
         return lines[(head + 2)...].prefix { $0.hasPrefix("//  ") }.map { line in

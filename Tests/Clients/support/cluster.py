@@ -83,11 +83,15 @@ class Cluster(Demo, Endpoints):
     # Operators' view
 
     def status(self, name: str) -> dict[str, Any]:
-        """The cluster's status at a node that is ready."""
+        """The cluster's status at a node, once it is ready: it is not while it gets a replica."""
         admin = self.node_called(name)["admin"].removeprefix("http://")
-        done = run("cluster", "status", "--admin", admin, "--output", "json")
-        assert done.returncode == 0, f"{done.stdout}\n{done.stderr}"
-        return json.loads(done.stdout)
+
+        def when_ready() -> dict[str, Any]:
+            done = run("cluster", "status", "--admin", admin, "--output", "json")
+            assert done.returncode == 0, f"{done.stdout}\n{done.stderr}"
+            return json.loads(done.stdout)
+
+        return eventually(when_ready)
 
     def await_settled(self, name: str) -> None:
         """Waits until every shard has its replicas: a node is not ready while it gets one."""
