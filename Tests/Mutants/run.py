@@ -55,6 +55,7 @@ def build(scratch: Path, programs) -> Path:
             "build",
             "-c",
             "release",
+            *("-debug-info-format", "none", "-Xswiftc", "-gline-tables-only"),
             "--scratch-path",
             str(scratch / "build"),
             "--product",
