@@ -49,7 +49,7 @@ extension Replica where Machine == GatewayMachine {
         guard let found = await scan.lines(page, of: owner) else { return .failure(.unavailable) }
         var events: [MerchantEvent] = []
         for (number, line) in found.matches {
-            // What cannot be shown any more has just grown too old.
+            // An event that has expired since the scan is left out.
             if let event = await event(line, number, of: owner) { events.append(event) }
         }
         return .events(events, hasMore: found.hasMore)
