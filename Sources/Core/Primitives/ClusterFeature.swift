@@ -89,6 +89,19 @@ public enum ClusterFeature: Hashable, Sendable {
     /// Searches by names and order references, and filters of the console.
     case supportSearch
 
+    /// Merchant numbers, terminals and references that an acquirer assigns.
+    case acquirerIdentities
+    /// A merchant's country, address and tax id.
+    case merchantProfiles
+    /// Installed card ranges, and what they say of a card.
+    case cardRanges
+    /// Payouts that are delivered at most once.
+    case singleDelivery
+    /// Files in the formats of banks and acquirers.
+    case foreignFiles
+    /// Keys that are protected by a key which stays in the HSM.
+    case residentKeys
+
     /// The first version that has it.
     public var version: ClusterVersion {
         switch self {
@@ -107,6 +120,9 @@ public enum ClusterFeature: Hashable, Sendable {
             .eighth
         case .processors: .ninth
         case .catalog, .checkoutDetails, .browserCalls, .branding, .supportSearch: .tenth
+        case .acquirerIdentities, .merchantProfiles, .cardRanges, .singleDelivery, .foreignFiles,
+            .residentKeys:
+            .eleventh
         }
     }
 }

@@ -22,7 +22,8 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let eighth = ClusterVersion(rawValue: 8)
     public static let ninth = ClusterVersion(rawValue: 9)
     public static let tenth = ClusterVersion(rawValue: 10)
-    public static let newest = tenth
+    public static let eleventh = ClusterVersion(rawValue: 11)
+    public static let newest = eleventh
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }
