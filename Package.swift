@@ -144,8 +144,11 @@ let system = layer(
         room(
             "Vault", ["CCipher", "Environment", "Keyring", "Primitives", crypto],
             settings: strictMemory),
+        room("MAC", ["CCipher", "ISO8583", "Primitives"], settings: strictMemory),
         .systemLibrary(name: "CPKCS11", providers: [.apt(["libsofthsm2-dev"])]),
-        room("HSM", ["CPKCS11", "Primitives", "Vault"], settings: strictMemory),
+        room(
+            "HSM", ["CPKCS11", "Environment", "ISO8583", "MAC", "Primitives", "Vault"],
+            settings: strictMemory),
         room("PostQuantum", ["Environment", "NodeTLS", "Primitives", "Vault", crypto]),
         room("Telemetry", ["Primitives"]),
         .systemLibrary(name: "CXGBoost"),
@@ -174,8 +177,8 @@ let server = layer(
         room(
             "Links",
             [
-                "Cluster", "Connectors", "Environment", "Payments", "Primitives", "Resilience",
-                "Routing", "Telemetry", "Vault", "WebWire",
+                "Cluster", "Connectors", "Environment", "MAC", "Payments", "Primitives",
+                "Resilience", "Routing", "Telemetry", "Vault", "WebWire",
             ]),
         room(
             "Gateway",
@@ -196,8 +199,8 @@ let server = layer(
         room(
             "ISO8583Link",
             [
-                "Connectors", "Environment", "ISO8583", "ISO8583Connector", "Links", "Payments",
-                "Primitives", "Resilience",
+                "Connectors", "Environment", "ISO8583", "ISO8583Connector", "Links", "MAC",
+                "Payments", "Primitives", "Resilience",
             ]),
         room(
             "MerchantConsole",
@@ -234,8 +237,9 @@ let server = layer(
             "Settings",
             [
                 "Clearing", "Cluster", "ConfigText", "Connectors", "Environment", "Gateway",
-                "Keyring", "Links", "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives",
-                "Routing", "Telemetry", "Topology", "Vault", "WebWire",
+                "ISO8583", "ISO8583Connector", "Keyring", "Links", "MAC", "MerchantAPI", "Node",
+                "NodeTLS", "Payments", "Primitives", "Renewal", "Routing", "Telemetry", "Topology",
+                "Vault", "WebWire",
             ]),
         room(
             "Remote",
@@ -259,7 +263,10 @@ let simulation = layer(
         room("BackOffice", ["Clearing", "Environment", "Primitives", grdb]),
         room(
             "Acquirer",
-            ["BackOffice", "Clearing", "Environment", "ISO8583", "Payments", "Primitives", grdb]),
+            [
+                "BackOffice", "Clearing", "Environment", "ISO8583", "MAC", "Payments", "Primitives",
+                grdb,
+            ]),
         room("Bank", ["BackOffice", "Clearing", "Environment", "Primitives"]),
         room("Chaos", ["ConfigText", "Primitives"]),
         room("FraudLab", ["Payments", "Primitives", "Risk"]),
@@ -286,7 +293,7 @@ let simulation = layer(
             [
                 "Acquirer", "AdyenConnector", "Archive", "BackOffice", "Bank", "CSwiftHooks",
                 "Chaos", "Clearing", "Cluster", "Connectors", "Environment", "Gateway", "ISO8583",
-                "Keyring", "Linearizability", "Links", "MerchantAPI", "Node", "Payments",
+                "Keyring", "Linearizability", "Links", "MAC", "MerchantAPI", "Node", "Payments",
                 "Primitives", "ProcessorHost", "Processors", "Resilience", "Routing", "SQLiteDisk",
                 "StateStore", "StripeConnector", "Telemetry", "Topology", "Vault", "WebWire", deque,
                 heap,
@@ -316,20 +323,20 @@ let commandLine = layer(
             [
                 "Acquirer", "AdminPages", "Archive", "BackOffice", "Bank", "Boosting", "Clearing",
                 "Cluster", "CommandKit", "ConfigText", "Connectors", "Environment", "FraudLab",
-                "Gateway", "HSM", "Ingress", "Journal", "Keyring", "Links", "MerchantAPI",
-                "MerchantConsole", "Node", "NodeTLS", "Payments", "PostQuantum", "Primitives",
-                "ProcessorHost", "Processors", "Reconciliation", "Renewal", "Risk", "Routing",
-                "Rules", "Settings", "Signing", "StateStore", "Telemetry", "Topology", "Transport",
-                "Vault", argumentParser, logging,
+                "Gateway", "HSM", "ISO8583", "Ingress", "Journal", "Keyring", "Links", "MAC",
+                "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Payments", "PostQuantum",
+                "Primitives", "ProcessorHost", "Processors", "Reconciliation", "Renewal", "Risk",
+                "Routing", "Rules", "Settings", "Signing", "StateStore", "Telemetry", "Topology",
+                "Transport", "Vault", argumentParser, logging,
             ]),
         room(
             "Daemon",
             [
                 "AdminPages", "Archive", "Cluster", "CommandKit", "ConfigText", "Environment",
-                "Gateway", "Ingress", "Journal", "Links", "MerchantAPI", "MerchantConsole", "Node",
-                "NodeTLS", "Payments", "PostQuantum", "Primitives", "Remote", "Renewal",
-                "Resilience", "Settings", "Signing", "StateStore", "Telemetry", "Topology",
-                "Transport", "Vault", "Webhooks", argumentParser, logging, lifecycle,
+                "Gateway", "HSM", "ISO8583", "Ingress", "Journal", "Links", "MAC", "MerchantAPI",
+                "MerchantConsole", "Node", "NodeTLS", "Payments", "PostQuantum", "Primitives",
+                "Remote", "Renewal", "Resilience", "Settings", "Signing", "StateStore", "Telemetry",
+                "Topology", "Transport", "Vault", "Webhooks", argumentParser, logging, lifecycle,
             ]),
         room(
             "OperatorConsole",

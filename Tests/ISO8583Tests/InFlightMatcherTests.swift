@@ -88,7 +88,6 @@ struct InFlightMatcherTests {
         }
         #expect(refusal(message(.authorizationResponse, 1)) == .notARequest(.authorizationResponse))
         #expect(refusal(Message(.authorizationRequest)) == .noKey)
-        #expect(refusal(message(.authorizationRequest, 1, terminal: "T00000001")) == .noKey)
         #expect(refusal(message(.authorizationRequest, 1)) == nil)
         #expect(refusal(message(.authorizationRequest, 1)) == .keyInFlight)
         #expect(refusal(message(.authorizationRequest, 2)) == nil)

@@ -1,23 +1,49 @@
-/// The common part of a request and its response: the response's type, terminal and trace.
+/// The common part of a request and its response: the response's type, and the values of the
+/// matching elements that the request has.
 struct ExchangeKey: Hashable, Sendable {
+    /// A bit for each of the matching elements, by its place in their list.
+    typealias Selection = UInt8
+
     /// Without the repeat mark, for hosts differ in whether they set it in an answer.
     private let responseType: MessageType
-    private let trace: TraceNumber
-    /// DE 41, at most eight bytes, with zeros in front; 0 when it is not there, as in 0800.
-    private let terminal: UInt64
+    let selection: Selection
+    /// Each value behind its length. The first 16 bytes hold a STAN and a terminal without an
+    /// allocation.
+    private var head: UInt128 = 0
+    private var headCount = 0
+    private var tail: [UInt8] = []
 
-    /// Nil when DE 11 is missing or not six digits, or DE 41 is longer than eight bytes.
-    init?(_ responseType: MessageType, _ message: Message) {
-        guard let trace = message.trace else { return nil }
-        let terminal = message[.terminal] ?? []
-        guard terminal.count <= 8 else { return nil }
+    /// The key of the selected elements; nil when the message lacks one of them.
+    init?(
+        _ responseType: MessageType, _ message: Message, _ fields: [FieldNumber],
+        _ selection: Selection
+    ) {
         self.responseType = responseType.first
-        self.trace = trace
-        self.terminal = terminal.reduce(0) { $0 << 8 | UInt64($1) }
+        self.selection = selection
+        for (place, field) in fields.enumerated() where selection & 1 << place != 0 {
+            guard let value = message[field] else { return nil }
+            append(UInt8(truncatingIfNeeded: value.count))
+            for byte in value { append(byte) }
+        }
     }
 
-    func hash(into hasher: inout Hasher) {
-        hasher.combine(terminal)
-        hasher.combine(UInt64(trace.rawValue) << 16 | UInt64(responseType.packed))
+    /// The key of a request; nil when it has none of the elements, or lacks the STAN among them.
+    init?(_ responseType: MessageType, request: Message, _ fields: [FieldNumber]) {
+        var selection: Selection = 0
+        for (place, field) in fields.enumerated() {
+            if request.contains(field) {
+                selection |= 1 << place
+            } else if field == .systemTraceAuditNumber {
+                return nil
+            }
+        }
+        guard selection != 0 else { return nil }
+        self.init(responseType, request, fields, selection)
+    }
+
+    private mutating func append(_ byte: UInt8) {
+        guard headCount < 16 else { return tail.append(byte) }
+        head = head << 8 | UInt128(byte)
+        headCount += 1
     }
 }

@@ -6,11 +6,13 @@ public enum FrameError: Error, Hashable, Sendable {
     /// the length; 0 when encoding.
     case tooLong(byteCount: Int, maximum: Int, offset: Int)
     /// A frame whose length, at that offset from the stream's first byte, leaves no byte for a
-    /// message behind the format's header.
+    /// message between the format's header and trailer.
     case shorterThanHeader(byteCount: Int, offset: Int)
     /// A length that does not have the format's encoding, at that offset from the stream's first
     /// byte.
     case malformedLength(offset: Int)
+    /// A frame that does not end in the format's trailer, which should begin at that offset.
+    case wrongTrailer(offset: Int)
 }
 
 /// One part of a stream.
@@ -21,11 +23,11 @@ public enum Frame: Hashable, Sendable {
     case keepAlive
 
     /// The frame's bytes on the wire. Throws `tooLong` when the message exceeds the maximum. A
-    /// message has a header of zeros if the format has one.
+    /// message has the format's header.
     public func encode(_ format: FrameFormat) throws(FrameError) -> [UInt8] {
         switch self {
         case .message(let bytes): try Frame.encode(bytes, format)
-        case .keepAlive: Frame.prefix(0, format.lengthStyle)
+        case .keepAlive: Frame.prefix(format.ownByteCount, format.lengthStyle)
         }
     }
 
@@ -33,37 +35,42 @@ public enum Frame: Hashable, Sendable {
     /// empty message is a keep-alive.
     ///
     /// - Parameter header: The bytes before the message, as many as the format has, or nil for
-    ///   zeros.
+    ///   the format's own.
     public static func encode(
         _ message: some Collection<UInt8>, _ format: FrameFormat, header: [UInt8]? = nil
     ) throws(FrameError) -> [UInt8] {
         precondition(
             header == nil || header?.count == format.headerByteCount, "a header of another length")
-        guard !message.isEmpty else { return prefix(0, format.lengthStyle) }
-        let count = format.headerByteCount + message.count
+        guard !message.isEmpty else { return prefix(format.ownByteCount, format.lengthStyle) }
+        let count = format.headerByteCount + message.count + format.trailer.count
         guard count <= format.maximumByteCount else {
             throw .tooLong(byteCount: count, maximum: format.maximumByteCount, offset: 0)
         }
-        var bytes = prefix(count, format.lengthStyle)
+        var bytes = prefix(count + format.ownByteCount, format.lengthStyle)
         bytes.reserveCapacity(bytes.count + count)
-        bytes += header ?? [UInt8](repeating: 0, count: format.headerByteCount)
+        bytes += header ?? format.header
         bytes.append(contentsOf: message)
+        bytes += format.trailer
         return bytes
     }
 
     private static func prefix(_ count: Int, _ style: FrameFormat.LengthStyle) -> [UInt8] {
-        switch style {
-        case .binary2: return [UInt8(count >> 8), UInt8(count & 0xFF)]
-        case .binary3: return [UInt8(count >> 16), UInt8(count >> 8 & 0xFF), UInt8(count & 0xFF)]
-        case .binary2AndZeros: return [UInt8(count >> 8), UInt8(count & 0xFF), 0, 0]
-        case .ascii(let digitCount):
-            guard let digits = Digits.text(UInt64(count), width: digitCount) else {
-                preconditionFailure("a maximum that the style cannot say")
+        func places(base: Int, _ byte: (UInt8) -> UInt8 = { $0 }) -> [UInt8] {
+            var bytes = [UInt8](repeating: 0, count: style.byteCount)
+            var rest = count
+            for place in bytes.indices.reversed() {
+                bytes[place] = byte(UInt8(rest % base))
+                rest /= base
             }
-            return digits
-        case .bcd2:
-            let digits = [count / 1000, count / 100 % 10, count / 10 % 10, count % 10]
-            return [UInt8(digits[0] << 4 | digits[1]), UInt8(digits[2] << 4 | digits[3])]
+            return bytes
+        }
+        return switch style {
+        case .binary2, .binary3, .binary4: places(base: 256)
+        case .binary2AndZeros: [UInt8(count >> 8), UInt8(count & 0xFF), 0, 0]
+        case .ascii: places(base: 10) { 0x30 | $0 }
+        case .ebcdic: places(base: 10) { 0xF0 | $0 }
+        case .hexadecimal: places(base: 16) { UInt8(hexadecimal: $0) }
+        case .bcd2: places(base: 100) { ($0 / 10) << 4 | $0 % 10 }
         }
     }
 }

@@ -64,34 +64,44 @@ public struct FrameDecoder: Sendable {
         let style = format.lengthStyle
         guard pendingByteCount >= style.byteCount else { return nil }
         let start = consumedCount + style.byteCount
-        let count = try readLength(buffer[consumedCount..<start])
+        let length = try readLength(buffer[consumedCount..<start])
+        let count = length == 0 ? 0 : length - format.ownByteCount
+        let trailer = format.trailer
         guard count <= format.maximumByteCount else {
             throw .tooLong(
                 byteCount: count, maximum: format.maximumByteCount,
                 offset: bufferOffset + consumedCount)
         }
-        guard count == 0 || count > format.headerByteCount else {
+        let isKeepAlive = count == 0 || count == trailer.count
+        guard isKeepAlive || count > format.headerByteCount + trailer.count else {
             throw .shorterThanHeader(byteCount: count, offset: bufferOffset + consumedCount)
         }
         guard buffer.count - start >= count else { return nil }
+        let end = start + count - trailer.count
+        guard count == 0 || buffer[end..<(start + count)].elementsEqual(trailer) else {
+            throw .wrongTrailer(offset: bufferOffset + end)
+        }
         consumedCount = start + count
-        guard count > 0 else { return .keepAlive }
+        guard !isKeepAlive else { return .keepAlive }
         let message = start + format.headerByteCount
         if format.headerByteCount > 0 { header = Array(buffer[start..<message]) }
-        return .message(buffer[message..<consumedCount])
+        return .message(buffer[message..<end])
     }
 
     private func readLength(_ prefix: ArraySlice<UInt8>) throws(FrameError) -> Int {
         var length = 0
         for (place, byte) in prefix.enumerated() {
             switch format.lengthStyle {
-            case .binary2, .binary3: length = length << 8 | Int(byte)
+            case .binary2, .binary3, .binary4: length = length << 8 | Int(byte)
             case .binary2AndZeros where place < 2: length = length << 8 | Int(byte)
             case .binary2AndZeros where byte == 0: break
             case .ascii where byte.isDigit: length = length * 10 + Int(byte & 0xF)
+            case .ebcdic where 0xF0...0xF9 ~= byte: length = length * 10 + Int(byte & 0xF)
+            case .hexadecimal where byte.hexadecimalValue != nil:
+                length = length << 4 | Int(byte.hexadecimalValue ?? 0)
             case .bcd2 where byte.isPackedDigits:
                 length = length * 100 + Int(byte >> 4) * 10 + Int(byte & 0xF)
-            case .binary2AndZeros, .ascii, .bcd2:
+            case .binary2AndZeros, .ascii, .ebcdic, .hexadecimal, .bcd2:
                 throw .malformedLength(offset: bufferOffset + consumedCount + place)
             }
         }

@@ -10,7 +10,7 @@ public import Primitives
 ///                            timed out ───────────────┘
 ///                                └──memory over──▶ (nothing): a later answer is .unknown
 ///
-/// The key is the part that a response echoes: its type, terminal (DE 41) and STAN (DE 11). Each
+/// The key is the response's type and the elements that it echoes, such as STAN and terminal. Each
 /// token ends in exactly one of `match` → `.matched`, `expire`, or `withdraw`; an expired one may
 /// return once as `.late`. Until `expire` has returned a token, its answer is in time, whatever the
 /// clock reads, as the timeout had no effect yet.
@@ -58,7 +58,7 @@ public struct InFlightMatcher<Token: Sendable>: Sendable {
     public enum Refusal: Error, Hashable, Sendable {
         /// Nothing answers a message of this type.
         case notARequest(MessageType)
-        /// DE 11 is missing or not six digits, or DE 41 is longer than eight bytes.
+        /// The STAN is missing, or every other matching element.
         case noKey
         /// A request with the same key is in flight.
         case keyInFlight
@@ -80,6 +80,9 @@ public struct InFlightMatcher<Token: Sendable>: Sendable {
 
     public let limits: Limits
     private let pairing: ResponsePairing
+    private let fields: [FieldNumber]
+    /// The sets of `fields` that requests have had, the larger ones first.
+    private var selections: [ExchangeKey.Selection] = []
     private var entries: [ExchangeKey: Entry] = [:]
     /// One live item for each entry, and stale ones whose sequence no entry has.
     private var deadlines = DeadlineHeap()
@@ -92,7 +95,13 @@ public struct InFlightMatcher<Token: Sendable>: Sendable {
     /// Requests that timed out and whose answer may still come.
     public private(set) var timedOutCount = 0
 
-    public init(limits: Limits = Limits(), pairing: ResponsePairing = .standard) {
+    /// - Parameter fields: at most eight. Card data among them is left out, as keys are remembered.
+    public init(
+        limits: Limits = Limits(), pairing: ResponsePairing = .standard,
+        matching fields: [FieldNumber] = [.systemTraceAuditNumber, .terminal]
+    ) {
+        precondition(fields.count <= ExchangeKey.Selection.bitWidth, "too many matching elements")
+        self.fields = fields.filter { !$0.isSensitive }
         self.limits = limits
         self.pairing = pairing
     }
@@ -108,7 +117,11 @@ public struct InFlightMatcher<Token: Sendable>: Sendable {
         guard let responseType = pairing.response(to: request.type) else {
             throw .notARequest(request.type)
         }
-        guard let key = ExchangeKey(responseType, request) else { throw .noKey }
+        guard let key = ExchangeKey(responseType, request: request, fields) else { throw .noKey }
+        if !selections.contains(key.selection) {
+            selections.append(key.selection)
+            selections.sort { $0.nonzeroBitCount > $1.nonzeroBitCount }
+        }
         let previous = entries[key]?.state
         var timedOutAfter = timedOutCount
         switch previous {
@@ -128,9 +141,7 @@ public struct InFlightMatcher<Token: Sendable>: Sendable {
 
     /// Finds the request that `response` answers.
     public mutating func match(_ response: Message, now: MonotonicInstant) -> Match {
-        guard let key = ExchangeKey(response.type, response), let entry = entries[key] else {
-            return .unknown
-        }
+        guard let (key, entry) = entry(answeredBy: response) else { return .unknown }
         switch entry.state {
         case .inFlight:
             inFlightCount -= 1
@@ -194,12 +205,22 @@ public struct InFlightMatcher<Token: Sendable>: Sendable {
     /// not in flight.
     public mutating func withdraw(_ request: Message) -> Token? {
         guard let responseType = pairing.response(to: request.type),
-            let key = ExchangeKey(responseType, request), let entry = entries[key],
+            let key = ExchangeKey(responseType, request: request, fields), let entry = entries[key],
             case .inFlight = entry.state
         else { return nil }
         inFlightCount -= 1
         entries[key] = nil
         return entry.token
+    }
+
+    private func entry(answeredBy response: Message) -> (ExchangeKey, Entry)? {
+        for selection in selections {
+            guard let key = ExchangeKey(response.type, response, fields, selection) else {
+                continue
+            }
+            if let entry = entries[key] { return (key, entry) }
+        }
+        return nil
     }
 
     /// Leaves the entry's item as it is: one that comes early is put back at the right instant.

@@ -101,6 +101,8 @@ public enum ClusterFeature: Hashable, Sendable {
     case foreignFiles
     /// Keys that are protected by a key which stays in the HSM.
     case residentKeys
+    /// The trouble of an ISO 8583 link in its owner's report.
+    case hostTroubles
 
     /// The first version that has it.
     public var version: ClusterVersion {
@@ -121,7 +123,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .processors: .ninth
         case .catalog, .checkoutDetails, .browserCalls, .branding, .supportSearch: .tenth
         case .acquirerIdentities, .merchantProfiles, .cardRanges, .singleDelivery, .foreignFiles,
-            .residentKeys:
+            .residentKeys, .hostTroubles:
             .eleventh
         }
     }

@@ -37,12 +37,20 @@ import Primitives
         if dialled == nil { unsafe SSL_set_accept_state(ssl) } else { dial() }
     }
 
-    /// The dialler's end towards a server on the web. It ends long before a key wears out.
+    /// The dialler's end towards a server that is no node.
     convenience init(_ channels: WebChannels, host: String) {
         unsafe self.init(
             owning: channels.makeConnection(to: host), PeerVerification(own: nil, dialled: nil),
-            recordCountMax: .max, offersInner: false)
+            recordCountMax: TLSContext.recordsPerKeyDefault, offersInner: false)
         dial()
+    }
+
+    /// The end of such a server.
+    convenience init(accepting channels: WebChannels) {
+        unsafe self.init(
+            owning: channels.makeConnection(), PeerVerification(own: nil, dialled: nil),
+            recordCountMax: TLSContext.recordsPerKeyDefault, offersInner: false)
+        unsafe SSL_set_accept_state(ssl)
     }
 
     private init(
@@ -223,7 +231,7 @@ import Primitives
     /// used for long (RFC 8446, 5.5).
     private func renewKey(for newCount: Int) {
         writtenCount += newCount
-        guard writtenCount >= recordCountMax,
+        guard writtenCount >= recordCountMax, unsafe SSL_version(ssl) == TLS1_3_VERSION,
             unsafe SSL_key_update(ssl, SSL_KEY_UPDATE_NOT_REQUESTED) == 1
         else { return }
         writtenCount = 0

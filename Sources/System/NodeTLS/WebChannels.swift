@@ -2,8 +2,8 @@ import COpenSSL
 public import Environment
 import Primitives
 
-/// TLS 1.2 or later towards servers on the web. The server's certificate needs a chain to a trusted
-/// authority, and the dialled name or address.
+/// TLS 1.2 or later towards servers on the web and acquirers' hosts. The server's certificate needs
+/// a chain to a trusted authority, and the dialled name or address.
 ///
 /// Proof of `Sendable`: as of `TLSContext`.
 @safe public final class WebChannels: ServerChannels, @unchecked Sendable {
@@ -13,27 +13,58 @@ import Primitives
     private static let ciphers = "ECDHE+AESGCM:ECDHE+CHACHA20"
     /// `SSL_OP_NO_RENEGOTIATION`, a macro that Swift does not see.
     private static let noRenegotiation: UInt64 = 1 << 30
+    /// `SSL_OP_CLEANSE_PLAINTEXT`: answers may repeat a card number.
+    private static let cleansePlaintext: UInt64 = 1 << 1
 
     /// Reads the authorities. Blocks.
     ///
     /// - Parameter authority: a file of PEM, in place of the system's authorities.
-    public init(authority: String?) throws(CredentialError) {
-        guard let made = unsafe SSL_CTX_new(TLS_client_method()) else { outOfMemory() }
+    public convenience init(authority: String?) throws(CredentialError) {
+        try self.init(trustsSystem: authority == nil)
+        if let authority, unsafe SSL_CTX_load_verify_locations(pointer, authority, nil) != 1 {
+            ErrorQueue.clear()
+            throw .unreadableAuthorities
+        }
+    }
+
+    /// With a certificate of its own. Any of `authorities` ends a chain, also an intermediate one:
+    /// an acquirer may hand out only that.
+    convenience init(
+        trusting authorities: [Certificate]?, showing own: (chain: [Certificate], key: PrivateKey)?
+    ) throws(CredentialError) {
+        try self.init(trustsSystem: authorities == nil)
+        // Each call adds a reference of its own.
+        let store = unsafe SSL_CTX_get_cert_store(pointer)
+        unsafe X509_STORE_set_flags(store, UInt(X509_V_FLAG_PARTIAL_CHAIN))
+        unsafe copenssl_set_no_resumption(pointer)
+        var isDone = (authorities ?? []).allSatisfy {
+            unsafe X509_STORE_add_cert(store, $0.pointer) == 1
+        }
+        if let own {
+            isDone =
+                unsafe isDone && SSL_CTX_use_certificate(pointer, own.chain[0].pointer) == 1
+                && SSL_CTX_use_PrivateKey(pointer, own.key.pointer) == 1
+                && own.chain.dropFirst().allSatisfy {
+                    unsafe copenssl_add_chain_certificate(pointer, $0.pointer) == 1
+                }
+        }
+        guard isDone else { throw .library(reason: ErrorQueue.takeReason()) }
+    }
+
+    private init(trustsSystem: Bool) throws(CredentialError) {
+        guard let made = unsafe SSL_CTX_new(TLS_method()) else { outOfMemory() }
         unsafe pointer = unsafe made
         ErrorQueue.clear()
         guard
             unsafe SSL_CTX_ctrl(made, SSL_CTRL_SET_MIN_PROTO_VERSION, Int(TLS1_2_VERSION), nil)
                 == 1,
             unsafe SSL_CTX_set_cipher_list(made, Self.ciphers) == 1,
-            unsafe authority != nil || SSL_CTX_set_default_verify_paths(made) == 1
+            unsafe !trustsSystem || SSL_CTX_set_default_verify_paths(made) == 1
         else { throw .library(reason: ErrorQueue.takeReason()) }
-        if let authority, unsafe SSL_CTX_load_verify_locations(made, authority, nil) != 1 {
-            ErrorQueue.clear()
-            throw .unreadableAuthorities
-        }
-        unsafe SSL_CTX_set_options(made, Self.noRenegotiation)
+        unsafe SSL_CTX_set_options(made, Self.noRenegotiation | Self.cleansePlaintext)
         unsafe copenssl_release_buffers(made)
-        unsafe SSL_CTX_set_verify(made, SSL_VERIFY_PEER, verifyPeer)
+        unsafe SSL_CTX_set_verify(
+            made, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, verifyPeer)
     }
 
     deinit { unsafe SSL_CTX_free(pointer) }
@@ -41,6 +72,9 @@ import Primitives
     public func client(to host: String) -> sending any SecureChannel {
         TLSChannel(self, host: host)
     }
+
+    /// A new `SSL`; the caller frees it.
+    func makeConnection() -> OpaquePointer? { unsafe SSL_new(pointer) }
 
     /// A new `SSL` that expects this host; the caller frees it.
     func makeConnection(to host: String) -> OpaquePointer? {
