@@ -88,14 +88,6 @@ extension Assessment: BinaryCodable {
     }
 }
 
-extension ModelID: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.writeFixed(rawValue) }
-
-    public init(from reader: inout ByteReader) throws(DecodingError) {
-        rawValue = try reader.readFixed(UInt64.self)
-    }
-}
-
 extension ModelScore: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(model, score)

@@ -1,4 +1,4 @@
-import Primitives
+public import Primitives
 
 /// A challenger against the champion, on the payments that both scored when they were made.
 public struct Contest: Hashable, Sendable {

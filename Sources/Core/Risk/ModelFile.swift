@@ -9,16 +9,7 @@ public import Primitives
 /// second form needs version 8 of the cluster.
 public struct ModelFile: Hashable, Sendable {
     /// An operator's signature over `signedText`.
-    public struct Signature: Hashable, Sendable {
-        /// In PEM.
-        public let certificate: [UInt8]
-        public let value: [UInt8]
-
-        public init(certificate: [UInt8], value: [UInt8]) {
-            self.certificate = certificate
-            self.value = value
-        }
-    }
+    public typealias Signature = PackSignature
 
     public enum Refusal: Error, Hashable, Sendable {
         case notAModel
@@ -81,10 +72,7 @@ public struct ModelFile: Hashable, Sendable {
             try reader.expect(version: Self.version)
             body = Array(try reader.readCounted())
             checksum = try reader.readFixed(UInt32.self)
-            signature =
-                try reader.field(Bool.self)
-                ? Signature(certificate: try reader.field(), value: try reader.field())
-                : nil
+            signature = try reader.field()
             try reader.finish()
         } catch {
             switch error {
@@ -123,9 +111,7 @@ public struct ModelFile: Hashable, Sendable {
         writer.fields(Self.version)
         writer.writeCounted { $0.writeRaw(body) }
         writer.writeFixed(CRC32C.checksum(body))
-        writer.writeOptional(signature) { writer, signature in
-            writer.fields(signature.certificate, signature.value)
-        }
+        writer.fields(signature)
         return writer.takeBytes()
     }
 
@@ -133,8 +119,7 @@ public struct ModelFile: Hashable, Sendable {
     public var signedText: [UInt8] { Array("model of risk \(Self.version)\n".utf8) + body }
 
     public func model(sha256: ([UInt8]) -> [UInt8]) -> RiskModel {
-        let id = sha256(signedText).prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
-        return RiskModel(id: ModelID(id), forest: forest, scale: scale, unit: unit)
+        RiskModel(id: ModelID(digest: sha256(signedText)), forest: forest, scale: scale, unit: unit)
     }
 }
 

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// A forest with the scale of its scores.
 public struct RiskModel: Hashable, Sendable {
     /// The first 64 bits of the SHA-256 of its file's `signedText`.
@@ -19,23 +21,7 @@ public struct RiskModel: Hashable, Sendable {
     }
 }
 
-public struct ModelID: Hashable, Sendable, CustomStringConvertible {
-    public let rawValue: UInt64
-
-    public init(_ rawValue: UInt64) { self.rawValue = rawValue }
-
-    /// Reads `description`.
-    public init?(_ text: String) {
-        guard text.utf8.count == 16, let value = UInt64(text, radix: 16) else { return nil }
-        rawValue = value
-    }
-
-    /// Sixteen hexadecimal digits.
-    public var description: String {
-        let digits = String(rawValue, radix: 16)
-        return String(repeating: "0", count: 16 - digits.utf8.count) + digits
-    }
-}
+public typealias ModelID = PackID
 
 /// Turns margins into scores from 0 to 99 that mean the same under every model.
 public struct ScoreScale: Hashable, Sendable {

@@ -1,6 +1,6 @@
 // Objects without personal data. Money, ids, times and versions stay, and of a card its brand,
-// expiry and last four digits. Erasing commutes with `evolve`, so that a payment's events still
-// lead to its state.
+// expiry, last four digits, funding and country. Erasing commutes with `evolve`, so that a
+// payment's events still lead to its state.
 
 extension Instrument {
     var erased: Instrument {
@@ -15,7 +15,8 @@ extension CardFacts {
     fileprivate var erased: CardFacts {
         CardFacts(
             brand: brand, lastFour: lastFour, expiry: expiry, funding: funding, fingerprint: "",
-            hasVerificationCode: hasVerificationCode)
+            hasVerificationCode: hasVerificationCode,
+            issuance: CardIssuance(country: issuance.country, pack: issuance.pack))
     }
 }
 

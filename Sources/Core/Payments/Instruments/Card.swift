@@ -186,7 +186,7 @@ public struct CardExpiry: Hashable, Sendable {
 }
 
 /// The way in which a card is paid off.
-public enum CardFunding: UInt8, Sendable {
+public enum CardFunding: UInt8, Sendable, CaseIterable {
     case unknown = 0
     case credit, debit, prepaid
 
@@ -200,6 +200,27 @@ public enum CardFunding: UInt8, Sendable {
     }
 }
 
+/// The facts of a card's range when its number was sealed, from version 11 of the cluster on. No
+/// digit of the range is kept: eleven of them and the last four would be the number.
+public struct CardIssuance: Hashable, Sendable {
+    /// The issuer's.
+    public var country: Country?
+    /// Such as "Visa Classic".
+    public var product: String?
+    /// The card ranges that were asked, also for the funding; nil for a test card.
+    public var pack: PackID?
+
+    public static let unknown = CardIssuance()
+
+    public init(country: Country? = nil, product: String? = nil, pack: PackID? = nil) {
+        self.country = country
+        self.product = product
+        self.pack = pack
+    }
+
+    fileprivate var isUnknown: Bool { country == nil && product == nil && pack == nil }
+}
+
 /// The facts of a card that may be known outside the vault.
 public struct CardFacts: Hashable, Sendable {
     public let brand: CardBrand
@@ -211,10 +232,11 @@ public struct CardFacts: Hashable, Sendable {
     public let fingerprint: String
     /// Whether the number came with a card verification code.
     public let hasVerificationCode: Bool
+    public let issuance: CardIssuance
 
     public init(
         brand: CardBrand, lastFour: String, expiry: CardExpiry, funding: CardFunding,
-        fingerprint: String, hasVerificationCode: Bool
+        fingerprint: String, hasVerificationCode: Bool, issuance: CardIssuance = .unknown
     ) {
         self.brand = brand
         self.lastFour = lastFour
@@ -222,6 +244,7 @@ public struct CardFacts: Hashable, Sendable {
         self.funding = funding
         self.fingerprint = fingerprint
         self.hasVerificationCode = hasVerificationCode
+        self.issuance = issuance
     }
 
     /// The same card with another expiry; a month or year that is none changes nothing.
@@ -229,14 +252,19 @@ public struct CardFacts: Hashable, Sendable {
         let changed = CardExpiry(month: month ?? expiry.month, year: year ?? expiry.year)
         return CardFacts(
             brand: brand, lastFour: lastFour, expiry: changed ?? expiry, funding: funding,
-            fingerprint: fingerprint, hasVerificationCode: hasVerificationCode)
+            fingerprint: fingerprint, hasVerificationCode: hasVerificationCode, issuance: issuance)
     }
 }
 
 extension CardFacts: BinaryCodable {
+    /// In the byte of the funding: the issuance follows at the end.
+    private static let issuanceFlag: UInt8 = 0x80
+
     public func encode(to writer: inout ByteWriter) {
         writer.fields(brand.rawValue, lastFour, UInt64(expiry.month), UInt64(expiry.year))
-        writer.fields(funding.rawValue, fingerprint, hasVerificationCode)
+        let flag = issuance.isUnknown ? 0 : Self.issuanceFlag
+        writer.fields(funding.rawValue | flag, fingerprint, hasVerificationCode)
+        if flag != 0 { writer.fields(issuance.country, issuance.product, issuance.pack) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -249,8 +277,18 @@ extension CardFacts: BinaryCodable {
             throw .invalid(what: "card expiry", offset: start)
         }
         self.expiry = expiry
-        funding = try reader.readEnum()
+        let fundingStart = reader.offset
+        let byte = try reader.readByte()
+        guard let funding = CardFunding(rawValue: byte & ~Self.issuanceFlag) else {
+            throw .invalid(what: "enumeration", offset: fundingStart)
+        }
+        self.funding = funding
         fingerprint = try reader.field()
         hasVerificationCode = try reader.field()
+        issuance =
+            byte & Self.issuanceFlag == 0
+            ? .unknown
+            : CardIssuance(
+                country: try reader.field(), product: try reader.field(), pack: try reader.field())
     }
 }

@@ -42,6 +42,18 @@ public enum TestCards {
         unbuilt.first { $0.numbers.contains(where: number.hasDigits) }?.feature
     }
 
+    /// The funding of a test card, and the country of its issuer.
+    public static func range(of number: CardNumber) -> (funding: CardFunding, country: Country?) {
+        let funding: CardFunding =
+            number.hasDigits("5105105105105100")
+            ? .prepaid : debitCards.contains(where: number.hasDigits) ? .debit : .credit
+        let listed =
+            countries.first { number.hasDigits($0.number) }
+            ?? foreignCards.first { number.hasDigits($0.number) }
+        let usual = number.brand == .jcb ? "jp" : number.brand == .unionpay ? "cn" : "us"
+        return (funding, Country(code: listed?.code ?? usual))
+    }
+
     /// The published results of the cards whose address checks do not pass; nil for others, as no
     /// acquirer is sent an address.
     public static func addressChecks(of card: CardFacts) -> (line: String?, postalCode: String?) {
@@ -87,6 +99,20 @@ public enum TestCards {
         "4000003720000278", "4000000000003055", "4000000000003097", "4000002500003155",
         "4000002760003184", "4000003800000446", "4000008260003178", "4000000000003220",
         "4000008400001629", "4000008400001280",
+    ]
+
+    private static let debitCards: [String] = [
+        "4000056655665556", "5200828282828210", "6011981111111113", "6200000000000047",
+        "4000058260000005", "4000057640000008", "4000051230000072",
+    ]
+
+    /// Further cards from outside the United States.
+    private static let foreignCards: [(code: String, number: String)] = [
+        ("ae", "5200007840000022"), ("gb", "4000058260000005"), ("gb", "5555558265554449"),
+        ("th", "4000057640000008"), ("mx", "5062210000000009"), ("ca", "4000051230000072"),
+        ("fr", "4000002500001001"), ("fr", "5555552500001001"), ("au", "4000050360000001"),
+        ("au", "5555050360000080"), ("ie", "4000003720000278"), ("fr", "4000002500003155"),
+        ("de", "4000002760003184"), ("it", "4000003800000446"), ("gb", "4000008260003178"),
     ]
 
     /// Cards of a country, whose token ends with its code.
@@ -155,6 +181,11 @@ public enum TestCards {
         ("pm_card_diners", "3056930009020004"),
         ("pm_card_jcb", "3566002020360505"),
         ("pm_card_unionpay", "6200000000000005"),
+        ("pm_card_ae_mastercard", "5200007840000022"),
+        ("pm_card_gb_debit", "4000058260000005"),
+        ("pm_card_gb_mastercard", "5555558265554449"),
+        ("pm_card_th_credit", "4000007640000003"),
+        ("pm_card_th_debit", "4000057640000008"),
         ("pm_card_visa_chargeDeclined", "4000000000000002"),
         ("pm_card_chargeDeclined", "4000000000000002"),
         ("pm_card_visa_chargeDeclinedInsufficientFunds", "4000000000009995"),

@@ -89,7 +89,9 @@ public enum RowKind: UInt8, CaseIterable, Sendable {
     case profile = 50
     case reviewPlace = 52
     case models = 55
+    /// The shelf of a kind of packs, or a piece of a pack.
+    case pack
 
     /// Numbers that are taken for further rows of risk models: released nodes store them unread.
-    public static let reservedForModels: ClosedRange<UInt8> = 56...59
+    public static let reservedForModels: ClosedRange<UInt8> = 57...59
 }

@@ -31,6 +31,22 @@ public enum PaymentKind: UInt8, Sendable, CaseIterable {
     }
 }
 
+/// The place of a card's issuer, seen from the merchant's country. Acquirers price by it.
+public enum CardOrigin: UInt8, Sendable, CaseIterable {
+    case domestic = 0
+    /// Another country of the same area, such as the EEA.
+    case regional
+    case international
+
+    public var name: String {
+        switch self {
+        case .domestic: "domestic"
+        case .regional: "regional"
+        case .international: "international"
+        }
+    }
+}
+
 /// Why an attempt went to its link: the leader's decision, committed as a fact. From version 7 of
 /// the cluster on.
 public struct Route: Hashable, Sendable {
@@ -91,6 +107,17 @@ public struct Route: Hashable, Sendable {
         }
     }
 
+    /// The countries by which the candidates were priced; the card has its own.
+    public struct Border: Hashable, Sendable {
+        public let merchant: Country
+        public let origin: CardOrigin
+
+        public init(merchant: Country, origin: CardOrigin) {
+            self.merchant = merchant
+            self.origin = origin
+        }
+    }
+
     /// Certainty, in hundredths of a per cent.
     public static let whole: UInt16 = 10_000
     /// More acquirers than a gateway has contracts with; each costs about 20 bytes an attempt.
@@ -104,6 +131,8 @@ public struct Route: Hashable, Sendable {
     public let shadow: String?
     /// Nil for an attempt that the caller asked for.
     public var fallback: FallbackCause?
+    /// Nil unless both countries are known. From version 11 of the cluster on.
+    public var border: Border?
 
     public init(
         policy: String, rule: String?, reason: Reason, candidates: [Candidate],
@@ -119,19 +148,31 @@ public struct Route: Hashable, Sendable {
 }
 
 extension Route: BinaryCodable {
+    /// In the byte of the reason: the border follows at the end.
+    private static let borderFlag: UInt8 = 0x80
+
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(policy, rule, reason.rawValue, candidates)
+        let flag = border == nil ? 0 : Self.borderFlag
+        writer.fields(policy, rule, reason.rawValue | flag, candidates)
         writer.fields(shadow, fallback?.rawValue)
+        if let border { writer.fields(border.merchant, border.origin.rawValue) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         policy = try reader.field()
         rule = try reader.field()
-        reason = try reader.readEnum()
+        let byte = try reader.readByte()
+        guard let reason = Reason(rawValue: byte & ~Self.borderFlag) else {
+            throw .invalid(what: "enumeration", offset: reader.offset - 1)
+        }
+        self.reason = reason
         candidates = try reader.field()
         shadow = try reader.field()
         fallback = try reader.readOptionalEnum()
+        if byte & Self.borderFlag != 0 {
+            border = Border(merchant: try reader.field(), origin: try reader.readEnum())
+        }
         guard candidates.count <= Self.candidateCountMax else {
             throw .invalid(what: "route", offset: start)
         }

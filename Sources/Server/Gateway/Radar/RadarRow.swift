@@ -13,7 +13,8 @@ public struct RadarRow: Hashable, Sendable {
     let bytes: [UInt8]
 
     static func holds(_ kind: AggregateKind) -> Bool {
-        kind == .profile || kind == .models || RowKind.reservedForModels.contains(kind.rawValue)
+        kind == .profile || kind == .models || kind == .pack
+            || RowKind.reservedForModels.contains(kind.rawValue)
     }
 
     func key(in group: GroupID) -> AggregateKey { AggregateKey(group: group, kind: kind, id: id) }

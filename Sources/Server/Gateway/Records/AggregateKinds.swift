@@ -39,6 +39,7 @@ extension AggregateKind {
     static let profile = Self(row: .profile)
     static let reviewPlace = Self(row: .reviewPlace)
     static let models = Self(row: .models)
+    static let pack = Self(row: .pack)
 
     // The records whose rows a feature searches by itself.
     static let customer = Self(RecordKind.customer)

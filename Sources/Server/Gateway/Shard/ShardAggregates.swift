@@ -348,7 +348,7 @@ extension GatewayAggregate: ShardAggregate {
         case .backup: self = .backup(try reader.field())
         case .totals: self = .totals(try reader.field())
         case .auditPlace: self = .auditPlace(try reader.field())
-        case .profile, .models: self = .radar(try reader.field())
+        case .profile, .models, .pack: self = .radar(try reader.field())
         case nil where RadarRow.holds(row.key.kind): self = .radar(try reader.field())
         case nil:
             switch RecordKind(rawValue: row.key.kind.rawValue) {

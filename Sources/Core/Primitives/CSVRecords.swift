@@ -1,22 +1,28 @@
-/// A fault of a file of transactions.
+/// A fault of a CSV file.
 public struct CSVFault: Error, Hashable, Sendable {
     /// Counted from 1; nil for the file as a whole.
     public let line: Int?
     public let what: String
     public let remedy: String
+
+    package init(line: Int?, what: String, remedy: String) {
+        self.line = line
+        self.what = what
+        self.remedy = remedy
+    }
 }
 
 /// Cuts bytes into records as they arrive: UTF-8 or UTF-16, any line ends, quoted fields.
-struct CSVRecords {
+package struct CSVRecords {
     private enum Encoding { case unknown, bytes, littleEndian, bigEndian }
 
     /// Nil until the header has shown it: till then a record is one line in one field.
-    var delimiter: UInt8?
+    package var delimiter: UInt8?
     /// The line on which the present record began.
-    private(set) var line = 1
+    package private(set) var line = 1
     /// The fields of the present record, one after the other, and their ends.
-    private(set) var bytes: [UInt8] = []
-    private(set) var ends: [Int] = []
+    package private(set) var bytes: [UInt8] = []
+    package private(set) var ends: [Int] = []
 
     private var encoding = Encoding.unknown
     private var pending: [UInt8] = []
@@ -30,14 +36,16 @@ struct CSVRecords {
     /// Bounds the memory for a file without line ends, or with a quote that is never closed.
     private static let recordByteCountMax = 1 << 20
 
-    mutating func append(_ chunk: some Sequence<UInt8>) {
+    package init() {}
+
+    package mutating func append(_ chunk: ArraySlice<UInt8>) {
         pending.removeFirst(position)
         position = 0
         pending += chunk
     }
 
     /// Moves to the next record; false when more bytes are needed, or none is left.
-    mutating func next(isEnd: Bool) throws(CSVFault) -> Bool {
+    package mutating func next(isEnd: Bool) throws(CSVFault) -> Bool {
         if isComplete {
             bytes.removeAll(keepingCapacity: true)
             ends.removeAll(keepingCapacity: true)
@@ -56,7 +64,7 @@ struct CSVRecords {
     }
 
     /// A field without the spaces around it; empty beyond the last one.
-    func field(_ place: Int?) -> ArraySlice<UInt8> {
+    package func field(_ place: Int?) -> ArraySlice<UInt8> {
         guard let place, place < ends.count else { return [] }
         var (start, end) = (place == 0 ? 0 : ends[place - 1], ends[place])
         func isSpace(_ byte: UInt8) -> Bool { byte <= 32 }
