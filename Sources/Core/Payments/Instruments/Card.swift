@@ -130,6 +130,11 @@ public struct CardNumber: Sendable, CustomStringConvertible {
         }
     }
 
+    /// The first digits as a number, to find the card's range. It is never stored.
+    package func prefix(digitCount: Int) -> UInt64 {
+        digits.read { $0.prefix(digitCount).reduce(0) { $0 * 10 + UInt64($1) } }
+    }
+
     /// All digits as ASCII. For the vault and the fingerprint only; the caller wipes them.
     public var asciiDigits: [UInt8] { digits.read { $0.map { $0 + UInt8(ascii: "0") } } }
 
