@@ -28,7 +28,7 @@ struct StationTests {
             switch directive {
             case .answer(let answer, _, _): code = answer.responseCode?.description
             case .end(let other): ended.append(other)
-            case .saveTransaction, .saveAdvice, .log, .close, .closeAll: break
+            case .saveTransaction, .saveAdvice, .saveReference, .log, .close, .closeAll: break
             }
         }
         return (code, ended)

@@ -110,13 +110,7 @@ public actor AcquirerHost: LoopActor, ControlledHost {
             phase = .ended
             return .failure(.journal(error))
         }
-        instance = AcquirerInstance(
-            options: AcquirerInstance.Options(
-                forgetsUnknownReversals: options.forgetsUnknownReversals,
-                recordCountMaximum: options.recordCountMaximum,
-                overcapturePercent: options.overcapturePercent,
-                takesOneSession: options.takesOneSession),
-            records: records)
+        instance = AcquirerInstance(options: options.ofInstance, records: records)
         do throws(NetworkError) {
             if let address = options.controlAddress {
                 controlPort = try ControlPort(host: self, on: address, of: network)
@@ -283,7 +277,7 @@ extension AcquirerHost {
         for directive in directives {
             batch.add(directive)
             switch directive {
-            case .saveTransaction, .saveAdvice, .log, .closeAll: break
+            case .saveTransaction, .saveAdvice, .saveReference, .log, .closeAll: break
             case .end(let other): if let other = self.session(other) { end(other) }
             case .close: action = .close
             case .answer(let message, _, let delivery):

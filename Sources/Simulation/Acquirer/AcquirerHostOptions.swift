@@ -31,6 +31,7 @@ extension AcquirerHost {
         public var overcapturePercent: Int64 = 15
         /// Whether each station has one session at a time (`StationTable`).
         public var takesOneSession: Bool
+        public var assignments = Assignments()
 
         public init(
             id: String, address: SocketAddress, controlAddress: SocketAddress? = nil,
@@ -49,6 +50,15 @@ extension AcquirerHost {
             self.heldByteCountMaximum = heldByteCountMaximum
             self.recordCountMaximum = recordCountMaximum
             self.takesOneSession = takesOneSession
+        }
+
+        var ofInstance: AcquirerInstance.Options {
+            var options = AcquirerInstance.Options(
+                forgetsUnknownReversals: forgetsUnknownReversals,
+                recordCountMaximum: recordCountMaximum, overcapturePercent: overcapturePercent,
+                takesOneSession: takesOneSession)
+            options.assignments = assignments
+            return options
         }
     }
 }

@@ -47,6 +47,12 @@ extension AcquirerInstance {
                 of: kind, card, circumstances, wasReversed: known != nil, transaction, groups)
             if known == nil { book.append(transaction) } else { book.replace(transaction) }
             directives.append(.saveTransaction(transaction))
+            if let count = options.referenceDigitCount,
+                book.references.own(for: key.reference) == nil
+            {
+                let own = book.references.assign(to: key.reference, digitCount: count)
+                directives.append(.saveReference(key.reference, own: own))
+            }
             return Answer(transaction)
         }
     }

@@ -85,7 +85,7 @@ extension AcquirerInstance {
             switch original.kind {
             case .authorization where remaining < approval.capturedAmount,
                 .sale where remaining < approval.refundedAmount,
-                .sale where desk?.references.contains(original.key.reference) == true:
+                .sale where desk?.references.contains(book.fileReference(of: original)) == true:
                 return .failure(Refusal(.invalidTransaction))
             case .sale: approval.capturedAmount = remaining
             case .authorization: break

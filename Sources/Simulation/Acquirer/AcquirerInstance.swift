@@ -18,16 +18,20 @@ public import Primitives
 /// | code | for |
 /// |---|---|
 /// | 00 | odd but harmless advices too: for an unknown or already reversed original |
+/// | 03 | a merchant number that the host has not assigned (`Admission`) |
 /// | 12 | a request that was reversed before; a wrong currency; a reversal of a capture, or |
 /// |    | of a sale that a file has |
 /// | 13 | an amount of zero; a refund of more than is captured and not refunded |
 /// | 14 | a card number with a wrong check digit |
 /// | 30 | a missing or malformed element, or a message type that the host does not have |
 /// | 40 | an exchange of working keys |
+/// | 58 | a terminal that the host has not assigned |
 /// | 61 | a capture beyond the hold and its tolerance |
+/// | 63 | a missing or wrong MAC |
 /// | 91 | a request for money on a connection that has signed off; where each station has one |
 /// |    | session, anything on another connection, and a second sign-on (`StationTable`) |
-/// | 94 | a known key with another amount, currency or operation |
+/// | 94 | a known key with another amount, currency or operation; a STAN of an assigned terminal |
+/// |    | that another message had within a day |
 /// | 96 | a host whose journal is full |
 ///
 /// A request or advice with a known key (DE 41, 11, 37) changes nothing and gets the first answer
@@ -45,6 +49,9 @@ public struct AcquirerInstance: Sendable {
         public var overcapturePercent: Int64
         /// Whether each station, such as a region, has one session at a time.
         public var takesOneSession: Bool
+        public var assignments = Assignments()
+        /// The length of the host's own references; nil for a host that uses the gateway's.
+        public var referenceDigitCount: Int?
 
         public init(
             forgetsUnknownReversals: Bool = false, recordCountMaximum: Int = 1_000_000,
@@ -86,12 +93,15 @@ public struct AcquirerInstance: Sendable {
     private var signedOff: Set<SessionID> = []
     /// The sessions, where each station has one.
     private var stations = StationTable()
+    private var admission: Admission
 
     /// A host with the records of its journal, and without faults.
     public init(options: Options = Options(), records: JournalRecords = JournalRecords()) {
         self.options = options
         book = TransactionBook(transactions: records.transactions, advices: records.advices)
+        book.references = HostReferences(records.hostReferences)
         control = ControlState(forgetsUnknownReversals: options.forgetsUnknownReversals)
+        admission = Admission(options.assignments, after: records)
     }
 
     /// All transactions, in the order of their ids. Those of the last messages may not be
@@ -116,18 +126,19 @@ public struct AcquirerInstance: Sendable {
         return directives
     }
 
-    /// Decides on a message whose later part cannot be read.
+    /// Decides on a message whose later part cannot be read, or that cannot be trusted.
     ///
     /// - Parameter readable: The elements before the malformed one; nil when not even those are
     ///   there.
     public mutating func onMalformed(
-        _ readable: Message?, from session: SessionID, at now: Timestamp
+        _ readable: Message?, code: ResponseCode = .formatError, from session: SessionID,
+        at now: Timestamp
     ) -> [Directive] {
         guard let readable else { return [.close(session)] }
         var directives = [Directive.log(MessageLogEntry(.received, readable, at: now))]
         guard isAnswerable(readable) else { return directives + [.close(session)] }
         respond(
-            Answer(.formatError), to: readable, from: session, at: now,
+            Answer(code), to: readable, from: session, at: now,
             .inOrder(afterMilliseconds: 0), 1, &directives)
         return directives
     }
@@ -162,6 +173,9 @@ public struct AcquirerInstance: Sendable {
         }
         if options.takesOneSession, !stations.holds(session) { return Answer(.issuerUnavailable) }
         guard let key = TransactionKey(message) else { return Answer(.formatError) }
+        if let code = admission.refusal(of: message, key, groups[0], at: now) {
+            return Answer(code)
+        }
         switch type {
         case .authorizationRequest, .financialRequest:
             return request(

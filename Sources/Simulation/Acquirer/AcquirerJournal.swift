@@ -47,6 +47,7 @@ public final class AcquirerJournal: Sendable {
                     try AcquirerJournalRows.write(transaction, database)
                 }
                 for advice in batch.advices { try AcquirerJournalRows.write(advice, database) }
+                try AcquirerJournalRows.write(hostReferences: batch.hostReferences, database)
                 for entry in batch.messages { try AcquirerJournalRows.write(entry, database) }
             }
         } catch {
@@ -62,6 +63,7 @@ public final class AcquirerJournal: Sendable {
                     transactions: try AcquirerJournalRows.transactions(database),
                     advices: try AcquirerJournalRows.advices(database))
             }
+            records.hostReferences = try queue.read(AcquirerJournalRows.hostReferences)
             records.files = try files.files()
             return records
         } catch {

@@ -40,6 +40,15 @@ public final class AcquirerJournalReader: Sendable {
         }
     }
 
+    /// The references that the host has assigned, by those of the gateway.
+    public func hostReferences() throws(AcquirerJournalError) -> [String: String] {
+        do {
+            return try queue.read { try AcquirerJournalRows.hostReferences($0) }
+        } catch {
+            throw AcquirerJournalError(error, during: "read the journal")
+        }
+    }
+
     /// All answered advices, in the order of arrival.
     public func advices() throws(AcquirerJournalError) -> [AcquirerAdvice] {
         do {

@@ -56,6 +56,22 @@ package enum AcquirerJournalRows {
             arguments: [database.lastInsertedRowID, merchant, entry.amount, entry.transmitted])
     }
 
+    static func write(hostReferences: [String: String], _ database: Database) throws {
+        for (reference, own) in hostReferences {
+            try database.cachedStatement(sql: "INSERT INTO host_references VALUES (?, ?)")
+                .execute(arguments: [reference, own])
+        }
+    }
+
+    /// The host's own references, by those of the gateway. Older journals have none.
+    package static func hostReferences(_ database: Database) throws -> [String: String] {
+        guard try database.tableExists("host_references") else { return [:] }
+        let rows = try Row.fetchCursor(database, sql: "SELECT * FROM host_references")
+        var references: [String: String] = [:]
+        while let row = try rows.next() { references[row["rrn"]] = row["host_reference"] as String }
+        return references
+    }
+
     static func transactions(_ database: Database) throws -> [AcquirerTransaction] {
         var transactions: [AcquirerTransaction] = []
         try forEachTransaction(database) { transactions.append($0) }

@@ -18,6 +18,9 @@ import GRDB
 ///     -- Every message in and every answer that was to be sent out. Only appended to.
 /// particulars (sequence, merchant, amount, transmitted)
 ///     -- DE 42, DE 4 and DE 7 of a message in. Older journals get the table when they open.
+/// host_references (rrn, host_reference)
+///     -- The references that the host has assigned, if it does. rrn is the gateway's everywhere,
+///     -- or the host's in a dialect whose requests have none.
 /// ```
 ///
 /// Amounts are minor units of `currency`, the three digits of ISO 4217; times are milliseconds
@@ -35,7 +38,10 @@ enum AcquirerJournalSchema {
             sql: """
                 CREATE TABLE IF NOT EXISTS particulars (
                     sequence INTEGER PRIMARY KEY, merchant TEXT, amount INTEGER, transmitted TEXT
-                ) STRICT
+                ) STRICT;
+                CREATE TABLE IF NOT EXISTS host_references (
+                    rrn TEXT PRIMARY KEY, host_reference TEXT NOT NULL
+                ) STRICT, WITHOUT ROWID
                 """)
     }
 

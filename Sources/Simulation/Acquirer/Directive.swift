@@ -21,6 +21,8 @@ public enum Directive: Hashable, Sendable {
     /// Insert the transaction, or update the one with its id.
     case saveTransaction(AcquirerTransaction)
     case saveAdvice(AcquirerAdvice)
+    /// The host's own reference for one of the gateway.
+    case saveReference(String, own: String)
     case log(MessageLogEntry)
     case answer(Message, to: SessionID, Delivery)
     /// Close the connection once its earlier answers are sent.

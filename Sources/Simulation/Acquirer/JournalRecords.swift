@@ -7,6 +7,8 @@ public struct JournalRecords: Hashable, Sendable {
     /// In the order of their ids, from 1 without a gap.
     public var advices: [AcquirerAdvice]
     public var files: [ClearingFile] = []
+    /// The host's own references, by those of the gateway.
+    public var hostReferences: [String: String] = [:]
 
     public init(transactions: [AcquirerTransaction] = [], advices: [AcquirerAdvice] = []) {
         self.transactions = transactions
@@ -20,6 +22,7 @@ public struct JournalBatch: Hashable, Sendable {
     public private(set) var transactions: [AcquirerTransaction] = []
     public private(set) var advices: [AcquirerAdvice] = []
     public private(set) var messages: [MessageLogEntry] = []
+    private(set) var hostReferences: [String: String] = [:]
     private var indexByID: [Int64: Int] = [:]
 
     public init() {}
@@ -37,6 +40,7 @@ public struct JournalBatch: Hashable, Sendable {
                 transactions.append(transaction)
             }
         case .saveAdvice(let advice): advices.append(advice)
+        case .saveReference(let reference, let own): hostReferences[reference] = own
         case .log(let entry): messages.append(entry)
         case .answer, .close, .end, .closeAll: break
         }

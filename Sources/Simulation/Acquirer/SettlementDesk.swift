@@ -88,7 +88,9 @@ struct SettlementDesk: Sendable {
             _ kind: ClearingLine.Kind, _ key: TransactionKey, _ amount: Int64,
             _ row: AcquirerTransaction, _ at: Timestamp
         ) {
-            guard let line = row.line(kind, item: key.item, amount: amount) else { return }
+            guard let line = book.line(kind, of: row, item: key.item, amount: amount) else {
+                return
+            }
             found.append(Movement(line: line, transaction: row.id, at: at))
         }
         // A sale without a code was made by a capture.
@@ -173,8 +175,10 @@ struct SettlementDesk: Sendable {
         let before = lines.count
         for row in book.transactions.reversed()
         where lines.count - before < count && row.kind != .refund && row.state == .captured {
-            guard let line = row.line(.dispute, item: "", amount: row.approval?.capturedAmount ?? 0)
-            else { continue }
+            let amount = row.approval?.capturedAmount ?? 0
+            guard let line = book.line(.dispute, of: row, item: "", amount: amount) else {
+                continue
+            }
             open(.dispute, "general", on: line, name: "\(line.reference)-0")
         }
         return lines.count - before
@@ -186,7 +190,7 @@ struct SettlementDesk: Sendable {
         for row in book.transactions.reversed()
         where returned < count && row.kind == .refund && row.state == .captured {
             let before = lines.count
-            if let line = row.line(.refund, item: row.key.item, amount: row.amount) {
+            if let line = book.line(.refund, of: row, item: row.key.item, amount: row.amount) {
                 giveBack(line)
             }
             if lines.count > before { returned += 1 }
@@ -223,16 +227,21 @@ struct SettlementDesk: Sendable {
     }
 }
 
+extension TransactionBook {
+    /// Nil where a foreign client's terminal or reference cannot stand in a file.
+    fileprivate func line(
+        _ kind: ClearingLine.Kind, of row: AcquirerTransaction, item: String, amount: Int64
+    ) -> ClearingLine? {
+        let reference = fileReference(of: row)
+        guard reference.isToken, item.isEmpty || item.isToken else { return nil }
+        return ClearingLine(
+            kind, reference: reference, item: item, amount: amount, currency: row.currencyCode,
+            detail: kind == .sale ? row.approval?.code ?? "" : "")
+    }
+}
+
 extension AcquirerTransaction {
     var aftermath: Aftermath? { maskedNumber.flatMap(Aftermath.init) }
-
-    /// Nil where a foreign client's terminal or reference cannot stand in a file.
-    fileprivate func line(_ kind: ClearingLine.Kind, item: String, amount: Int64) -> ClearingLine? {
-        guard key.reference.isToken, item.isEmpty || item.isToken else { return nil }
-        return ClearingLine(
-            kind, reference: key.reference, item: item, amount: amount, currency: currencyCode,
-            detail: kind == .sale ? approval?.code ?? "" : "")
-    }
 
     /// The currency as the gateway writes it; its digits where it is unknown.
     public var currencyCode: String {

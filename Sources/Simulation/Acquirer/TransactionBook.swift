@@ -32,6 +32,7 @@ struct TransactionBook: Sendable {
     private var idByKey: [TransactionKey: Int64] = [:]
     private var idsByReference: [String: [Int64]] = [:]
     private var idsByTrace: [TerminalTrace: [Int64]] = [:]
+    var references = HostReferences([:])
 
     init() {}
 
@@ -72,6 +73,11 @@ struct TransactionBook: Sendable {
         adviceList.append(advice)
         let key = AdviceKey(isReversal: advice.kind == .reversal, key: advice.key)
         if advices[key] == nil { advices[key] = advice }
+    }
+
+    /// The reference under which settlement files have a transaction.
+    func fileReference(of row: AcquirerTransaction) -> String {
+        references.own(for: row.key.reference) ?? row.key.reference
     }
 
     /// The advice that was answered under this key.
