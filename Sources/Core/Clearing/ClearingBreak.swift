@@ -9,6 +9,8 @@ public struct ClearingBreak: Hashable, Sendable {
         case amount, currency, duplicate, late, state
         /// A processor has not confirmed the close of an attempt. From version 9 on.
         case unproven
+        /// A foreign file is refused, or gone. From version 11 on.
+        case file
     }
 
     /// `SOURCE:FILE:LINE`, `PAYMENT:PART`, or the id of the overdue transaction or payout.
@@ -44,7 +46,8 @@ public struct ClearingBreak: Hashable, Sendable {
     public var owner: String {
         switch kind {
         case .missingWithUs, .state, .unproven: "operator"
-        case .missingWithThem, .otherAcquirer, .amount, .currency, .duplicate, .late: source
+        case .missingWithThem, .otherAcquirer, .amount, .currency, .duplicate, .late, .file:
+            source
         }
     }
 }
