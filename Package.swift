@@ -311,13 +311,7 @@ let commandLine = layer(
             ]),
         room(
             "CommandKit",
-            [
-                "AdminPages", "Archive", "CProcess", "Chaos", "Cluster", "ConfigText",
-                "Environment", "HSM", "HTTPClient", "Journal", "Keyring", "Node", "NodeTLS",
-                "Payments", "PeerWire", "Primitives", "ProcessorHost", "Processors", "Remote",
-                "Renewal", "Settings", "StateStore", "Telemetry", "Transport", "Vault", "WebWire",
-                argumentParser, logging, nioPosix,
-            ]),
+            ["AdminPages", "Archive", "CProcess", "Chaos", "Cluster", "ConfigText", "Environment", "HSM", "HTTPClient", "ISO8583", "Journal", "Keyring", "Links", "MAC", "Node", "NodeTLS", "Payments", "PeerWire", "Primitives", "ProcessorHost", "Processors", "Remote", "Renewal", "Settings", "StateStore", "Telemetry", "Transport", "Vault", "WebWire", argumentParser, logging, nioPosix]),
         room(
             "Commands",
             [
@@ -441,6 +435,7 @@ let package = Package(
         tests(of: "Keyring", ["Primitives"]),
         tests(of: "Vault", ["Environment", "Keyring", "PostQuantum", "Primitives", crypto]),
         tests(of: "PostQuantum", ["Environment", "NodeTLS", "Primitives"]),
+        tests(of: "MAC", ["ISO8583", "Primitives"]),
         tests(of: "Telemetry", ["Primitives"]),
         tests(
             of: "Gateway",

@@ -4,7 +4,8 @@ import Testing
 
 struct FramingTests {
     private static let styles: [FrameFormat.LengthStyle] = [
-        .binary2, .binary3, .binary2AndZeros, .ascii4, .ascii(digitCount: 3), .bcd2,
+        .binary2, .binary3, .binary2AndZeros, .ascii4, .ascii(digitCount: 3), .bcd2, .binary4,
+        .hexadecimal(digitCount: 4), .ebcdic(digitCount: 4),
     ]
 
     private func drain(_ decoder: inout FrameDecoder) throws -> [Frame] {
@@ -22,6 +23,9 @@ struct FramingTests {
         #expect(try prefix(.binary2) == "0102")
         #expect(try prefix(.ascii4) == "30323538")
         #expect(try prefix(.bcd2) == "0258")
+        #expect(try prefix(.binary4) == "00000102")
+        #expect(try prefix(.hexadecimal(digitCount: 4)) == "30313032")
+        #expect(try prefix(.ebcdic(digitCount: 4)) == "F0F2F5F8")
         #expect(try prefix(.binary3) == "000102")
         #expect(try prefix(.binary2AndZeros) == "01020000")
         #expect(try prefix(.ascii(digitCount: 3)) == "323538")
@@ -109,6 +113,28 @@ struct FramingTests {
         #expect(throws: FrameError.shorterThanHeader(byteCount: 5, offset: 12)) {
             try decoder.next()
         }
+    }
+
+    @Test("A length may count itself and a trailer, which has to be there")
+    func trailers() throws {
+        let format = FrameFormat(.binary2, countsItself: true, header: [0x49], trailer: [3])
+        #expect(hexadecimal(try Frame.encode([7, 8], format)) == "000649070803")
+        var decoder = FrameDecoder(format)
+        decoder.feed(try bytes(hexadecimal: "000649070803 0002 0000 000303 000549 07 04"))
+        #expect(try decoder.next() == .message([7, 8]))
+        for _ in 0..<3 { #expect(try decoder.next() == .keepAlive) }
+        #expect(throws: FrameError.wrongTrailer(offset: 17)) { try decoder.next() }
+        for short in ["0001", "00044903"] {
+            decoder = FrameDecoder(format)
+            decoder.feed(try bytes(hexadecimal: short))
+            #expect(throws: FrameError.self) { try decoder.next() }
+        }
+    }
+
+    @Test("An answer has the addresses of its request's TPDU swapped")
+    func tpdu() {
+        let format = FrameFormat(.binary2, header: [0x60, 0, 1, 0, 0], swapsAddresses: true)
+        #expect(format.header(answering: [0x60, 1, 2, 3, 4]) == [0x60, 3, 4, 1, 2])
     }
 
     @Test("A maximum never exceeds what the length can say")

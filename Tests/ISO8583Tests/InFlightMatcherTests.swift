@@ -27,6 +27,28 @@ struct InFlightMatcherTests {
         }
     }
 
+    @Test("An answer has to repeat every matching element that its request had")
+    func matchingElements() throws {
+        var matcher = Matcher(matching: [11, 41, 37])
+        func with(_ reference: String, _ type: MessageType) -> Message {
+            var message = message(type, 1, terminal: "a terminal of 19 ch")
+            message.set(37, text: reference)
+            return message
+        }
+        try matcher.register(with("A", .financialRequest), token: "a", deadline: at(10))
+        try matcher.register(with("B", .financialRequest), token: "b", deadline: at(10))
+        try matcher.register(
+            message(.networkManagementRequest, 1, terminal: nil), token: "echo", deadline: at(10))
+        let answers = [
+            message(.financialResponse, 1, terminal: nil), with("C", .financialResponse),
+            with("B", .financialResponse), message(.networkManagementResponse, 1),
+        ]
+        #expect(
+            answers.map { text(matcher.match($0, now: at(1))) } == [
+                "unknown", "unknown", "matched b", "matched echo",
+            ])
+    }
+
     @Test("A transcript: answered, answered twice, timed out, late, late twice, forgotten")
     func transcript() throws {
         var matcher = Matcher(limits: .init(memory: .seconds(120)))
