@@ -311,7 +311,13 @@ let commandLine = layer(
             ]),
         room(
             "CommandKit",
-            ["AdminPages", "Archive", "CProcess", "Chaos", "Cluster", "ConfigText", "Environment", "HSM", "HTTPClient", "ISO8583", "Journal", "Keyring", "Links", "MAC", "Node", "NodeTLS", "Payments", "PeerWire", "Primitives", "ProcessorHost", "Processors", "Remote", "Renewal", "Settings", "StateStore", "Telemetry", "Transport", "Vault", "WebWire", argumentParser, logging, nioPosix]),
+            [
+                "AdminPages", "Archive", "CProcess", "Chaos", "Cluster", "ConfigText",
+                "Environment", "HSM", "HTTPClient", "ISO8583", "Journal", "Keyring", "Links", "MAC",
+                "Node", "NodeTLS", "Payments", "PeerWire", "Primitives", "ProcessorHost",
+                "Processors", "Remote", "Renewal", "Settings", "StateStore", "Telemetry",
+                "Transport", "Vault", "WebWire", argumentParser, logging, nioPosix,
+            ]),
         room(
             "Commands",
             [

@@ -9,6 +9,7 @@ package struct LinkMetrics: Sendable {
     private let lateAnswers: MetricRegistry.Counter
     private let unmatchedAnswers: MetricRegistry.Counter
     private let violations: MetricRegistry.Counter
+    private let wrongMACs: MetricRegistry.Counter
     private let connections: MetricRegistry.Counter
     private let troubles: MetricRegistry.Counter
     private let linkUp: MetricRegistry.Gauge
@@ -36,11 +37,14 @@ package struct LinkMetrics: Sendable {
         violations = registry.counter(
             "sunny_link_protocol_violations_total", "Sessions ended for bytes that are no message.",
             labels: "link")
+        wrongMACs = registry.counter(
+            "sunny_link_wrong_macs_total", "Messages of a host with a wrong MAC, or without one.",
+            labels: "link")
         connections = registry.counter(
             "sunny_link_connections_total", "Connections made to a processor over HTTPS.",
             labels: "link")
         troubles = registry.counter(
-            "sunny_link_troubles_total", "Calls that failed for their account's key or rate limit.",
+            "sunny_link_troubles_total", "Calls and connections that failed for a named trouble.",
             labels: "link", "trouble")
         linkUp = registry.gauge(
             "sunny_link_up", "1 while this node has the link signed on.", labels: "link", "region")
@@ -62,6 +66,7 @@ package struct LinkMetrics: Sendable {
     package func lateAnswer(link: String) { lateAnswers.add(1, link) }
     package func unmatchedAnswer(link: String) { unmatchedAnswers.add(1, link) }
     package func protocolViolation(link: String) { violations.add(1, link) }
+    package func wrongMACs(link: String, count: Int) { wrongMACs.add(Int64(count), link) }
 
     package func troubled(link: String, _ trouble: LinkTrouble) {
         troubles.add(1, link, trouble.name)

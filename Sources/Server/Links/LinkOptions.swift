@@ -28,6 +28,7 @@ public struct LinkOptions: Sendable {
     public var takesCardNumbers = true
     /// Nil unless the processor is reached over HTTPS; `address` is then that of its payments.
     package var web: WebLinkOptions?
+    package var host = HostLinkOptions()
 
     /// The connections of such a link to one server: one for each request that a node serves.
     package static let webConnectionCountMax = 4096

@@ -154,7 +154,7 @@ package actor LinkOwner: LoopActor {
                 mayAdmit: link.breaker.onLoop { $0.mayAdmit }, standing: record.standing,
                 epoch: record.epoch, inFlightCount: link.transport.inFlightCountOnLoop,
                 shutKinds: link.breaker.onLoop { $0.shutKinds }, webKind: link.webKind,
-                trouble: link.webKind == nil ? nil : link.transport.onLoop { $0.trouble })
+                trouble: link.transport.onLoop { $0.trouble })
         }
     }
 
@@ -166,6 +166,10 @@ package actor LinkOwner: LoopActor {
             (links[place].connection, links[place].webKind, links[place].trouble) = (
                 .down, nil, nil
             )
+        }
+        for place in links.indices
+        where links[place].webKind == nil && !version.supports(.hostTroubles) {
+            links[place].trouble = nil
         }
         return LinkReport(term: term, clock: loop.now, publicKey: sealing.publicKey, links: links)
     }

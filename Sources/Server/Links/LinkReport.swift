@@ -28,7 +28,7 @@ public struct LinkStatus: Hashable, Sendable {
     /// version 7 of the cluster on.
     public let shutKinds: [PaymentKind]
     /// The connector of a link over HTTPS, and the gravest trouble of its accounts. From version 9
-    /// of the cluster on.
+    /// of the cluster on; the trouble of an ISO 8583 link from version 11.
     public internal(set) var webKind: String?
     public internal(set) var trouble: LinkTrouble?
 

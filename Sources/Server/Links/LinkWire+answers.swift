@@ -62,14 +62,18 @@ extension LinkReport: BinaryCodable {
 extension LinkStatus: BinaryCodable {
     /// Announces `webKind` and `trouble`.
     private static let webFlag: UInt8 = 32
+    /// Announces `trouble` alone.
+    private static let troubleFlag: UInt8 = 64
 
     public func encode(to writer: inout ByteWriter) {
         writer.fields(name, isLive, connection.rawValue, breaker.tag)
         // Bit 0 is the first form; the next four are the kinds.
-        let flags: UInt8 = (mayAdmit ? 1 : 0) | (webKind == nil ? 0 : Self.webFlag)
+        let tail: UInt8 = webKind != nil ? Self.webFlag : trouble != nil ? Self.troubleFlag : 0
+        let flags: UInt8 = (mayAdmit ? 1 : 0) | tail
         writer.fields(shutKinds.reduce(flags) { $0 | 2 << $1.rawValue })
         writer.fields(standing.rawValue, epoch, UInt64(inFlightCount))
-        if let webKind { writer.fields(webKind, trouble?.rawValue) }
+        if let webKind { writer.fields(webKind) }
+        if tail != 0 { writer.fields(trouble?.rawValue) }
     }
 
     public init(from reader: inout ByteReader) throws(Primitives.DecodingError) {
@@ -84,15 +88,17 @@ extension LinkStatus: BinaryCodable {
         let flags = try reader.readByte()
         mayAdmit = flags & 1 != 0
         shutKinds = PaymentKind.allCases.filter { flags & 2 << $0.rawValue != 0 }
-        guard flags < 64, let standing = LinkStanding(rawValue: try reader.readByte()) else {
+        guard flags < 96, let standing = LinkStanding(rawValue: try reader.readByte()) else {
             throw .invalid(what: "link", offset: start)
         }
         self.standing = standing
         epoch = try reader.field()
         inFlightCount = try reader.readInteger(Int.self)
-        guard flags & Self.webFlag != 0 else { return }
-        webKind = try reader.field(String.self)
-        trouble = try reader.readOptionalEnum()
+        if flags & Self.webFlag != 0 { webKind = try reader.field(String.self) }
+        if flags >= Self.webFlag { trouble = try reader.readOptionalEnum() }
+        guard flags < Self.troubleFlag || trouble != nil else {
+            throw .invalid(what: "link", offset: start)
+        }
     }
 }
 
