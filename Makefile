@@ -33,7 +33,7 @@ PYTEST = "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q
 
 # Debian's packages: for the program and its demo, and what tests and tools need beyond them.
 BUILD_PACKAGES := pkg-config libuv1-dev libssl-dev libsqlite3-dev libsofthsm2-dev libxgboost-dev \
-  libmimalloc-dev esbuild node-react node-react-dom node-qrcode-generator python3-yaml
+  libexpat1-dev libmimalloc-dev esbuild node-react node-react-dom node-qrcode-generator python3-yaml
 TEST_PACKAGES := openssl python3 python3-venv nodejs node-typescript spin gcc libc6-dev \
   debootstrap iproute2 nftables gdb prometheus buildah haproxy jq curl
 BROWSER := chromium-headless-shell fonts-noto-core

@@ -106,6 +106,7 @@ let core = layer(
         room("ISO8583", ["Primitives"]),
         room("ISO8583Connector", ["Connectors", "ISO8583", "Payments", "Primitives"]),
         room("Clearing", ["Connectors", "ISO8583Connector", "Payments", "Primitives"]),
+        room("ISO20022", ["Clearing", "Payments", "Primitives"]),
         room("Raft", ["Primitives"]),
         room("Liveness", ["Primitives"]),
         room("Gossip", ["Primitives", heap]),
@@ -151,6 +152,8 @@ let system = layer(
             settings: strictMemory),
         room("PostQuantum", ["Environment", "NodeTLS", "Primitives", "Vault", crypto]),
         room("Telemetry", ["Primitives"]),
+        .systemLibrary(name: "CExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
+        room("BankFiles", ["CExpat", "Clearing", "ISO20022"], settings: strictMemory),
         .systemLibrary(name: "CXGBoost"),
         room("Boosting", ["CXGBoost", "Risk"], settings: strictMemory),
         .target(
@@ -267,7 +270,12 @@ let simulation = layer(
                 "BackOffice", "Clearing", "Environment", "ISO8583", "MAC", "Payments", "Primitives",
                 grdb,
             ]),
-        room("Bank", ["BackOffice", "Clearing", "Environment", "Primitives"]),
+        room(
+            "Bank",
+            [
+                "BackOffice", "BankFiles", "Clearing", "Environment", "ISO20022", "Payments",
+                "Primitives",
+            ]),
         room("Chaos", ["ConfigText", "Primitives"]),
         room("FraudLab", ["Payments", "Primitives", "Risk"]),
         room("CoreSimulator", ["Linearizability", "Liveness", "Primitives", "Raft"]),

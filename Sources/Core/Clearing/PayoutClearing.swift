@@ -4,13 +4,7 @@ public import Primitives
 extension Payout {
     /// The payout after a bank's line.
     public func taking(_ line: ClearingLine, at now: Timestamp) throws(LineFault) -> Payout {
-        let amount = terms.amount
-        guard line.currency == amount.currency.code else {
-            throw .broken(.currency, "\(amount.currency.code) with us, \(line.currency) with them")
-        }
-        guard line.amount == amount.minorUnits else {
-            throw .broken(.amount, "\(amount.minorUnits) with us, \(line.amount) with them")
-        }
+        try checkAmount(of: line)
         let command: PayoutCommand? =
             switch line.kind {
             case .payoutAccepted: .accept
@@ -23,6 +17,16 @@ extension Payout {
             throw .broken(.state, "\(status.name) with us, \(line.kind.rawValue) with them")
         }
         return next
+    }
+
+    func checkAmount(of line: ClearingLine) throws(LineFault) {
+        let amount = terms.amount
+        guard line.currency == amount.currency.code else {
+            throw .broken(.currency, "\(amount.currency.code) with us, \(line.currency) with them")
+        }
+        guard line.amount == amount.minorUnits else {
+            throw .broken(.amount, "\(amount.minorUnits) with us, \(line.amount) with them")
+        }
     }
 
     /// The order to the bank.

@@ -8,12 +8,36 @@ public struct Mail: Hashable, Sendable {
     public let lines: [ClearingLine]
     /// Of evidence: its `uncategorized_text`.
     public let text: String
+    /// Is written at once and outside the journal, for a file that cannot be read.
+    public let refusal: IssuedFile?
 
-    public init(name: String, lines: [ClearingLine], text: String = "") {
+    public init(name: String, lines: [ClearingLine], text: String = "", refusal: IssuedFile? = nil)
+    {
         self.name = name
         self.lines = lines
         self.text = text
+        self.refusal = refusal
     }
+}
+
+/// A file for the folder `in`.
+public struct IssuedFile: Hashable, Sendable {
+    public let name: String
+    public let bytes: [UInt8]
+
+    public init(name: String, bytes: [UInt8]) {
+        self.name = name
+        self.bytes = bytes
+    }
+}
+
+/// Reads and writes a party's files in another format than the gateway's. Every call may block.
+public protocol OfficeFormat: Sendable {
+    /// The end of the names of its mail.
+    var suffix: String { get }
+    /// - Parameter delivery: differs each time that the file is written.
+    func mail(named name: String, _ bytes: [UInt8], delivery: String) -> Mail
+    func issue(_ file: ClearingFile, of journal: FileJournal) throws -> [IssuedFile]
 }
 
 /// The work of one round.
@@ -40,6 +64,8 @@ public actor BackOffice: LoopActor {
         let exchange: any FileExchange
         let worker: any BlockingWorker
         let halt: any NodeHalt
+        /// Nil for the gateway's own.
+        public var format: (any OfficeFormat)?
 
         public init(
             folder: ClearingFolder, bank: ClearingFolder? = nil, exchange: any FileExchange,
@@ -121,11 +147,17 @@ extension ClearingFolder {
 extension BackOffice.Parts {
     fileprivate func mail(known: [Mail]) throws -> [Mail] {
         let known = Dictionary(uniqueKeysWithValues: known.map { ($0.name, $0) })
-        return try exchange.list(folder.outgoing).filter { $0.hasSuffix(".csv") }.compactMap {
-            name in
+        return try exchange.list(folder.outgoing).compactMap { name in
             if let mail = known[name] { return mail }
             let path = "\(folder.outgoing)/\(name)"
-            guard let file = try? ClearingFile(bytes: exchange.contents(path)) else { return nil }
+            if let format, name.hasSuffix(format.suffix) {
+                guard let revision = try exchange.revision(of: path) else { return nil }
+                let delivery = revision.map { "\($0)" }.joined(separator: "-")
+                return format.mail(named: name, try exchange.contents(path), delivery: delivery)
+            }
+            guard name.hasSuffix(".csv"),
+                let file = try? ClearingFile(bytes: exchange.contents(path))
+            else { return nil }
             let text = try exchange.contents("\(path.dropLast(4)).uncategorized_text.txt")
             return Mail(name: name, lines: file.lines, text: String(decoding: text, as: UTF8.self))
         }
@@ -144,15 +176,24 @@ extension BackOffice.Parts {
                 try exchange.write(
                     order.bytes, to: "\(bank.outgoing)/\(header.source)-\(header.number).csv")
             }
-            try exchange.write(file.bytes, to: folder.file(header.number))
+            if let format {
+                for issued in try format.issue(file, of: journal) { try write(issued) }
+            } else {
+                try exchange.write(file.bytes, to: folder.file(header.number))
+            }
             try journal.set(header.number, isPublished: true)
         }
         for mail in round.done {
+            if let refusal = mail.refusal { try write(refusal) }
             let attached = mail.lines.map(\.detail).filter {
                 $0.hasPrefix(mail.name.dropLast(3)) && !$0.contains("/")
             }
             for name in [mail.name] + attached { try exchange.remove("\(folder.outgoing)/\(name)") }
         }
+    }
+
+    private func write(_ file: IssuedFile) throws {
+        try exchange.write(file.bytes, to: "\(folder.incoming)/\(file.name)")
     }
 }
 

@@ -11,12 +11,18 @@ public actor BankHost: LoopActor {
     private var instance: BankInstance
 
     /// Reads the journal, which blocks.
-    public init(name: String, _ parts: BackOffice.Parts, journal: FileJournal, loop: any NodeLoop)
-        throws
-    {
+    ///
+    /// - Parameter style: nil for the gateway's own format.
+    public init(
+        name: String, _ parts: BackOffice.Parts, journal: FileJournal, loop: any NodeLoop,
+        iso20022 style: MessageStyle? = nil
+    ) throws {
         self.loop = loop
+        var parts = parts
+        parts.format = style.map { MessageDesk($0) }
         office = BackOffice(parts, journal: journal, loop: loop)
-        instance = BankInstance(name: name, after: try journal.files())
+        instance = BankInstance(
+            name: name, after: try journal.files(), speaksISO20022: style != nil)
     }
 
     /// Never returns: the process may end at any moment.

@@ -2,15 +2,18 @@ public import BackOffice
 public import Clearing
 public import Primitives
 
-/// The gateway's bank: takes acquirers' transfers and payout orders, each once.
+/// The gateway's bank: takes acquirers' transfers and payout orders.
 ///
 ///     order ─▶ accepted ─┬─ its day ─▶ paid ─▶ returned, by some accounts
 ///                        └─ its day ─▶ returned
 ///
+/// In the gateway's own format it pays an order once, however often that comes. In ISO 20022 it
+/// pays each delivery, as real banks may; the `detail` of its lines tells the deliveries apart.
+///
 /// Its state follows from the files that it has issued.
 public struct BankInstance: Sendable {
     /// The outcome of a payout at the receiving account.
-    private enum Behavior: Equatable {
+    enum Behavior: Equatable {
         case pays
         case fails(code: String)
         /// The order lies unanswered until two days after its day.
@@ -35,10 +38,12 @@ public struct BankInstance: Sendable {
 
     private var series: FileSeries
     private var known: Set<[String]> = []
-    /// The last line of each payout with a step to come, by its id.
-    private var open: [String: ClearingLine] = [:]
+    /// The last line of each order with a step to come, by its payout's id.
+    private var open: [String: [ClearingLine]] = [:]
+    private let speaksISO20022: Bool
 
-    public init(name: String, after files: [ClearingFile]) {
+    public init(name: String, after files: [ClearingFile], speaksISO20022: Bool = false) {
+        self.speaksISO20022 = speaksISO20022
         series = FileSeries(source: name, after: files)
         for line in files.flatMap(\.lines) { note(line) }
     }
@@ -51,14 +56,25 @@ public struct BankInstance: Sendable {
             Behavior(account: $0.item) == .silent && !$0.isDue(today, after: 2)
         }) {
             round.done.append(one)
-            for var line in one.lines
-            where [.payout, .transfer].contains(line.kind) && !known.contains(line.identity) {
-                if line.kind == .payout { (line.kind, line.detail) = (.payoutAccepted, "") }
-                lines += tell(line)
+            for var line in one.lines where [.payout, .transfer].contains(line.kind) {
+                if line.kind == .payout {
+                    (line.kind, line.detail) = (.payoutAccepted, speaksISO20022 ? line.detail : "")
+                }
+                if !known.contains(line.identity) { lines += tell(line) }
             }
         }
-        for (_, line) in open.sorted(by: { $0.key < $1.key }) {
+        for line in open.sorted(by: { $0.key < $1.key }).flatMap(\.value) {
             if let next = Self.step(after: line, today) { lines += tell(next) }
+        }
+        if speaksISO20022 {
+            // A file for each message: statuses, a notification, and below the statements.
+            let day = series.dueDay(today) ?? today
+            let bookings = lines.filter(\.isBooking)
+            for line in lines where !line.isBooking {
+                round.files.append(series.file([line], of: day))
+            }
+            if !bookings.isEmpty { round.files.append(series.file(bookings, of: day)) }
+            lines = []
         }
         while let day = series.dueDay(today) {
             round.files.append(series.file(lines, of: day, cutOver: now))
@@ -76,16 +92,18 @@ public struct BankInstance: Sendable {
         var next = line
         if case .fails(let code) = behavior {
             (next.kind, next.detail) = (.payoutReturned, code)
+        } else if line.kind == .payoutPaid {
+            (next.kind, next.detail) = (.payoutReturned, "account_closed")
         } else {
-            (next.kind, next.detail) =
-                line.kind == .payoutPaid ? (.payoutReturned, "account_closed") : (.payoutPaid, "")
+            next.kind = .payoutPaid
         }
         return next
     }
 
     private mutating func tell(_ line: ClearingLine) -> [ClearingLine] {
         note(line)
-        return Behavior(account: line.item) == .answersTwice ? [line, line] : [line]
+        return Behavior(account: line.item) == .answersTwice && !speaksISO20022
+            ? [line, line] : [line]
     }
 
     private mutating func note(_ line: ClearingLine) {
@@ -93,12 +111,26 @@ public struct BankInstance: Sendable {
         let isOpen =
             line.kind == .payoutAccepted
             || line.kind == .payoutPaid && Behavior(account: line.item) == .returnsLater
-        open[line.reference] = isOpen ? line : nil
+        var orders = open[line.reference] ?? []
+        // A return names no delivery, and ends the order that is due first.
+        let place =
+            line.kind == .payoutReturned
+            ? orders.firstIndex { $0.kind == .payoutPaid } ?? orders.indices.first
+            : orders.firstIndex { $0.detail == line.detail }
+        if let place { orders.remove(at: place) }
+        if isOpen { orders.append(line) }
+        open[line.reference] = orders.isEmpty ? nil : orders
     }
 }
 
 extension ClearingLine {
-    fileprivate var identity: [String] { [reference, item, currency] }
+    fileprivate var identity: [String] { [reference, item, currency, detail] }
+
+    /// Whether it moves money. The other lines are the statuses of orders.
+    var isBooking: Bool {
+        kind == .payoutReturned
+            ? BankInstance.Behavior(account: item) == .returnsLater : kind != .payoutAccepted
+    }
 
     fileprivate func isDue(_ today: CivilDay, after days: Int64) -> Bool {
         due?.advanced(by: days) ?? today <= today

@@ -1,0 +1,139 @@
+import Clearing
+import Payments
+import Primitives
+
+/// One booked movement of the account, and what it means to the gateway.
+///
+///     debit that names a payout                         the payout is paid
+///     credit that names one, as a return or reversal    the payout is returned
+///     credit or debit of a known payer                  an acquirer's transfer
+///     may concern a payout, and does not say which      unclear: a break
+///     anything else, such as fees and interest          ignored
+struct BankTransaction: Sendable {
+    var line: Int
+    var isCredit = false
+    /// What the account has gained or lost.
+    var booked: BankAmount?
+    /// What was ordered, perhaps in another currency and before charges.
+    var instructed: BankAmount?
+    var day: CivilDay?
+    var bankReference: String?
+    /// As its references name it.
+    var payout: PayoutID?
+    var debtorAccount: String?
+    var creditorAccount: String?
+    var isReturn = false
+    var reason = FailureReason()
+    /// Above 1 where it stands for a batch that is not listed.
+    var batchedCount = 1
+    var hasDetailsElsewhere = false
+    private var isCharge = false
+    private var isDirectDebit = false
+    /// References, the parties' names and the remittance.
+    private var text = ""
+
+    /// Ten lines of remittance and a bank's own note.
+    private static let textByteCountMax = 2048
+
+    init(line: Int) {
+        self.line = line
+    }
+
+    /// - Parameter code: a family or subfamily of ISO 20022's bank transaction codes.
+    mutating func add(code: String) {
+        switch code {
+        case "RRTN", "RPCR": isReturn = true
+        case "CHRG", "FEES", "COMM", "INTR": isCharge = true
+        case "RDDT", "IDDT": isDirectDebit = true
+        default: break
+        }
+    }
+
+    mutating func add(text more: String) {
+        if text.utf8.count < Self.textByteCountMax { text += more }
+    }
+
+    /// Makes it the only transaction of an entry.
+    mutating func fill(entry total: BankAmount) {
+        isCredit = total.value > 0
+        // A debit may be the payout and its charges.
+        let isPart = !isCredit && booked?.currency == total.currency && booked!.value < -total.value
+        if isPart { return }
+        if booked?.currency != total.currency { instructed = instructed ?? booked }
+        booked = total.signed(isCredit: true)
+    }
+
+    /// - Parameters:
+    ///   - number: counts the entry's transactions.
+    ///   - place: names the entry where the bank does not.
+    func content(
+        number: Int, at place: [String], in channel: PayoutBookings.Channel,
+        for profile: BankProfile?
+    ) -> ForeignLine.Content {
+        var id: String {
+            let entry = bankReference.map { [$0, day?.description ?? ""] } ?? place
+            return digest(of: entry + ["\(number)"])
+        }
+        var words: String {
+            "a \(isCredit ? "credit" : "debit")"
+                + ((booked ?? instructed).map { " of \($0)" } ?? "")
+        }
+        /// The statement has the entry again: one break is enough.
+        func unclear(_ text: String) -> ForeignLine.Content {
+            channel == .statement ? .unclear(text) : .ignored(text)
+        }
+        if isCharge { return .ignored("\(words) for the bank's fees or interest") }
+        if !isDirectDebit, let payout = payout ?? PayoutReference.payout(in: text) {
+            guard isReturn || !isCredit else {
+                return unclear("\(words) names \(payout), and is no return: ask the bank")
+            }
+            guard batchedCount <= 1 else {
+                let text = "\(words) batches \(payout) with others, and does not list them"
+                return hasDetailsElsewhere ? .ignored(text) : unclear("\(text): \(Self.remedy)")
+            }
+            return line(of: payout, booking: channel.item(id))
+                ?? unclear("\(words) names \(payout), and is no amount that a payout can have")
+        }
+        if batchedCount <= 1 || !hasDetailsElsewhere,
+            let link = profile?.link(
+                payingFrom: isCredit ? debtorAccount : creditorAccount, text: text)
+        {
+            guard channel == .statement || bankReference != nil else {
+                return .ignored(
+                    "\(words) of \(link) without AcctSvcrRef: the statement confirms it")
+            }
+            guard let money = booked?.signed(isCredit: isCredit).money else {
+                return unclear("\(words) of \(link) has no amount in a known currency")
+            }
+            return .bank(
+                ClearingLine(
+                    .transfer, reference: link, item: digest(of: [id, "\(money.minorUnits)"]),
+                    amount: money.minorUnits, currency: money.currency.code, due: day))
+        }
+        if isCredit, isReturn, !isDirectDebit {
+            return unclear("\(words) is a return that names no payout: ask the bank of which order")
+        }
+        if !isCredit, batchedCount > 1, !hasDetailsElsewhere, !isDirectDebit {
+            return unclear("\(words) batches \(batchedCount) orders without a list: \(Self.remedy)")
+        }
+        return .ignored("\(words) that names no payout and no acquirer")
+    }
+
+    private static let remedy = "have the bank give details, in the statement or in camt.054"
+
+    /// Without an amount where the bank lists references alone.
+    private func line(of payout: PayoutID, booking: String) -> ForeignLine.Content? {
+        var amount = instructed ?? booked
+        // Less has moved than was ordered, as where banks keep charges from a return.
+        if let booked, booked.currency == amount?.currency, booked.value < amount!.value {
+            amount = booked
+        }
+        let money = amount?.money
+        guard amount == nil || money?.minorUnits ?? 0 > 0 else { return nil }
+        return .bank(
+            ClearingLine(
+                isCredit ? .payoutReturned : .payoutPaid, reference: "\(payout)", item: booking,
+                amount: money?.minorUnits ?? 0, currency: money?.currency.code ?? "",
+                detail: isCredit ? reason.code : "", due: day))
+    }
+}
