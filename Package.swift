@@ -167,6 +167,16 @@ let system = layer(
 let server = layer(
     "Server",
     [
+        room("ConfigText", [yams]),
+        .target(
+            name: "CDialects",
+            exclude: [
+                "module.modulemap", "sunny.yaml", "iso1987.yaml", "iso1987-bcd.yaml",
+                "iso1993.yaml",
+            ]),
+        room(
+            "Dialects",
+            ["CDialects", "ConfigText", "ISO8583", "Payments", "Primitives", crypto]),
         room(
             "Cluster",
             [
@@ -235,7 +245,6 @@ let server = layer(
                 nioSSL, lifecycle,
             ]),
         room("Webhooks", ["Environment", "HTTPClient", "Primitives", "WebWire"]),
-        room("ConfigText", [yams]),
         room(
             "Settings",
             [

@@ -21,6 +21,7 @@ struct SourceFile: Sendable {
     var isSimulated: Bool {
         let atTheEdge: Set<Substring> = [
             "Ingress", "Settings", "AdminPages", "SQLiteDisk", "Webhooks", "Remote",
+            "Dialects",
         ]
         return switch place {
         case ("Core", _)?, ("System", "Environment")?: true

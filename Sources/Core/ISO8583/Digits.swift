@@ -25,47 +25,47 @@ extension UInt8 {
 
     /// Whether the byte may be on a magnetic track 2 or 3, or is the separator as `D`.
     var isTrackCharacter: Bool { 0x30...0x3F ~= self || self == UInt8(ascii: "D") }
+
+    /// The value of a hexadecimal digit in EBCDIC, of either case; nil for any other byte.
+    var ebcdicHexadecimalValue: UInt8? {
+        if self &- 0xF0 <= 9 { return self & 0xF }
+        let letter = (self | 0x40) &- 0xC1
+        return letter < 6 ? letter + 10 : nil
+    }
+
+    init(ebcdicHexadecimal value: UInt8) {
+        self = value < 10 ? 0xF0 + value : 0xB7 + value
+    }
 }
 
 extension FieldDefinition.Content {
     /// The place of the first byte of a value that the class does not allow.
-    func firstWrong(_ value: Span<UInt8>) -> Int? {
-        switch self {
-        case .numeric: value.first { !$0.isDigit }
-        case .signedNumeric: firstWrongOfSigned(value)
-        case .alphanumeric: firstWrongUnlessPadded(value)
-        case .text: value.first { !$0.isPrintable }
-        case .binary: nil
-        case .track: value.first { !$0.isTrackCharacter }
-        }
-    }
+    func firstWrong(_ value: Span<UInt8>) -> Int? { firstWrong(value) { $0 } }
 
-    private func firstWrongOfSigned(_ value: Span<UInt8>) -> Int? {
-        guard !value.isEmpty else { return nil }
-        guard value[0] == UInt8(ascii: "C") || value[0] == UInt8(ascii: "D") else { return 0 }
-        for index in 1..<value.count where !value[index].isDigit { return index }
-        return nil
-    }
-
-    /// Blanks are padding at either end: text is left-justified by the standard, yet hosts pad on
-    /// both sides.
-    private func firstWrongUnlessPadded(_ value: Span<UInt8>) -> Int? {
-        let blank = UInt8(ascii: " ")
-        var start = 0
-        var end = value.count
-        while start < end, value[start] == blank { start += 1 }
-        while start < end, value[end - 1] == blank { end -= 1 }
-        for index in start..<end where !value[index].isAlphanumeric { return index }
-        return nil
-    }
-}
-
-extension Span<UInt8> {
-    /// The place of the first byte for which `isWrong` holds. Nearly all values have none, so that
-    /// all bytes are looked at without a branch before one of them is looked for.
+    /// The same for bytes that `ascii` translates.
     @inline(__always)
-    fileprivate func first(_ isWrong: (UInt8) -> Bool) -> Int? {
-        for index in indices where isWrong(self[index]) { return index }
+    func firstWrong(_ value: Span<UInt8>, _ ascii: (UInt8) -> UInt8) -> Int? {
+        var (start, end) = (0, value.count)
+        switch self {
+        case .numeric:
+            for index in value.indices where !ascii(value[index]).isDigit { return index }
+        case .signedNumeric:
+            guard end > 0 else { return nil }
+            let sign = ascii(value[0])
+            guard sign == UInt8(ascii: "C") || sign == UInt8(ascii: "D") else { return 0 }
+            for index in 1..<end where !ascii(value[index]).isDigit { return index }
+        case .alphanumeric:
+            // Text is left-justified by the standard, yet hosts pad on both sides.
+            let blank = UInt8(ascii: " ")
+            while start < end, ascii(value[start]) == blank { start += 1 }
+            while start < end, ascii(value[end - 1]) == blank { end -= 1 }
+            for index in start..<end where !ascii(value[index]).isAlphanumeric { return index }
+        case .text:
+            for index in value.indices where !ascii(value[index]).isPrintable { return index }
+        case .binary: break
+        case .track:
+            for index in value.indices where !ascii(value[index]).isTrackCharacter { return index }
+        }
         return nil
     }
 }
@@ -85,9 +85,17 @@ extension MessageLayout.Slot {
                     let low = bytes[index + 1].hexadecimalValue ?? 0
                     value.append(high << 4 | low)
                 }
-            case .digits, .track:
+            case .ebcdicHexadecimal:
+                for index in stride(from: range.lowerBound, to: range.upperBound, by: 2) {
+                    let high = bytes[index].ebcdicHexadecimalValue ?? 0
+                    value.append(high << 4 | (bytes[index + 1].ebcdicHexadecimalValue ?? 0))
+                }
+            case .ebcdic(let page):
+                let table = page.toASCII
+                for index in range { value.append(table[Int(bytes[index])]) }
+            case .nibblesAtEnd, .nibblesAtStart:
                 // A nibble is the low half of the character 0x30 to 0x3F.
-                let firstNibble = packing == .digits ? count % 2 : 0
+                let firstNibble = packing == .nibblesAtEnd ? count % 2 : 0
                 for nibble in firstNibble..<(firstNibble + count) {
                     let byte = bytes[range.lowerBound + nibble / 2]
                     value.append(0x30 | (nibble % 2 == 0 ? byte >> 4 : byte & 0xF))

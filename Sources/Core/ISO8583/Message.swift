@@ -1,7 +1,7 @@
 /// One ISO 8583 message: its type and its data elements, independent of their encoding.
 ///
 /// A decoded message keeps the received bytes and the place of each element in them: nothing is
-/// copied, and packed values (BCD, hexadecimal) are unpacked on access. Values are ASCII
+/// copied, and packed values (BCD, EBCDIC, hexadecimal) are unpacked on access. Values are ASCII
 /// characters, or raw bytes for elements of class `b`. A printed message shows its type, its trace
 /// number and the numbers of its elements, and nothing else.
 public struct Message: Sendable {
@@ -84,10 +84,8 @@ public struct Message: Sendable {
     func value(in slot: MessageLayout.Slot) -> ArraySlice<UInt8> {
         let range = slot.range
         let start = storage.startIndex
-        switch slot.packing {
-        case .none: return storage[(start + range.lowerBound)..<(start + range.upperBound)]
-        case .hexadecimal, .digits, .track: return slot.unpacked(from: storage.span)[...]
-        }
+        guard case .none = slot.packing else { return slot.unpacked(from: storage.span)[...] }
+        return storage[(start + range.lowerBound)..<(start + range.upperBound)]
     }
 
     /// Values that were replaced stay in the storage until they are most of it: setting an element

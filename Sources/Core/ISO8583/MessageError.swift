@@ -65,6 +65,8 @@ public struct EncodingError: Error, Hashable, Sendable, CustomStringConvertible 
         case wrongCharacter(offset: Int)
         /// A number with more digits than the element.
         case numberTooWide(width: Int)
+        /// A subfield cannot be set, as the element does not have its subfields' form.
+        case malformedSubfields
     }
 
     public let reason: Reason

@@ -4,15 +4,31 @@ import Primitives
 /// themselves are not copied.
 public struct MessageLayout: Sendable {
     /// How a value is written in the bytes that it takes.
-    enum Packing: UInt8, Sendable {
+    enum Packing: Hashable, Sendable {
         /// As it is.
         case none
+        case ebcdic(CodePage)
         /// Two hexadecimal digits for each byte.
-        case hexadecimal
-        /// Two digits in a byte; a zero nibble in front of an odd count.
-        case digits
-        /// Two track characters in a byte; a nibble F behind an odd count.
-        case track
+        case hexadecimal, ebcdicHexadecimal
+        /// Two digits or track characters in a byte; a nibble in front of an odd count.
+        case nibblesAtEnd
+        /// The same with a nibble behind an odd count.
+        case nibblesAtStart
+
+        var isHexadecimal: Bool {
+            switch self {
+            case .hexadecimal, .ebcdicHexadecimal: true
+            case .none, .ebcdic, .nibblesAtEnd, .nibblesAtStart: false
+            }
+        }
+
+        func byteCount(ofValue count: Int) -> Int {
+            switch self {
+            case .none, .ebcdic: count
+            case .hexadecimal, .ebcdicHexadecimal: 2 * count
+            case .nibblesAtEnd, .nibblesAtStart: (count + 1) / 2
+            }
+        }
     }
 
     /// The place of one value, from the start of the bytes.
@@ -30,13 +46,7 @@ public struct MessageLayout: Sendable {
 
         /// The place of the value in the bytes.
         var range: Range<Int> {
-            let start = Int(start)
-            let count = Int(count)
-            switch packing {
-            case .none: return start..<(start + count)
-            case .hexadecimal: return start..<(start + 2 * count)
-            case .digits, .track: return start..<(start + (count + 1) / 2)
-            }
+            Int(start)..<(Int(start) + packing.byteCount(ofValue: Int(count)))
         }
     }
 

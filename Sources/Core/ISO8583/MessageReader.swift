@@ -3,7 +3,7 @@ struct MessageReader {
     typealias Slot = MessageLayout.Slot
 
     /// The number of bytes consumed so far.
-    private var position = 0
+    private(set) var position = 0
 
     mutating func read(
         _ bytes: Span<UInt8>, _ specification: MessageSpecification
@@ -27,7 +27,7 @@ struct MessageReader {
     }
 
     /// The place of the next `count` bytes, which are consumed.
-    private mutating func take(
+    mutating func take(
         _ count: Int, of bytes: Span<UInt8>, _ part: MessagePart
     ) throws(MessageError) -> Range<Int> {
         guard count <= bytes.count - position else {
@@ -42,9 +42,10 @@ struct MessageReader {
     ) throws(MessageError) -> MessageType {
         var packed: UInt16 = 0
         switch encoding {
-        case .ascii:
+        case .ascii, .ebcdic:
+            let zero: UInt8 = encoding == .ascii ? 0x30 : 0xF0
             for index in try take(4, of: bytes, .messageType) {
-                guard bytes[index].isDigit else {
+                guard bytes[index] &- zero <= 9 else {
                     throw MessageError(.wrongCharacter, .messageType, at: index)
                 }
                 packed = packed << 4 | UInt16(bytes[index] & 0xF)
@@ -78,7 +79,7 @@ struct MessageReader {
         return bitmap
     }
 
-    private mutating func readWord(
+    mutating func readWord(
         _ bytes: Span<UInt8>, _ encoding: MessageSpecification.BitmapEncoding, _ part: MessagePart
     ) throws(MessageError) -> UInt64 {
         var word: UInt64 = 0
@@ -90,92 +91,119 @@ struct MessageReader {
                 }
                 word = word << 4 | UInt64(nibble)
             }
+        case .ebcdicHexadecimal:
+            for index in try take(16, of: bytes, part) {
+                guard let nibble = bytes[index].ebcdicHexadecimalValue else {
+                    throw MessageError(.wrongCharacter, part, at: index)
+                }
+                word = word << 4 | UInt64(nibble)
+            }
         case .binary:
             for index in try take(8, of: bytes, part) { word = word << 8 | UInt64(bytes[index]) }
         }
         return word
     }
 
-    private mutating func readField(
+    /// Reads an element, or a subfield of the same form.
+    @inline(__always)
+    mutating func readField(
         _ bytes: Span<UInt8>, _ part: MessagePart, _ definition: FieldDefinition
     ) throws(MessageError) -> Slot {
-        let length = try readLength(bytes, definition, part)
+        var length = definition.maximumLength
+        if case .prefixed(let prefix) = definition.length {
+            let start = position
+            length = try readLength(prefix, bytes, part)
+            if definition.prefixCountsBytes {
+                length =
+                    definition.encoding == .bcd ? digitCount(length, bytes, definition) : 2 * length
+            }
+            guard length <= definition.maximumLength else {
+                throw MessageError(
+                    .lengthOverMaximum(found: length, maximum: definition.maximumLength), part,
+                    at: start)
+            }
+        }
+        return try readContent(length, bytes, part, definition)
+    }
+
+    /// The digits in the next bytes of BCD. A zero that pads cannot be told from a digit, unless
+    /// the count would exceed the maximum.
+    func digitCount(_ byteCount: Int, _ bytes: Span<UInt8>, _ definition: FieldDefinition) -> Int {
+        guard byteCount > 0, byteCount <= bytes.count - position else { return 2 * byteCount }
+        let nibble =
+            definition.oddNibble.isLeading
+            ? bytes[position] >> 4 : bytes[position + byteCount - 1] & 0xF
+        let isOdd = nibble == 0xF || 2 * byteCount == definition.maximumLength + 1
+        return 2 * byteCount - (isOdd ? 1 : 0)
+    }
+
+    /// Reads a value whose length, in the definition's units, is known.
+    @inline(__always)
+    mutating func readContent(
+        _ length: Int, _ bytes: Span<UInt8>, _ part: MessagePart, _ definition: FieldDefinition
+    ) throws(MessageError) -> Slot {
+        guard case .none = definition.packing else {
+            return try readPacked(length, bytes, part, definition)
+        }
+        let range = try take(length, of: bytes, part)
+        if let index = definition.content.firstWrong(bytes.extracting(range)) {
+            throw MessageError(.wrongCharacter, part, at: range.lowerBound + index)
+        }
+        return Slot(range.lowerBound, count: length)
+    }
+
+    private mutating func readPacked(
+        _ length: Int, _ bytes: Span<UInt8>, _ part: MessagePart, _ definition: FieldDefinition
+    ) throws(MessageError) -> Slot {
         let packing = definition.packing
+        guard !packing.isHexadecimal || length % 2 == 0 else {
+            throw MessageError(.oddNibbles, part, at: position)
+        }
+        let count = packing.isHexadecimal ? length / 2 : length
+        let range = try take(packing.byteCount(ofValue: count), of: bytes, part)
+        let value = bytes.extracting(range)
+        var wrong: Int?
         switch packing {
-        case .none:
-            let range = try take(length, of: bytes, part)
-            if let index = definition.content.firstWrong(bytes.extracting(range)) {
-                throw MessageError(.wrongCharacter, part, at: range.lowerBound + index)
+        case .none: break
+        case .ebcdic(let page):
+            let table = page.toASCII
+            wrong = definition.content.firstWrong(value) { table[Int($0)] }
+        case .hexadecimal: wrong = value.indices.first { value[$0].hexadecimalValue == nil }
+        case .ebcdicHexadecimal:
+            wrong = value.indices.first { value[$0].ebcdicHexadecimalValue == nil }
+        case .nibblesAtEnd, .nibblesAtStart:
+            var (padded, mask): (Int, UInt8) = (-1, 0xFF)
+            if length % 2 == 1 {
+                let isLeading = definition.oddNibble.isLeading
+                (padded, mask) = isLeading ? (0, 0x0F) : (value.count - 1, 0xF0)
+                let nibble = isLeading ? value[padded] >> 4 : value[padded] & 0xF
+                guard nibble == definition.oddNibble.value else {
+                    throw MessageError(.oddNibbles, part, at: range.lowerBound + padded)
+                }
             }
-            return Slot(range.lowerBound, count: length)
-        case .hexadecimal:
-            guard length % 2 == 0 else { throw MessageError(.oddNibbles, part, at: position) }
-            let range = try take(length, of: bytes, part)
-            for index in range where bytes[index].hexadecimalValue == nil {
-                throw MessageError(.wrongCharacter, part, at: index)
+            guard definition.content == .numeric else { break }
+            wrong = value.indices.first {
+                !(value[$0] & ($0 == padded ? mask : 0xFF)).isPackedDigits
             }
-            return Slot(range.lowerBound, count: length / 2, packing)
-        case .digits:
-            let range = try take((length + 1) / 2, of: bytes, part)
-            if length % 2 == 1, bytes[range.lowerBound] >> 4 != 0 {
-                throw MessageError(.oddNibbles, part, at: range.lowerBound)
-            }
-            for index in range where !bytes[index].isPackedDigits {
-                throw MessageError(.wrongCharacter, part, at: index)
-            }
-            return Slot(range.lowerBound, count: length, packing)
-        case .track:
-            let range = try take((length + 1) / 2, of: bytes, part)
-            if length % 2 == 1, bytes[range.upperBound - 1] & 0xF != 0xF {
-                throw MessageError(.oddNibbles, part, at: range.upperBound - 1)
-            }
-            return Slot(range.lowerBound, count: length, packing)
         }
+        if let wrong { throw MessageError(.wrongCharacter, part, at: range.lowerBound + wrong) }
+        return Slot(range.lowerBound, count: count, packing)
     }
 
-    /// The content's length in the definition's units, at most its maximum.
-    private mutating func readLength(
-        _ bytes: Span<UInt8>, _ definition: FieldDefinition, _ part: MessagePart
-    ) throws(MessageError) -> Int {
-        let start = position
-        let length: Int
-        switch definition.length {
-        case .fixed: return definition.maximumLength
-        case .llvar(.ascii): length = try readASCIILength(2, of: bytes, part)
-        case .lllvar(.ascii): length = try readASCIILength(3, of: bytes, part)
-        case .llvar(.bcd): length = try readPackedLength(1, of: bytes, part)
-        case .lllvar(.bcd): length = try readPackedLength(2, of: bytes, part)
-        }
-        guard length <= definition.maximumLength else {
-            throw MessageError(
-                .lengthOverMaximum(found: length, maximum: definition.maximumLength), part,
-                at: start)
-        }
-        return length
-    }
-
-    private mutating func readASCIILength(
-        _ digitCount: Int, of bytes: Span<UInt8>, _ part: MessagePart
+    mutating func readLength(
+        _ prefix: FieldDefinition.Prefix, _ bytes: Span<UInt8>, _ part: MessagePart
     ) throws(MessageError) -> Int {
         var length = 0
-        for index in try take(digitCount, of: bytes, part) {
-            guard bytes[index].isDigit else {
-                throw MessageError(.wrongCharacter, part, at: index)
+        for index in try take(prefix.byteCount, of: bytes, part) {
+            let byte = bytes[index]
+            switch prefix.encoding {
+            case .ascii where byte.isDigit, .ebcdic where byte &- 0xF0 <= 9:
+                length = length * 10 + Int(byte & 0xF)
+            case .bcd where byte.isPackedDigits:
+                length = length * 100 + Int(byte >> 4) * 10 + Int(byte & 0xF)
+            case .binary: length = length << 8 | Int(byte)
+            case .ascii, .ebcdic, .bcd: throw MessageError(.wrongCharacter, part, at: index)
             }
-            length = length * 10 + Int(bytes[index] & 0xF)
-        }
-        return length
-    }
-
-    private mutating func readPackedLength(
-        _ byteCount: Int, of bytes: Span<UInt8>, _ part: MessagePart
-    ) throws(MessageError) -> Int {
-        var length = 0
-        for index in try take(byteCount, of: bytes, part) {
-            guard bytes[index].isPackedDigits else {
-                throw MessageError(.wrongCharacter, part, at: index)
-            }
-            length = length * 100 + Int(bytes[index] >> 4) * 10 + Int(bytes[index] & 0xF)
         }
         return length
     }

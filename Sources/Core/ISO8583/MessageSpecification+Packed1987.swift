@@ -14,8 +14,7 @@ extension FieldDefinition {
         let length: Length =
             switch length {
             case .fixed: .fixed
-            case .llvar: .llvar(.bcd)
-            case .lllvar: .lllvar(.bcd)
+            case .prefixed(let prefix): .prefixed(Prefix(digitCount: Int(prefix.digitCount), .bcd))
             }
         switch content {
         case .numeric, .track:

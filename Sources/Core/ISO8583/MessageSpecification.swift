@@ -1,17 +1,17 @@
 /// How the messages of one link are written. Data, so that a host's peculiarities are a value.
 public struct MessageSpecification: Hashable, Sendable {
     /// How the four digits of the message type are written.
-    public enum TypeEncoding: Hashable, Sendable {
-        /// Four ASCII digits.
-        case ascii
+    public enum TypeEncoding: String, Hashable, Sendable, CaseIterable {
+        /// Four digits.
+        case ascii, ebcdic
         /// Two bytes of packed digits.
         case bcd
     }
 
     /// How a bitmap of 64 bits is written.
-    public enum BitmapEncoding: Hashable, Sendable {
+    public enum BitmapEncoding: String, Hashable, Sendable, CaseIterable {
         /// 16 hexadecimal digits: written in capitals, read in either case.
-        case hexadecimal
+        case hexadecimal = "hex", ebcdicHexadecimal = "ebcdic_hex"
         /// Eight bytes.
         case binary
     }

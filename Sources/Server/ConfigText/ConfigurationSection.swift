@@ -33,7 +33,7 @@ package struct ConfigurationSection {
     }
 
     private init(
-        _ node: Yams.Node, file: String, path: String, keys: [String], _ guide: String
+        _ node: Yams.Node, file: String, path: String, keys: [String]?, _ guide: String
     ) throws(CommandFailure) {
         self.file = file
         self.guide = guide
@@ -43,13 +43,14 @@ package struct ConfigurationSection {
             throw CommandFailure(
                 .badConfiguration, "\(path.isEmpty ? "the file" : path) must be a mapping",
                 at: Self.place(file, line),
-                remedy: "write its keys below it: \(keys.joined(separator: ", "))")
+                remedy: "write its keys below it"
+                    + (keys.map { ": " + $0.joined(separator: ", ") } ?? ""))
         }
         var values: [(key: String, value: Yams.Node)] = []
         for (keyNode, value) in mapping {
             let place = Self.place(file, keyNode.mark?.line)
             let key = keyNode.scalar?.string ?? "?"
-            guard keys.contains(key) else {
+            if let keys, !keys.contains(key) {
                 let nearest = Spelling.nearest(to: key, among: keys)
                 throw CommandFailure(
                     .badConfiguration, "unknown key \(Self.join(path, key))", at: place,
@@ -68,8 +69,27 @@ package struct ConfigurationSection {
     /// Whether the value of a key is a mapping.
     package func isMapping(_ key: String) -> Bool { node(key)?.mapping != nil }
 
-    /// The mapping below a key.
-    package func section(_ key: String, keys: [String]) throws(CommandFailure)
+    package func isList(_ key: String) -> Bool { node(key)?.sequence != nil }
+
+    /// The keys that it has, in the order of the file.
+    package var keys: [String] { values.map(\.key) }
+
+    /// Its keys and values in one line: the same for files that differ in comments, quotes or
+    /// layout. Aliases are written out, so ask only after all values have been read.
+    package var content: String {
+        func text(_ node: Yams.Node) -> String {
+            if let items = node.sequence { return "[" + items.map(text).joined() + "]" }
+            if let pairs = node.mapping {
+                return "{" + pairs.map { text($0) + text($1) }.joined() + "}"
+            }
+            let word = node.scalar?.string ?? ""
+            return "\(word.utf8.count):\(word)"
+        }
+        return values.sorted { $0.key < $1.key }.map { $0.key + text($0.value) }.joined()
+    }
+
+    /// The mapping below a key. With nil for `keys` the file chooses them.
+    package func section(_ key: String, keys: [String]?) throws(CommandFailure)
         -> ConfigurationSection
     {
         guard let node = node(key) else { throw missing(key) }

@@ -1,0 +1,159 @@
+import CDialects
+package import ConfigText
+import Crypto
+import Foundation
+package import ISO8583
+import Primitives
+
+// Reads and checks a dialect's file, and compiles it. docs/dialects.md explains the keys.
+
+extension Dialect {
+    /// The dialect of links that name none.
+    package static let standard = compiled(shipped: standardName)
+
+    package static let shippedNames = [standardName, "iso1987", "iso1987-bcd", "iso1993"]
+
+    private static let standardName = "sunny"
+    /// Thirty times the longest shipped file.
+    private static let byteCountMax = 256 << 10
+
+    /// Nil for another name.
+    package static func shipped(_ name: String) -> Dialect? {
+        guard shippedNames.contains(name) else { return nil }
+        return name == standardName ? standard : compiled(shipped: name)
+    }
+
+    /// The file of a shipped dialect; nil for another name.
+    package static func text(ofShipped name: String) -> String? {
+        switch name {
+        case standardName: String(cString: sunny_dialect_sunny())
+        case "iso1987": String(cString: sunny_dialect_iso1987())
+        case "iso1987-bcd": String(cString: sunny_dialect_iso1987_bcd())
+        case "iso1993": String(cString: sunny_dialect_iso1993())
+        default: nil
+        }
+    }
+
+    /// A shipped dialect by its name, or a file by its path, which counts from `folder`.
+    package static func load(
+        _ nameOrPath: String, from folder: String = "."
+    ) throws(CommandFailure) -> Dialect {
+        if let dialect = shipped(nameOrPath) { return dialect }
+        let path =
+            nameOrPath.hasPrefix("/") || folder == "." ? nameOrPath : "\(folder)/\(nameOrPath)"
+        let file = FileHandle(forReadingAtPath: path)
+        guard let file, let bytes = try? [UInt8](file.read(upToCount: byteCountMax + 1) ?? Data())
+        else {
+            let nearest = Spelling.nearest(to: nameOrPath, among: shippedNames)
+            throw CommandFailure(
+                .badConfiguration, "there is no shipped dialect of this name, and no readable file",
+                at: path,
+                remedy: nearest.map { "did you mean \($0)?" }
+                    ?? "name a file, or one of \(shippedNames.joined(separator: ", "))")
+        }
+        guard bytes.count <= byteCountMax else {
+            throw CommandFailure(
+                .badConfiguration, "a dialect has at most \(byteCountMax >> 10) KiB", at: path,
+                remedy: "check the path; `sunny links dialect iso1987` prints a dialect")
+        }
+        return try read(ConfigurationText.read(bytes, file: path), file: path)
+    }
+
+    package static func read(_ text: String, file: String) throws(CommandFailure) -> Dialect {
+        try DialectFile(text, file).compile(standardDigest: standard.digest)
+    }
+
+    private static func compiled(shipped name: String) -> Dialect {
+        do {
+            return try DialectFile(text(ofShipped: name) ?? "", name)
+                .compile(standardDigest: name == standardName ? nil : 0)
+        } catch { preconditionFailure("a shipped dialect is refused: \(error)") }
+    }
+}
+
+private struct DialectFile {
+    private let name: String
+    private let root: ConfigurationSection
+
+    init(_ text: String, _ file: String) throws(CommandFailure) {
+        try Self.checkNesting(text, file)
+        name = file
+        root = try ConfigurationSection(
+            file: file, text: text,
+            keys: [
+                "frame", "encoding", "time_zone", "fields", "messages", "answers", "codes",
+                "reversals", "mac",
+            ], guide: "docs/dialects.md")
+    }
+
+    /// - Parameter standardDigest: nil while the standard dialect itself is compiled.
+    func compile(standardDigest: UInt64?) throws(CommandFailure) -> Dialect {
+        let frame = try FramePart.read(root)
+        var fields = try FieldsPart(root)
+        let answers = try AnswersPart.read(root, &fields)
+        var messages = try MessagesPart(root, answers)
+        let plans = try messages.read(&fields)
+        try DialectChecks(root: root, messages: messages.section, plans: plans, answers: answers)
+            .run()
+        let remembers = try root.section("reversals", keys: ["host_remembers"])
+        guard remembers.has("host_remembers") else {
+            throw root.failure(
+                "reversals", "host_remembers is missing",
+                remedy: "write false, unless the host declines a request that follows its reversal")
+        }
+        let hostRemembers = try remembers.flag("host_remembers", else: false)
+        let mac = try MACPart.read(root, fields, plans, answers)
+        let zone = try zone()
+        let digest = SHA256.hash(data: Array(root.content.utf8)).prefix(8).reduce(0 as UInt64) {
+            $0 << 8 | UInt64($1)
+        }
+        return Dialect(
+            name: name, digest: digest, isStandard: digest == standardDigest ?? digest,
+            frame: frame, fields: fields.compiled, zone: zone, plans: plans, answers: answers,
+            hostRemembersReversals: hostRemembers, mac: mac)
+    }
+
+    /// The offsets of 2020 to 2100, from the zone database that the program has.
+    private func zone() throws(CommandFailure) -> ZoneOffsets {
+        try root.value(
+            "time_zone", expecting: "UTC, or a zone's name such as Europe/Berlin", else: .utc
+        ) { name in
+            if name == "UTC" { return .utc }
+            // Abbreviations such as CST name several zones.
+            guard name.contains("/"), let zone = TimeZone(identifier: name) else { return nil }
+            var periods: [ZoneOffsets.Period] = []
+            var next: Date? = .init(timeIntervalSince1970: 1_577_836_800)
+            while let start = next, start.timeIntervalSince1970 < 4_102_444_800 {
+                periods.append(
+                    ZoneOffsets.Period(
+                        start: Int64(start.timeIntervalSince1970),
+                        offset: Int64(zone.secondsFromGMT(for: start))))
+                next = zone.nextDaylightSavingTimeTransition(after: start).flatMap {
+                    $0 > start ? $0 : nil
+                }
+            }
+            return ZoneOffsets(periods)
+        }
+    }
+
+    /// The YAML parser recurses, and a dialect is at most eight deep.
+    private static func checkNesting(_ text: String, _ file: String) throws(CommandFailure) {
+        var (line, brackets, dashes) = (1, 0, 0)
+        var previous: UInt8 = 0
+        for byte in text.utf8 {
+            switch Unicode.Scalar(byte) {
+            case "\n": (line, dashes) = (line + 1, 0)
+            case "[", "{": brackets += 1
+            case "]", "}": brackets = max(0, brackets - 1)
+            case " " where "-?:".utf8.contains(previous) && brackets == 0: dashes += 1
+            default: break
+            }
+            previous = byte
+            guard brackets + dashes <= 64 else {
+                throw CommandFailure(
+                    .badConfiguration, "lists and mappings are nested more than 64 deep",
+                    at: "\(file):\(line)", remedy: "close the brackets that are open here")
+            }
+        }
+    }
+}
