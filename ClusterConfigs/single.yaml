@@ -90,6 +90,21 @@ links:
     # acquirer_id: 123456
     # Whether captures, refunds and reversals carry the card's number as well (DE 2).
     card_in_advices: false
+    # Further addresses of the same host, tried in order when `address` fails.
+    # spare_addresses: [auth2.acquirer.example:5000]
+    # TLS with a client certificate (docs/hosts.md). Renewed files are read without a restart.
+    # tls:
+    #   authorities: acquirer/ca.crt
+    #   server_name: auth.acquirer.example
+    #   certificate: acquirer/link.crt
+    #   key: acquirer/link.key
+    # Lets a live link with a dialect go without TLS, where a tunnel protects it.
+    # insecure_plaintext: true
+    # For a dialect with a MAC: the key's label in the HSM (sunny links mac-key import), and while
+    # it changes that of the old one. In development, a file with the key's digits instead.
+    # mac_key: acquirer-2027
+    # previous_mac_key: acquirer-2026
+    # mac_key_file: acquirer.mac
   # A processor over HTTPS. Its key is in no file: sunny links credentials set stripe
   # - name: stripe
   #   # iso8583, stripe or adyen.

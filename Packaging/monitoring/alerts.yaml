@@ -82,7 +82,7 @@ groups:
         for: 3m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.link }}: {{ $labels.trouble }}. Run sunny links check."
+          summary: "{{ $labels.link }}: {{ $labels.trouble }}. See the log, or run sunny links check."
       - alert: SunnyNotificationsRefused
         # Strangers can forge notifications, so only a link that acknowledges none counts.
         expr: |

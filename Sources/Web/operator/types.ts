@@ -62,7 +62,8 @@ export interface ClusterMap {
 export interface AcquirerLink {
   /** The number of accounts with a credential; absent for a link that needs none. */
   credentials?: number;
-  trouble?: "no_credential" | "key_refused" | "rate_limited";
+  /** Such as `key_refused` or `wrong_server_name`. */
+  trouble?: string;
   name: string;
   mode: string;
   session: "up" | "down" | "opening";

@@ -55,10 +55,11 @@ export function breakerState(breaker: string): State {
 export function linkState(link: AcquirerLink): State {
   const { session, standing, breaker, credentials, trouble } = link;
   if (standing !== "open") return ["info", capital(standing)];
-  if (session === "down") return ["bad", "Down"];
+  const why = trouble?.replace(/_/g, " ").replace(/\b(tls|mac)\b/, (word) => word.toUpperCase());
+  if (session === "down") return ["bad", why ? `Down: ${why}` : "Down"];
   if (session === "opening") return ["warn", "Signing on"];
   if (credentials === 0) return ["bad", "No credential"];
-  if (trouble) return ["warn", capital(trouble.replace("_", " "))];
+  if (why) return ["warn", capital(why)];
   const [tone, words] = breakerState(breaker);
   return tone === "good" ? ["good", "Up"] : [tone, `Breaker ${words.toLowerCase()}`];
 }
