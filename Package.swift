@@ -105,7 +105,7 @@ let core = layer(
         room("Connectors", ["Payments", "Primitives", "WebWire"]),
         room("ISO8583", ["Primitives"]),
         room("ISO8583Connector", ["Connectors", "ISO8583", "Payments", "Primitives"]),
-        room("Clearing", ["Connectors", "ISO8583Connector", "Payments", "Primitives"]),
+        room("Clearing", ["Connectors", "ISO8583Connector", "Payments", "Primitives", crypto]),
         room("ISO20022", ["Clearing", "Payments", "Primitives"]),
         room("Raft", ["Primitives"]),
         room("Liveness", ["Primitives"]),
@@ -196,7 +196,8 @@ let server = layer(
         room(
             "Gateway",
             [
-                "Archive", "Clearing", "Cluster", "Connectors", "Environment", "Links", "Payments",
+                "Archive", "BankFiles", "Clearing", "Cluster", "Connectors", "Environment",
+                "ISO20022", "Links", "Payments",
                 "Primitives", "Requests", "Resilience", "Risk", "Routing", "Rules", "StateStore",
                 "Telemetry", "Vault", "WebWire", deque,
             ]),
@@ -338,7 +339,8 @@ let commandLine = layer(
         room(
             "Commands",
             [
-                "Acquirer", "AdminPages", "Archive", "BackOffice", "Bank", "Boosting", "Clearing",
+                "Acquirer", "AdminPages", "Archive", "BackOffice", "Bank", "BankFiles", "Boosting",
+                "Clearing",
                 "Cluster", "CommandKit", "ConfigText", "Connectors", "Environment", "FraudLab",
                 "Gateway", "HSM", "ISO8583", "Ingress", "Journal", "Keyring", "Links", "MAC",
                 "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Payments", "PostQuantum",
