@@ -11,6 +11,8 @@ public struct LinkAbilities: Sendable {
     public var challenges = false
     /// The processor has a payment page.
     public var hostsPage = false
+    /// The host answers with a reference of its own, by which its files name the payment.
+    public var assignsReferences = false
     /// The processor's units, unless the link's configuration has others.
     public var currencies = AcquirerCurrencies.standard
     /// The time in which a repeated effect is certain to act once; nil for ever.

@@ -59,6 +59,8 @@ public struct LinkOperation: Sendable {
     public let processor: ProcessorFacts?
     /// Whether the approval was committed: a reversal then cancels a known hold.
     public let hasHold: Bool
+    /// The issuer's code of that approval.
+    public let approvalCode: String?
     /// Whether the card stays with its customer for later payments.
     public let storesCard: Bool
     /// Of the payment, or for a verification of the payment method.
@@ -73,6 +75,22 @@ public struct LinkOperation: Sendable {
     public var account: MerchantID?
     /// Whether a repetition comes after `LinkAbilities.keyLifetime`, and could act again.
     public var isKeyExpired = false
+    /// Of the merchant's account; empty where it has none.
+    public var merchantName = ""
+    public var profile = MerchantProfile()
+
+    /// DE 42: the number that the acquirer has assigned, or else the beginning of the merchant's id.
+    public var merchantNumber: String {
+        authorization.assigned?.merchantNumber ?? String(merchant.stem.text.prefix(15))
+    }
+
+    /// DE 18; nil unless the acquirer has assigned one.
+    public var merchantCategory: String? { authorization.assigned?.category }
+
+    /// DE 37: the host's own reference once it has told one, or else ours.
+    public var acquirerReference: String {
+        (arrangement == nil ? processor?.id : nil) ?? authorization.reference
+    }
 
     /// Our name of this message.
     public var reference: ProcessorReference {
@@ -155,6 +173,7 @@ public struct LinkOperation: Sendable {
         arrangement = nil
         processor = nil
         hasHold = false
+        approvalCode = nil
         storesCard = true
         stem = verification.method.id.stem
         clientSecret = ""
@@ -191,6 +210,7 @@ public struct LinkOperation: Sendable {
         arrangement = attempt.arrangement
         processor = attempt.processor
         hasHold = attempt.hold != nil
+        approvalCode = attempt.hold?.approval.code
         storesCard = payment.terms.details.futureUsage != nil
         stem = payment.id.stem
         clientSecret = payment.clientSecret
@@ -247,6 +267,7 @@ extension LinkOperation {
         arrangement = kind == .verify ? nil : draft.arrangement
         processor = draft.processor
         hasHold = draft.hasHold
+        approvalCode = nil
         storesCard = draft.storesCard || kind == .verify
         stem = draft.method.id.stem
         clientSecret = ""

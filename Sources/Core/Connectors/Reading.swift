@@ -17,7 +17,8 @@ public import Payments
 /// The meaning of a processor's answer.
 public enum Reading: Hashable, Sendable {
     /// Done as asked. A reversal is done when the request can never hold money again. Over HTTPS
-    /// the approval of a hold or a verification has the processor's facts.
+    /// the approval of a hold or a verification has the processor's facts, and so has that of a
+    /// host that tells its own reference or the scheme's id.
     case approved(
         code: String = "", check: VerificationCodeCheck = .unchecked, ProcessorFacts? = nil)
     /// An effect is accepted, but a refund stays pending until a settlement file has it.

@@ -24,6 +24,22 @@ public struct UnmatchedApproval: Hashable, Sendable {
         self.series = series
         self.number = number
     }
+
+    /// One of a host that has answered with its own reference, or with none. Only terminal and STAN
+    /// tell its shard, so each shard that could have sent them is asked.
+    public init(link: String, hostReference: String, isCharge: Bool, series: String, number: UInt32)
+    {
+        self.link = link
+        shard = Self.unknownShard
+        reference = hostReference
+        self.isCharge = isCharge
+        self.series = series
+        self.number = number
+    }
+
+    private static let unknownShard = UInt32.max
+
+    public var hasHostReference: Bool { shard == Self.unknownShard }
 }
 
 extension UnmatchedApproval: BinaryCodable {

@@ -22,12 +22,19 @@ public struct GatewayOptions: Sendable {
     public var testHoldSeconds = Hold.lifetimeSeconds
     /// The lowest balances that refunds may lead to; unlimited by default.
     public var balanceLimits = BalanceLimits()
+    /// The profiles of the merchants in the nodes' files.
+    public var profiles: [MerchantID: MerchantProfile] = [:]
     /// The acquirers and banks that exchange files.
     public var sources: [ClearingSource] = []
     /// Nil for the first usable link, without fallbacks.
     public var routing: RoutingSettings?
 
     public init() {}
+
+    /// A merchant's profile: its account's, once it has one.
+    func profile(of merchant: MerchantID, _ account: Account?) -> MerchantProfile {
+        account?.settings.profile ?? profiles[merchant] ?? MerchantProfile()
+    }
 
     func offer(isLive: Bool) -> HoldOptions {
         isLive ? offer : offer.lasting(seconds: testHoldSeconds)

@@ -67,7 +67,15 @@ extension Node {
             {
                 return .tooOld(heldBackBy: cluster.obstacle(to: needed))
             }
-        case .create, .update, .revokeKey, .adopt: break
+        case .create(let settings, _), .update(let settings), .adopt(let settings, _):
+            if !settings.profile.isEmpty, !cluster.version.supports(.merchantProfiles) {
+                return .tooOld(heldBackBy: cluster.obstacle(to: .merchantProfiles))
+            }
+        case .assign:
+            guard cluster.version.supports(.acquirerIdentities) else {
+                return .tooOld(heldBackBy: cluster.obstacle(to: .acquirerIdentities))
+            }
+        case .revokeKey: break
         }
         switch await perform(.account(command), of: merchant) {
         case .outcome(.record(.account(let account)), _): return .done(account)

@@ -10,6 +10,7 @@ public import Primitives
 //   addKey    the account       one more key
 //   rollKey   a valid key       a successor; the old one ends after the given time
 //   revokeKey a valid key       it ends now
+//   assign    the account       another identity at one link, or none
 //   adopt     no account        an account that follows the nodes' files
 //   adopt     one that follows  the files' settings, and their keys in place of those before
 //
@@ -25,11 +26,15 @@ public struct AccountSettings: Hashable, Sendable {
     public var testBalanceLimit: BalanceLimit?
     public var liveBalanceLimit: BalanceLimit?
     public var limits: TrafficLimits
+    /// From version 11 of the cluster on.
+    public var profile: MerchantProfile
 
     public init(
         name: String, fees: FeeSchedule, testBalanceLimit: BalanceLimit? = nil,
-        liveBalanceLimit: BalanceLimit? = nil, limits: TrafficLimits = TrafficLimits()
+        liveBalanceLimit: BalanceLimit? = nil, limits: TrafficLimits = TrafficLimits(),
+        profile: MerchantProfile = MerchantProfile()
     ) {
+        self.profile = profile
         self.limits = limits
         self.name = name
         self.fees = fees
@@ -52,6 +57,8 @@ public enum AccountCommand: Hashable, Sendable {
     case revokeKey(number: Int)
     /// What the files of all nodes say: settings, and keys without a hint.
     case adopt(AccountSettings, keys: [APIKeyDraft])
+    /// An empty identity removes the link's. From version 11 of the cluster on.
+    case assign(IdentityAssignment)
 }
 
 /// Reasons to reject an operator's command.
@@ -76,6 +83,8 @@ public struct Account: Hashable, Sendable {
     private var lastKeyNumber: Int
     /// Whether the settings are those of the nodes' files.
     public private(set) var followsFiles: Bool
+    /// The identities that operators have assigned, by the name of the link.
+    public private(set) var identities: [IdentityAssignment] = []
 
     /// Keys that work at a time: one for each of a large shop's services.
     public static let keyCountMax = 200
@@ -89,6 +98,10 @@ public struct Account: Hashable, Sendable {
         return found
     }
 
+    public func identity(at link: String) -> AcquirerIdentity? {
+        identities.first { $0.link == link }?.identity
+    }
+
     /// The account after a command.
     public static func decide(
         _ command: AccountCommand, on account: Account?, id: MerchantID, now: Timestamp
@@ -98,7 +111,7 @@ public struct Account: Hashable, Sendable {
             switch command {
             case .create(let given, let drafts): (settings, keys, follows) = (given, drafts, false)
             case .adopt(let given, let drafts): (settings, keys, follows) = (given, drafts, true)
-            case .update, .addKey, .rollKey, .revokeKey: return .failure(.missing)
+            case .update, .addKey, .rollKey, .revokeKey, .assign: return .failure(.missing)
             }
             var created = Account(id: id, created: now, settings: settings, followsFiles: follows)
             for key in keys {
@@ -133,6 +146,10 @@ public struct Account: Hashable, Sendable {
             if let refusal = next.add(draft, now) { return .failure(refusal) }
         case .revokeKey(let number):
             if let refusal = next.end(number, now, now) { return .failure(refusal) }
+        case .assign(let given):
+            next.identities.removeAll { $0.link == given.link }
+            if !given.identity.isEmpty { next.identities.append(given) }
+            next.identities.sort { $0.link < $1.link }
         }
         return .success(next)
     }
@@ -216,16 +233,24 @@ extension FeeSchedule: BinaryCodable {
 
 extension AccountSettings: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(name, fees, testBalanceLimit, liveBalanceLimit)
-        writer.fields(limits)
+        // Bit 0 is the flag of the first limit. Bit 1 says that the profile follows at the end.
+        let flags: UInt8 = (testBalanceLimit == nil ? 0 : 1) | (profile.isEmpty ? 0 : 2)
+        writer.fields(name, fees, flags)
+        if let testBalanceLimit { writer.fields(testBalanceLimit) }
+        writer.fields(liveBalanceLimit, limits)
+        if !profile.isEmpty { writer.fields(profile) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         name = try reader.field()
         fees = try reader.field()
-        testBalanceLimit = try reader.field()
+        let start = reader.offset
+        let flags = try reader.readByte()
+        guard flags < 4 else { throw .invalid(what: "account's settings", offset: start) }
+        testBalanceLimit = flags & 1 != 0 ? try reader.field(BalanceLimit.self) : nil
         liveBalanceLimit = try reader.field()
         limits = try reader.field()
+        profile = flags & 2 != 0 ? try reader.field() : MerchantProfile()
     }
 }
 
@@ -239,6 +264,7 @@ extension AccountCommand: BinaryCodable {
             writer.fields(3, UInt64(number), draft, keepsFor)
         case .revokeKey(let number): writer.fields(4, UInt64(number))
         case .adopt(let settings, let keys): writer.fields(5, settings, keys)
+        case .assign(let assignment): writer.fields(6, assignment)
         }
     }
 
@@ -254,6 +280,7 @@ extension AccountCommand: BinaryCodable {
                 keepsFor: try reader.field())
         case 4: self = .revokeKey(number: try reader.field())
         case 5: self = .adopt(try reader.field(), keys: try reader.field())
+        case 6: self = .assign(try reader.field())
         default: throw .invalid(what: "account command", offset: start)
         }
     }
@@ -262,7 +289,10 @@ extension AccountCommand: BinaryCodable {
 extension Account: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(id, created, version, settings)
-        writer.fields(keys, UInt64(lastKeyNumber), followsFiles)
+        // Bit 1 says that the identities follow.
+        let flags: UInt8 = (followsFiles ? 1 : 0) | (identities.isEmpty ? 0 : 2)
+        writer.fields(keys, UInt64(lastKeyNumber), flags)
+        if !identities.isEmpty { writer.fields(identities) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -272,7 +302,11 @@ extension Account: BinaryCodable {
         settings = try reader.field()
         keys = try reader.field()
         lastKeyNumber = try reader.field()
-        followsFiles = try reader.field()
+        let start = reader.offset
+        let flags = try reader.readByte()
+        guard flags < 4 else { throw .invalid(what: "account", offset: start) }
+        followsFiles = flags & 1 != 0
+        if flags & 2 != 0 { identities = try reader.field() }
     }
 }
 

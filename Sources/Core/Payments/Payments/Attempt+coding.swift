@@ -2,14 +2,36 @@ public import Primitives
 
 extension AcquirerTrace: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(link, UInt64(shard), sequence, transmittedAt)
+        let flag = assigned == nil ? 0 : Self.assignedFlag
+        writer.fields(link, UInt64(shard) | flag, sequence, transmittedAt)
+        guard let assigned else { return }
+        writer.fields(assigned.merchantNumber, assigned.category, assigned.terminal)
+        writer.fields(UInt64(assigned.stan), assigned.notBefore)
     }
+
+    /// Flag above the shard: the assigned terminal follows.
+    private static let assignedFlag: UInt64 = 1 << 32
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         link = try reader.field()
-        shard = try reader.readInteger(UInt32.self)
+        let start = reader.offset
+        let flagged: UInt64 = try reader.field()
+        guard flagged < Self.assignedFlag << 1 else { throw .invalid(what: "shard", offset: start) }
+        shard = UInt32(truncatingIfNeeded: flagged)
         sequence = try reader.field()
         transmittedAt = try reader.field()
+        guard flagged & Self.assignedFlag != 0 else {
+            assigned = nil
+            return
+        }
+        let found = AssignedTerminal(
+            merchantNumber: try reader.field(), category: try reader.field(),
+            terminal: try reader.field(), stan: try reader.readInteger(UInt32.self),
+            notBefore: try reader.field())
+        guard (1...UInt32(AssignedTerminal.stanMax)).contains(found.stan) else {
+            throw .invalid(what: "STAN", offset: start)
+        }
+        assigned = found
     }
 }
 
@@ -231,11 +253,13 @@ extension Attempt: BinaryCodable {
         writer.fields(number, trace, amount, method)
         // The default scale is not written: older forms have none.
         let routeFlag: UInt8 = start.route == nil ? 0 : Self.routeFlag
-        let flags = routeFlag | (arrangement == nil ? 0 : Self.arrangementFlag)
+        var flags = routeFlag | (arrangement == nil ? 0 : Self.arrangementFlag)
+        if hostFacts != nil { flags |= Self.hostFlag }
         writer.fields(capture.rawValue | (scale == .same ? 0 : Self.scaleFlag) | flags)
         if scale != .same { writer.fields(scale) }
         if let route = start.route { writer.fields(route) }
         if let arrangement { writer.fields(arrangement, processor, wasChallenged) }
+        if let hostFacts { writer.fields(hostFacts) }
         writer.fields(presence, created, state)
     }
 
@@ -245,6 +269,8 @@ extension Attempt: BinaryCodable {
     private static let routeFlag: UInt8 = 0x40
     /// The same for an arrangement, and the processor's facts.
     private static let arrangementFlag: UInt8 = 0x20
+    /// The same for the facts of an ISO 8583 host.
+    private static let hostFlag: UInt8 = 0x10
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let number = try reader.readIndex()
@@ -253,7 +279,7 @@ extension Attempt: BinaryCodable {
         let method: PaymentMethodSnapshot = try reader.field()
         let captureStart = reader.offset
         let flags = try reader.readByte()
-        let known = Self.scaleFlag | Self.routeFlag | Self.arrangementFlag
+        let known = Self.scaleFlag | Self.routeFlag | Self.arrangementFlag | Self.hostFlag
         guard let capture = CaptureMethod(rawValue: flags & ~known) else {
             throw .invalid(what: "enumeration", offset: captureStart)
         }
@@ -265,12 +291,16 @@ extension Attempt: BinaryCodable {
         if flags & Self.arrangementFlag != 0 {
             arranged = (try reader.field(), try reader.field(), try reader.field())
         }
+        var facts = arranged?.facts
+        if flags & Self.hostFlag != 0, arranged == nil {
+            facts = try reader.field(ProcessorFacts.self)
+        }
         let presence: ConfirmationContext = try reader.field()
         let start = AttemptStarted(
             number: number, trace: trace, method: method, presence: presence,
             at: try reader.field(), scale: scale, route: route, arrangement: arranged?.0)
         self.init(start, amount: amount, capture: capture, state: try reader.field())
-        processor = arranged?.facts
+        processor = facts
         wasChallenged = arranged?.wasChallenged ?? false
     }
 }

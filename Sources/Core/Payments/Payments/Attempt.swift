@@ -322,7 +322,7 @@ public struct Attempt: Hashable, Sendable {
     private var stage: Stage
     /// That of its message: manual with an arrangement, whatever the payment's terms say.
     public let capture: CaptureMethod
-    /// Nil until a processor over HTTPS has named it.
+    /// Nil until a processor over HTTPS, or a host with references of its own, has named it.
     public internal(set) var processor: ProcessorFacts?
     /// Whether that processor has asked the cardholder to authenticate.
     public internal(set) var wasChallenged = false
@@ -349,6 +349,10 @@ public struct Attempt: Hashable, Sendable {
     /// The units in which its acquirer counts.
     public var scale: AcquirerScale { start.scale }
     public var arrangement: Arrangement? { start.arrangement }
+    /// The reference and the scheme's id that an ISO 8583 host has given it.
+    public var hostFacts: ProcessorFacts? { arrangement == nil ? processor : nil }
+    /// DE 37 of the messages that follow it, and its name in the acquirer's files.
+    public var acquirerReference: String { hostFacts?.id ?? trace.reference }
 
     public init(_ start: AttemptStarted, amount: Int64, capture: CaptureMethod, state: State) {
         self.start = start

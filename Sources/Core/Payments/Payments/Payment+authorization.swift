@@ -208,7 +208,8 @@ extension Payment {
         return .success(
             .attemptStarted(
                 AttemptStarted(
-                    number: attempts.count, trace: traces.allocate(link: link, at: context.now),
+                    number: attempts.count,
+                    trace: traces.allocate(link: link, at: context.now, as: context.identity),
                     method: method, presence: presence, at: context.now, scale: scale,
                     route: context.route, arrangement: arrangement)))
     }

@@ -153,6 +153,6 @@ extension Payment {
     func trace(
         for attempt: Int, _ context: DecisionContext, _ traces: inout TraceAllocator
     ) -> AcquirerTrace {
-        traces.allocate(link: attempts.look(attempt) { $0.link }, at: context.now)
+        traces.allocate(after: attempts.look(attempt) { $0.trace }, at: context.now)
     }
 }

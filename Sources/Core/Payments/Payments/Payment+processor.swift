@@ -15,7 +15,8 @@ public import Primitives
 //   attempt ends without one, and a late approval is closed again.
 // - A new leader closes what is pending, and waits on for what is accepted.
 
-/// An input that only an attempt with an `Arrangement` has.
+/// An input that only an attempt with an `Arrangement` has. From version 11 of the cluster on an
+/// ISO 8583 host may identify an attempt too.
 public enum ProcessorInput: Hashable, Sendable {
     case identified(attempt: Int, ProcessorFacts)
     /// The customer or a bank decides, within this time.
@@ -27,7 +28,7 @@ public enum ProcessorInput: Hashable, Sendable {
     case returned(result: String)
 }
 
-/// A fact that only an attempt with an `Arrangement` has. From version 9 of the cluster on.
+/// The fact of a `ProcessorInput`. From version 9 of the cluster on.
 public enum ProcessorEvent: Hashable, Sendable {
     case identified(attempt: Int, ProcessorFacts)
     case accepted(attempt: Int, Acceptance)
@@ -64,6 +65,10 @@ extension Payment {
         let event: ProcessorEvent
         switch input {
         case .identified(let number, let facts):
+            guard attempts.indices.contains(number),
+                attempts[number].arrangement != nil
+                    || context.clusterVersion.supports(.acquirerIdentities)
+            else { return [] }
             event = .identified(attempt: number, facts)
         case .accepted(let number, let action, let seconds):
             let deadline = context.now.advanced(byMilliseconds: Int64(seconds) * 1000)
@@ -91,8 +96,8 @@ extension Payment {
         switch event {
         case .identified(let number, let facts):
             // Later messages of a hold name it by the id of its approval.
-            return attempts.indices.contains(number) && attempts[number].arrangement != nil
-                && attempts[number].hold == nil && attempts[number].processor != facts
+            return attempts.indices.contains(number) && attempts[number].hold == nil
+                && attempts[number].processor != facts
         case .accepted(let number, _):
             return attempts.indices.contains(number) && attempts[number].arrangement != nil
                 && attempts[number].isPending

@@ -141,24 +141,6 @@ public enum Refusal: Error, Hashable, Sendable {
     }
 }
 
-/// Allocates traces for one shard, in order. The leader has the only one. A trace that was
-/// allocated and not committed was never sent, and may be allocated again after a restart.
-public struct TraceAllocator: Sendable {
-    public let shard: UInt32
-    /// The sequence of the next trace.
-    public private(set) var next: UInt64
-
-    public init(shard: UInt32, next: UInt64) {
-        self.shard = shard
-        self.next = next
-    }
-
-    public mutating func allocate(link: String, at now: Timestamp) -> AcquirerTrace {
-        defer { next += 1 }
-        return AcquirerTrace(link: link, shard: shard, sequence: next, transmittedAt: now)
-    }
-}
-
 /// The input of a decision besides the payment.
 public struct DecisionContext: Sendable {
     /// The leader's stamp.
@@ -181,6 +163,8 @@ public struct DecisionContext: Sendable {
     public var arrangement: Arrangement?
     /// Whether that link's processor authenticates cardholders itself.
     public var linkChallenges = false
+    /// The merchant's identity at that link; nil unless its acquirer assigns them.
+    public var identity: AcquirerIdentity?
 
     public init(
         now: Timestamp, link: String?, fees: FeeSchedule, offer: HoldOptions = .none,

@@ -33,6 +33,11 @@ public enum UnservedConfirmation: UInt8, Error, Sendable, CaseIterable {
     case cardholderAbsent
     /// The card on a processor's page cannot be saved for later payments.
     case pageSavesNoCard
+    /// The links lack the merchant's number, category or terminals. This and the next case need
+    /// version 11 of the cluster.
+    case noIdentity
+    /// The merchant's terminals have no STAN for a new payment.
+    case terminalsExhausted
 }
 
 extension ObjectRefusal: BinaryCodable {

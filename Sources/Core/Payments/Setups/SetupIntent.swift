@@ -304,8 +304,8 @@ public struct SetupIntent: Hashable, Sendable {
             .verificationStarted(
                 Verification(
                     number: verificationCount,
-                    trace: traces.allocate(link: link, at: context.now), method: method,
-                    presence: presence.stored, at: context.now))
+                    trace: traces.allocate(link: link, at: context.now, as: context.identity),
+                    method: method, presence: presence.stored, at: context.now))
         ])
     }
 

@@ -154,6 +154,19 @@ extension APIError {
                     "A card that is entered on a processor's page cannot be saved: "
                         + "setup_future_usage cannot be used with processor_page.",
                     param: "setup_future_usage")
+            case .noIdentity:
+                APIError(
+                    status: 400, kind: .invalidRequest,
+                    message: "No acquirer of this mode has assigned this account a merchant "
+                        + "number, a category and a terminal. Nothing was charged. The gateway's "
+                        + "operator enters them with `sunny merchants assign`.", shouldRetry: false)
+            case .terminalsExhausted:
+                APIError(
+                    status: 429, kind: .invalidRequest, code: "rate_limit",
+                    message: "This account's terminals have sent as many payments as their "
+                        + "acquirer takes in a day. Nothing was charged; captures, cancellations "
+                        + "and refunds still work. Try again later, or have the gateway's operator "
+                        + "add terminals with `sunny merchants assign`.", shouldRetry: false)
             }
     }
 }
