@@ -163,6 +163,23 @@ final class NoticeLog: Sendable {
         case .archiveFailed(let reason):
             guard failures.withLock({ $0.admit("archive", at: loop.now) }) != nil else { return }
             logger.error("log not archived", metadata: ["reason": "\(reason)"])
+        case .terminalsExhausted(let link, let merchant):
+            guard failures.withLock({ $0.admit("terminals \(link)", at: loop.now) }) != nil else {
+                return
+            }
+            logger.error(
+                "link skipped: terminals have no STAN left for new payments",
+                metadata: [
+                    "link": "\(link)", "merchant": "\(merchant)",
+                    "remedy": "add terminals in the link's identity, or by sunny merchants assign",
+                ])
+        case .identitiesWait(let link):
+            guard failures.withLock({ $0.admit("identity \(link)", at: loop.now) }) != nil else {
+                return
+            }
+            logger.error(
+                "link skipped: its identity needs version 11 of the cluster",
+                metadata: ["link": "\(link)", "remedy": "upgrade all nodes: sunny status"])
         case .endpointDisabled(let endpoint, let merchant):
             logger.warning(
                 "webhook endpoint disabled after days of failures",

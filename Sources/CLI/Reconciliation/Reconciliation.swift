@@ -34,7 +34,7 @@ public struct Reconciliation {
     private var inFlight: [ReconciliationReport.InFlight] = []
     private var ourSums: [String: ReconciliationReport.Sums] = [:]
     private var attemptCount = 0
-    private var seenTraces: Set<Place> = []
+    private var seenTraces: [Place: [Int64?]] = [:]
 
     private struct Place: Hashable {
         let link: String
@@ -126,7 +126,13 @@ public struct Reconciliation {
 
     private mutating func noteOnce(_ trace: PaymentRecord.Trace, _ payment: PaymentRecord) {
         let place = Place(link: trace.link, terminal: trace.terminal, stan: trace.stan)
-        if !seenTraces.insert(place).inserted {
+        // The STANs of an assigned terminal return after a day.
+        let isTwice = seenTraces[place]?.contains { other in
+            guard let other, let time = trace.sentAt else { return true }
+            return abs(time - other) < 86_400_000
+        }
+        seenTraces[place, default: []].append(trace.sentAt)
+        if isTwice == true {
             report(.duplicate, trace, payment, "two of our movements have this terminal and STAN")
         }
     }

@@ -14,6 +14,7 @@ package final class Spool {
     /// By source, the last file that the gateway had read at the start.
     private let readThrough: [String: Int]
     package let books: BookSpool
+    private let hostReferences: HostReferences
     private var acquirers: [String] = []
     private var banks: [String] = []
     private var units = AcquirerUnits()
@@ -35,7 +36,8 @@ package final class Spool {
                     PRAGMA busy_timeout = 5000;
                     CREATE TABLE before (id TEXT, version INTEGER);
                     CREATE TABLE attempts (
-                        reference TEXT, number INTEGER, moved INTEGER, json BLOB, exponent INTEGER);
+                        reference TEXT, number INTEGER, moved INTEGER, json BLOB, exponent INTEGER,
+                        link TEXT, terminal TEXT, stan INTEGER, host TEXT);
                     CREATE TABLE payouts (source TEXT, reference TEXT, moved INTEGER, json BLOB);
                     CREATE TABLE issued (source TEXT, reference TEXT, file INTEGER, text TEXT);
                     CREATE TABLE sums (
@@ -49,6 +51,7 @@ package final class Spool {
     private init(_ database: Database, _ readThrough: [String: Int]) throws {
         self.database = database
         books = try BookSpool(database)
+        hostReferences = try HostReferences(database)
         self.readThrough = readThrough
     }
 
@@ -84,6 +87,7 @@ package final class Spool {
                             SELECT 0 AS place, * FROM journal.transactions LIMIT 0;
                         INSERT INTO theirs SELECT ?, * FROM journal.transactions;
                         """, arguments: [acquirers.count])
+                try hostReferences.copy(of: name, place: acquirers.count)
             }
             // The journal of an older release has no files.
             guard try isBank || database.tableExists("lines", in: "journal") else { return }
@@ -115,10 +119,12 @@ package final class Spool {
                 missingJournals.insert(attempt.trace.link)
             }
             try run(
-                "INSERT INTO attempts VALUES (?, ?, \(Self.moved), ?, ?)",
+                "INSERT INTO attempts VALUES (?, ?, \(Self.moved), ?, ?, ?, ?, ?, ?)",
                 [
                     attempt.trace.reference, attempt.number, payment.id,
                     Int64(clamping: payment.version), Data(json), attempt.exponent,
+                    attempt.trace.link, attempt.trace.terminal, attempt.trace.stan,
+                    attempt.trace.hostReference,
                 ])
         }
     }
@@ -131,6 +137,7 @@ package final class Spool {
     }
 
     package func compare() throws -> ReconciliationReport {
+        if !acquirers.isEmpty { try together { try hostReferences.replace(at: acquirers) } }
         try database.execute(
             sql: """
                 CREATE TABLE IF NOT EXISTS theirs (rrn TEXT);

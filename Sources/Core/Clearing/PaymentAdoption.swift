@@ -20,14 +20,47 @@ public struct PaymentAdoption {
     public private(set) var events: [PaymentEvent] = []
     private let record: AcquirerRecord
     private let context: DecisionContext
+    private let facts: ProcessorFacts?
+    /// With the terminals of the record's messages, and STANs for those that were never sent.
+    private var traces: TraceAllocator
 
     /// - Parameter payment: the one that has the record's reference, or else a new one.
-    public init(of payment: Payment, to record: AcquirerRecord, in context: DecisionContext)
-        throws(ClearingError)
-    {
+    public init(
+        of payment: Payment, to record: AcquirerRecord, facts: ProcessorFacts? = nil,
+        in context: DecisionContext
+    ) throws(ClearingError) {
+        self.init(payment, record, facts, context)
+        try adoptMovements()
+    }
+
+    /// The same for a record of assigned terminals.
+    ///
+    /// - Parameter first: the trace of the record's attempt.
+    public init(
+        of payment: Payment, to given: HostRecord, from first: AcquirerTrace, category: String,
+        in context: DecisionContext, terminals: inout TerminalBook
+    ) throws(ClearingError) {
+        let (record, sent) = given.numbered(from: first, in: payment, category: category)
+        self.init(payment, record, given.facts, context)
+        traces.sent = sent
+        swap(&traces.terminals, &terminals)
+        defer { swap(&traces.terminals, &terminals) }
+        try adoptMovements()
+    }
+
+    private init(
+        _ payment: Payment, _ record: AcquirerRecord, _ facts: ProcessorFacts?,
+        _ context: DecisionContext
+    ) {
         self.payment = payment
         self.record = record
+        self.facts = facts
         self.context = context
+        traces = TraceAllocator(
+            shard: AcquirerTrace.shard(ofReference: record.reference) ?? 0, next: 0)
+    }
+
+    private mutating func adoptMovements() throws(ClearingError) {
         guard payment.terms.amount.currency.number == record.currency else {
             throw ClearingError("the currencies differ")
         }
@@ -79,6 +112,9 @@ public struct PaymentAdoption {
         if let reversal, !isHold {
             return try decide(.unanswered(request, .connectionLost), as: reversal)
         }
+        if let facts, movement.isApproved {
+            try decide(.processor(.identified(attempt: request.attempt, facts)), as: movement)
+        }
         let answer: AcquirerAnswer =
             movement.isApproved
             ? .approved(code: movement.approvalCode, .absent)
@@ -129,8 +165,7 @@ public struct PaymentAdoption {
     private mutating func decide(_ command: PaymentCommand, as movement: Movement)
         throws(ClearingError)
     {
-        var traces = TraceAllocator(
-            shard: AcquirerTrace.shard(ofReference: record.reference) ?? 0, next: movement.sequence)
+        traces.next = movement.sequence
         let then = DecisionContext(
             now: movement.time(near: context.now), link: record.link, fees: context.fees,
             offer: context.offer, currencies: context.currencies,

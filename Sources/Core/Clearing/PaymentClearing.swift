@@ -63,8 +63,13 @@ public struct PaymentClearing: Sendable {
     {
         switch line.kind {
         case .sale:
-            guard attempt.capture == .automatic, attempt.trace.item == line.item else {
-                throw Self.unknown(line)
+            guard attempt.capture == .automatic, MessageName(line)?.names(attempt.trace) == true
+            else { throw Self.unknown(line) }
+            // The answer with the host's own reference was lost: refunds and disputes need it.
+            if attempt.processor == nil, line.reference != attempt.trace.reference,
+                let facts = ProcessorFacts(id: line.reference)
+            {
+                try run(.processor(.identified(attempt: attempt.number, facts)))
             }
             try confirmCharge(approvalCode: line.detail)
             try run(.settle(.capture(attempt: attempt.number, number: 0), amount))
@@ -120,9 +125,9 @@ public struct PaymentClearing: Sendable {
 
     /// The same for the capture or refund that a line names.
     private mutating func confirmAdvice(_ line: ClearingLine) throws(LineFault) -> Effect.Kind {
-        guard let effect = payment.effects.first(where: { $0.trace.item == line.item }) else {
-            throw Self.unknown(line)
-        }
+        guard let name = MessageName(line),
+            let effect = payment.effects.last(where: { name.names($0.trace) })
+        else { throw Self.unknown(line) }
         // An effect behind an open one was never sent.
         if effect == payment.nextEffect { try run(.effectAcknowledged(number: effect.number)) }
         return effect.kind

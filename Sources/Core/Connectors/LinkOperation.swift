@@ -79,7 +79,7 @@ public struct LinkOperation: Sendable {
     public var merchantName = ""
     public var profile = MerchantProfile()
 
-    /// DE 42: the number that the acquirer has assigned, or else the beginning of the merchant's id.
+    /// DE 42: the number that the acquirer has assigned, or else the start of the merchant's id.
     public var merchantNumber: String {
         authorization.assigned?.merchantNumber ?? String(merchant.stem.text.prefix(15))
     }

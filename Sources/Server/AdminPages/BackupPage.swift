@@ -77,6 +77,8 @@ package struct RestorePage: Codable, Sendable {
     /// Those that need a journal.
     package let links: [String]
     package let banks: [String]
+    /// The links whose acquirers assign terminals; left out by older releases.
+    package let linksWithTerminals: [String]?
     /// The longest silence of a link that is signed on.
     package let echoMilliseconds: Int64
 
@@ -87,6 +89,7 @@ package struct RestorePage: Codable, Sendable {
     package init?(_ node: Node, _ configuration: NodeConfiguration) async {
         let withBooks = node.linksWithBooks.map(\.name)
         links = configuration.links.map(\.name).filter { !withBooks.contains($0) }
+        linksWithTerminals = configuration.gateway.identities.keys.sorted()
         banks = node.sources.filter(\.isBank).map(\.name)
         echoMilliseconds = configuration.links.map(\.echoInterval.wholeMilliseconds).max() ?? 0
         for shard in 0..<configuration.shardCount {
@@ -128,7 +131,7 @@ package struct RestorePage: Codable, Sendable {
 extension BackupAsk {
     fileprivate var isOfAdoption: Bool {
         switch self {
-        case .checkOriginal, .takeOver, .adopt, .adoptListed, .open: true
+        case .checkOriginal, .takeOver, .adopt, .adoptListed, .adoptNamed, .keepSTANs, .open: true
         case .lastBackup, .prepare, .finish, .restoration: false
         }
     }

@@ -11,6 +11,7 @@ package struct MerchantChange: Sendable {
         case create(jurisdiction: String?, SettingsChange)
         case update(SettingsChange)
         case key(AccountCommand)
+        case assign(IdentityChange)
     }
 
     private let merchant: MerchantID?
@@ -26,6 +27,9 @@ package struct MerchantChange: Sendable {
         case "update":
             guard let settings = SettingsChange(parameters) else { return nil }
             action = .update(settings)
+        case "assign":
+            guard let change = IdentityChange(parameters) else { return nil }
+            action = .assign(change)
         case "add-key":
             guard let draft = Self.draft(parameters) else { return nil }
             action = .key(.addKey(draft))
@@ -91,6 +95,20 @@ package struct MerchantChange: Sendable {
             let reply = await node.change(
                 .update(change.applied(to: found.settings)), of: merchant)
             return await Self.answer(reply, found, node)
+        case .assign(let change):
+            guard let merchant else { return (400, "which merchant?\n", nil) }
+            guard case .success(let found) = await node.account(merchant) else {
+                return Self.unavailable
+            }
+            guard let found else { return Self.explain(.missing) }
+            let (old, links) = (found.identity(at: change.link), await node.linkIdentities)
+            let identity: AcquirerIdentity
+            do { identity = try change.applied(to: old, among: links) } catch {
+                return (400, "\(error)\n", nil)
+            }
+            let assignment = IdentityAssignment(link: change.link, identity: identity)
+            return await Self.answer(
+                await node.change(.assign(assignment), of: merchant), found, node)
         case .key(let command):
             guard let merchant else { return (400, "which merchant?\n", nil) }
             guard case .success(let found) = await node.account(merchant) else {
@@ -109,9 +127,10 @@ package struct MerchantChange: Sendable {
     ) async -> Result {
         switch reply {
         case .done(let account):
-            let now = await node.now
-            let page = MerchantsPage.Merchant(account, now: now)
-            let changes = page.changes(since: before.map { MerchantsPage.Merchant($0, now: now) })
+            let (now, links) = (await node.now, await node.linkIdentities)
+            let page = MerchantsPage.Merchant(account, now: now, links: links)
+            let changes = page.changes(
+                since: before.map { MerchantsPage.Merchant($0, now: now, links: links) })
             return (200, JSON.text(page) + "\n", changes)
         case .refused(let refusal): return explain(refusal)
         case .unavailable: return unavailable
@@ -150,10 +169,14 @@ private struct SettingsChange: Sendable {
     private var cardDeclines: Int??
     private var addressDeclines: Int??
     private var keyRequests: Int??
+    private let profileParts: [(MerchantProfile.Part, String)]
 
     /// Nil when a value is out of range.
     init?(_ parameters: [String: String]) {
         name = parameters["name"]
+        profileParts = MerchantProfile.Part.allCases.compactMap { part in
+            parameters[part.rawValue].map { (part, $0) }
+        }
         if let name, name.isEmpty || !name.isShortLine { return nil }
         for (key, range, place) in [
             ("basis_points", 0...10_000, \Self.basisPoints),
@@ -193,8 +216,15 @@ private struct SettingsChange: Sendable {
         }
     }
 
-    /// Nil unless statements can show nothing of the new name.
+    private func profile(from old: MerchantProfile) throws(TypingError) -> MerchantProfile {
+        var profile = old
+        for (part, text) in profileParts { try profile.set(part, typed: text) }
+        return profile
+    }
+
+    /// Nil unless a part of the profile is mistyped, or statements can show nothing of the name.
     var refusal: MerchantChange.Result? {
+        do { _ = try profile(from: MerchantProfile()) } catch { return (400, "\(error)\n", nil) }
         guard let name, StatementText.make(name: name) == nil else { return nil }
         let text =
             "card statements show only Latin letters, and nothing of this name: add a name in them "
@@ -214,7 +244,8 @@ private struct SettingsChange: Sendable {
             limits: TrafficLimits(
                 cardDeclines: cardDeclines ?? old.limits.cardDeclines,
                 addressDeclines: addressDeclines ?? old.limits.addressDeclines,
-                keyRequests: keyRequests ?? old.limits.keyRequests))
+                keyRequests: keyRequests ?? old.limits.keyRequests),
+            profile: (try? profile(from: old.profile)) ?? old.profile)
     }
 }
 
@@ -252,6 +283,21 @@ extension MerchantsPage.Merchant {
         compare("declines of a card", before.cardDeclines, cardDeclines)
         compare("declines of an address", before.addressDeclines, addressDeclines)
         compare("requests of a key", before.keyRequests, keyRequests)
+        compare("country", before.country ?? "none", country ?? "none")
+        compare("address", before.address?.text ?? "none", address?.text ?? "none")
+        compare("tax id", before.taxId ?? "none", taxId ?? "none")
+        let (earlier, later) = (before.identities ?? [], identities ?? [])
+        for link in Set((earlier + later).map(\.link)).sorted() {
+            let (old, new) = (earlier.first { $0.link == link }, later.first { $0.link == link })
+            for (name, part) in [
+                ("merchant number", \.merchantNumber), ("category", \.category),
+                ("terminals", \.terminals),
+            ] as [(String, KeyPath<MerchantsPage.Identity, String?>)] {
+                compare(
+                    "\(name) at \(link)", old?[keyPath: part] ?? "none",
+                    new?[keyPath: part] ?? "none")
+            }
+        }
         for key in keys {
             let old = before.keys.first { $0.number == key.number }
             if old == nil {

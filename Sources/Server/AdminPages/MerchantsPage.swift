@@ -21,6 +21,29 @@ package struct MerchantsPage: Codable, Sendable {
         package let isValid: Bool
     }
 
+    /// Each part is left out where it is not set.
+    package struct Address: Codable, Sendable {
+        package let line1: String?
+        package let line2: String?
+        package let city: String?
+        package let postalCode: String?
+        package let state: String?
+    }
+
+    /// A merchant's identity at one link, as its next payment would have it.
+    package struct Identity: Codable, Sendable {
+        package let link: String
+        package let merchantNumber: String?
+        package let category: String?
+        /// With ranges, as they are typed.
+        package let terminals: String?
+        package let terminalCount: Int
+        /// Whether an operator has entered any of it; the rest is of the nodes' files.
+        package let isEntered: Bool
+        /// False while a part is missing, or the link has no key `identity`.
+        package let isInUse: Bool
+    }
+
     package struct Merchant: Codable, Sendable {
         package let id: String
         package let name: String
@@ -42,6 +65,11 @@ package struct MerchantsPage: Codable, Sendable {
         package let addressDeclines: Int?
         package let keyRequests: Int?
         package let keys: [Key]
+        /// These are left out where they are not set.
+        package let country: String?
+        package let address: Address?
+        package let taxId: String?
+        package let identities: [Identity]?
     }
 
     package let merchants: [Merchant]
@@ -50,12 +78,27 @@ package struct MerchantsPage: Codable, Sendable {
     package init?(_ node: Node) async {
         guard let accounts = await node.accounts() else { return nil }
         let now = await node.now
-        merchants = accounts.map { Merchant($0, now: now) }
+        let links = await node.linkIdentities
+        merchants = accounts.map { Merchant($0, now: now, links: links) }
     }
 }
 
 extension MerchantsPage.Merchant {
-    package init(_ account: Account, now: Timestamp) {
+    package init(_ account: Account, now: Timestamp, links: [String: LinkIdentities]) {
+        let profile = account.settings.profile
+        func part(_ part: MerchantProfile.Part) -> String? {
+            profile[part].isEmpty ? nil : profile[part]
+        }
+        (country, taxId) = (part(.country), part(.taxID))
+        let lines = [part(.line1), part(.line2), part(.city), part(.postalCode), part(.state)]
+        address =
+            lines.allSatisfy { $0 == nil }
+            ? nil
+            : MerchantsPage.Address(
+                line1: lines[0], line2: lines[1], city: lines[2], postalCode: lines[3],
+                state: lines[4])
+        let names = Set(links.keys).union(account.identities.map(\.link)).sorted()
+        identities = names.isEmpty ? nil : names.map { .init(of: account, at: $0, links[$0]) }
         id = "\(account.id)"
         name = account.settings.name
         created = CivilText.text(account.created)
@@ -113,5 +156,26 @@ package enum AccessText {
             grants.append(KeyAccess.Grant(resource, allowsWriting: parts[1] == "write"))
         }
         return .only(grants)
+    }
+}
+
+extension MerchantsPage.Address {
+    package var text: String {
+        let place = [postalCode, city].compactMap { $0 }.joined(separator: " ")
+        return [line1, line2, place.isEmpty ? nil : place, state].compactMap { $0 }
+            .joined(separator: ", ")
+    }
+}
+
+extension MerchantsPage.Identity {
+    fileprivate init(of account: Account, at link: String, _ given: LinkIdentities?) {
+        let entered = account.identity(at: link)
+        let whole =
+            given?.identity(of: account.id, assigned: entered) ?? entered ?? AcquirerIdentity()
+        self.init(
+            link: link, merchantNumber: whole.merchantNumber, category: whole.category,
+            terminals: whole.terminals.isEmpty ? nil : whole.terminalsText,
+            terminalCount: whole.terminals.count, isEntered: entered != nil,
+            isInUse: given != nil && whole.isComplete)
     }
 }

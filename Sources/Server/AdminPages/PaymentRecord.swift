@@ -1,5 +1,6 @@
 import ISO8583Connector
 public import Payments
+import Primitives
 
 /// A payment for reconciliation: a line of `/admin/payments`. It has no card data and no secret.
 /// Amounts are in the units of its acquirer.
@@ -62,6 +63,12 @@ public struct PaymentRecord: Codable, Hashable, Sendable {
         public var stan: UInt32
         /// DE 37, which messages after an authorization share with it.
         public var reference: String
+        /// The host's own DE 37, where it has told one.
+        public var hostReference: String?
+        /// DE 42, where the acquirer has assigned it.
+        public var merchantNumber: String?
+        /// With an assigned terminal, whose STANs return: the time, in milliseconds since 1970.
+        public var sentAt: Int64?
 
         package init(
             link: String, terminal: String, stan: UInt32, reference: String
@@ -186,6 +193,9 @@ extension PaymentRecord.Attempt {
         let places = attempt.scale.exponent(of: currency)
         exponent = places == currency.exponent ? nil : places
         trace = PaymentRecord.Trace(attempt.trace, reference: attempt.trace.reference)
+        if attempt.acquirerReference != trace.reference {
+            trace.hostReference = attempt.acquirerReference
+        }
         amount = attempt.units(of: attempt.amount)
         capturedAmount = attempt.units(of: attempt.collectible)
         increments = (attempt.hold?.increments ?? []).map {
@@ -261,5 +271,8 @@ extension PaymentRecord.Trace {
     fileprivate init(_ trace: AcquirerTrace, reference: String) {
         self.init(
             link: trace.link, terminal: trace.terminal, stan: trace.stan, reference: reference)
+        guard let assigned = trace.assigned else { return }
+        merchantNumber = assigned.merchantNumber
+        sentAt = max(trace.transmittedAt, assigned.notBefore ?? trace.transmittedAt).milliseconds
     }
 }

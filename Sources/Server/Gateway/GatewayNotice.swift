@@ -15,4 +15,8 @@ public enum GatewayNotice: Hashable, Sendable {
     /// A payout order or evidence could not be written; it is retried.
     case fileNotWritten(source: String, reason: String)
     case archiveFailed(reason: String)
+    /// A link is skipped, as the merchant's terminals have no STAN for a new payment.
+    case terminalsExhausted(link: String, MerchantID)
+    /// A link with identities is skipped until the cluster's version is raised.
+    case identitiesWait(link: String)
 }

@@ -22,8 +22,11 @@ public struct GatewayOptions: Sendable {
     public var testHoldSeconds = Hold.lifetimeSeconds
     /// The lowest balances that refunds may lead to; unlimited by default.
     public var balanceLimits = BalanceLimits()
-    /// The profiles of the merchants in the nodes' files.
+    /// The names and profiles of the merchants in the nodes' files.
+    public var names: [MerchantID: String] = [:]
     public var profiles: [MerchantID: MerchantProfile] = [:]
+    /// By link, for those whose acquirers assign merchant numbers and terminals.
+    public var identities: [String: LinkIdentities] = [:]
     /// The acquirers and banks that exchange files.
     public var sources: [ClearingSource] = []
     /// Nil for the first usable link, without fallbacks.
@@ -31,9 +34,12 @@ public struct GatewayOptions: Sendable {
 
     public init() {}
 
-    /// A merchant's profile: its account's, once it has one.
+    /// A merchant's profile: its account's, or the file's until the account has taken that over.
     func profile(of merchant: MerchantID, _ account: Account?) -> MerchantProfile {
-        account?.settings.profile ?? profiles[merchant] ?? MerchantProfile()
+        if let account, !account.followsFiles || !account.settings.profile.isEmpty {
+            return account.settings.profile
+        }
+        return profiles[merchant] ?? MerchantProfile()
     }
 
     func offer(isLive: Bool) -> HoldOptions {

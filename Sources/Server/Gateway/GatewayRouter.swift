@@ -26,6 +26,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     let shards: [MerchantShard]
     package nonisolated let links: LinkDirectory
     package nonisolated let sources: [ClearingSource]
+    package nonisolated let identities: [String: LinkIdentities]
     private let exchange: ExchangeParts?
     private let readers: [FolderReader]
     private let bookReaders: [BookReader]
@@ -50,6 +51,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     ) {
         self.loop = loop
         self.node = node
+        identities = options.identities
         let box = ShardBox()
         let parts = LinkParts(
             options: links, connectors: connectors, routing: options.routing, cards: cards,
@@ -60,7 +62,9 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
         let directory = LinkDirectory(parts, ownRegion: region, home: home)
         self.links = directory
         shards = replicas.map { replica in
-            MerchantShard(replica: replica, node: node, loop: loop, archive: archive) { term in
+            MerchantShard(
+                replica: replica, node: node, links: directory, loop: loop, archive: archive
+            ) { term in
                 ShardGateway(
                     replica: replica, term: term, links: directory, options: options,
                     webhooks: webhooks, exchange: exchange, loop: loop, random: random,
@@ -309,13 +313,17 @@ private final class ShardBox: @unchecked Sendable {
     var shards: [MerchantShard] = []
 
     func approvedLate(_ approval: LateApproval) {
-        let shard: MerchantShard? =
+        let places: [Int] =
             switch approval {
             case .remembered(let subject):
-                shards[GatewayRouter.index(of: subject.payment.stem.slot, shards.count)]
-            case .unmatched(let unmatched): shards.first { $0.group.rawValue == unmatched.shard }
+                [GatewayRouter.index(of: subject.payment.stem.slot, shards.count)]
+            case .unmatched(let found) where found.hasHostReference:
+                MessageName(terminal: found.series, stan: found.number).shards(of: shards.count)
+            case .unmatched(let found): [Int(found.shard)]
             }
-        shard?.approvedLate(approval)
+        for place in places where shards.indices.contains(place) {
+            shards[place].approvedLate(approval)
+        }
     }
 }
 

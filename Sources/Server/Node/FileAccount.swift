@@ -26,7 +26,8 @@ struct FileAccount: Sendable {
                     name: entries.first { !$0.name.isEmpty }?.name ?? "",
                     fees: configuration.gateway.fees,
                     testBalanceLimit: limits[merchant, isLive: false],
-                    liveBalanceLimit: limits[merchant, isLive: true]),
+                    liveBalanceLimit: limits[merchant, isLive: true],
+                    profile: configuration.gateway.profiles[merchant] ?? MerchantProfile()),
                 keys: entries.map { entry in
                     APIKeyDraft(
                         digest: entry.keyDigest, isLive: entry.isLive, access: .all,
@@ -44,6 +45,7 @@ extension SharedSettings {
             merchants.add(account.settings.name)
             merchants.add(account.settings.testBalanceLimit.map(\.encoded) ?? [])
             merchants.add(account.settings.liveBalanceLimit.map(\.encoded) ?? [])
+            if !account.settings.profile.isEmpty { merchants.add(account.settings.profile.encoded) }
             let keys = account.keys.map { ($0.isLive ? [1] : [0]) + $0.digest }
             for key in keys.sorted(by: { $0.lexicographicallyPrecedes($1) }) { merchants.add(key) }
         }
@@ -52,6 +54,12 @@ extension SharedSettings {
         var links = StableHasher()
         for link in configuration.links {
             links.add("\(link.name) \(link.address) \(link.isLive) \(link.acquirerID ?? 0)")
+            if let given = configuration.gateway.identities[link.name] {
+                let own = given.merchants.sorted { $0.key < $1.key }.map { ("\($0)", $1) }
+                for (name, identity) in [("\(given.stanMax)", given.common)] + own {
+                    links.add(IdentityAssignment(link: name, identity: identity).encoded)
+                }
+            }
             if let kind = link.webKind {
                 links.add("\(kind) \(link.payee) \(link.takesCardNumbers)")
             }
@@ -72,14 +80,20 @@ extension Node {
     /// the same.
     func adoptFileAccounts() async {
         var terms: [MerchantID: Term] = [:]
+        var hasProfiles = false
         while !isStopping {
+            if !hasProfiles, cluster.version.supports(.merchantProfiles) {
+                (terms, hasProfiles) = ([:], true)
+            }
             if cluster.version.supports(.accounts), cluster.settingsAgree {
                 for account in fileAccounts {
                     // Each leader looks once: the one before may have had another file.
                     guard let term = host(of: account.merchant).servingTerm,
                         terms[account.merchant] != term
                     else { continue }
-                    let command = AccountCommand.adopt(account.settings, keys: account.keys)
+                    var settings = account.settings
+                    if !hasProfiles { settings.profile = MerchantProfile() }
+                    let command = AccountCommand.adopt(settings, keys: account.keys)
                     if case .done = await change(command, of: account.merchant) {
                         terms[account.merchant] = term
                     }

@@ -28,6 +28,8 @@ extension Node {
     package var now: Timestamp { cluster.time.timestamp }
     /// The fees of the file.
     package var usualFees: FeeSchedule { fees }
+    /// By link, the identities of the file.
+    package var linkIdentities: [String: LinkIdentities] { router.identities }
 
     /// Who keeps the cluster below the version that has accounts; nil when it has them.
     public func accountObstacle() -> AccountReply? {

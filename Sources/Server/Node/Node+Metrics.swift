@@ -89,6 +89,10 @@ extension Node {
             backlog.reversalCount)
         found.report(
             "sunny_webhook_backlog", "Events that endpoints wait for.", backlog.webhookCount)
+        found.report(
+            "sunny_terminals_used_percent",
+            "The fullest pool of terminals of shards led here; at 100 it takes no new payments.",
+            by: "link", backlog.terminalPercents)
         let searches = await router.searchFigures()
         found.report("sunny_search_index_bytes", "Memory of searches' indexes.", searches.byteCount)
         found.report(

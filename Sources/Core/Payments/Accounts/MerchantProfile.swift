@@ -35,10 +35,12 @@ public struct MerchantProfile: Hashable, Sendable {
         }
     }
 
-    /// The address on one line; empty without one.
+    /// The address on one line; empty where only the country is known.
     public var addressText: String {
-        [line1, line2, (postalCode + " " + city).singleSpaced, state, self[.country]]
-            .filter { !$0.isEmpty }.joined(separator: ", ")
+        let lines = [line1, line2, (postalCode + " " + city).singleSpaced, state]
+            .filter { !$0.isEmpty }
+        return lines.isEmpty
+            ? "" : (lines + [country?.code].compactMap { $0 }).joined(separator: ", ")
     }
 
     /// Sets a part as a person has typed it; an empty text removes it. The lengths are those of

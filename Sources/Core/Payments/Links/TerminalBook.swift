@@ -109,7 +109,8 @@ public struct TerminalBook: Sendable {
             (Int(min(stan, UInt32(AssignedTerminal.stanMax))) + shardCount - 1 - shard) / shardCount
         }
         let places =
-            placeCount(through: max(1, stans.lowerBound) - 1)..<placeCount(through: stans.upperBound)
+            placeCount(
+                through: max(1, stans.lowerBound) - 1)..<placeCount(through: stans.upperBound)
         let (key, until) = (Key(link: link, terminal: terminal), hour + Self.windowHours)
         var entry = entry(key)
         guard places.count > 1 || places.contains(where: { !entry.use.isUsed($0, until: until) })

@@ -78,7 +78,8 @@ public struct TerminalUse: Hashable, Sendable {
             join(at: place)
         }
         while runs.count > Self.runCountMax {
-            join(at: runs.indices.dropFirst().min { costOfJoining(at: $0) < costOfJoining(at: $1) }!)
+            join(
+                at: runs.indices.dropFirst().min { costOfJoining(at: $0) < costOfJoining(at: $1) }!)
         }
     }
 

@@ -76,6 +76,9 @@ public struct Route: Hashable, Sendable {
         /// It lacks what the attempt needs. These need version 9 of the cluster; before, and for a
         /// link that needs that version itself, the standing is `unfit`.
         case noCredential, noCardNumbers, noPage, noChallenge
+        /// The merchant has no identity there, or its terminals have no STAN for a new payment.
+        /// These need version 11.
+        case noIdentity, terminalsExhausted
 
         public var isUsable: Bool { self == .usable || self == .degraded }
     }

@@ -66,6 +66,8 @@ extension Route.Standing {
         case .tried: "was asked before"
         case .unfit: "cannot express the amount, or needs a newer cluster version"
         case .noCredential: "has no credential for this merchant"
+        case .noIdentity: "has no merchant number, category or terminal for this merchant"
+        case .terminalsExhausted: "has no STAN left on this merchant's terminals"
         case .noCardNumbers: "is not cleared for card numbers"
         case .noPage: "has no payment page"
         case .noChallenge: "cannot authenticate the cardholder"

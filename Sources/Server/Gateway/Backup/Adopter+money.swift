@@ -14,19 +14,22 @@ extension Adopter {
     /// The facts of one entry.
     private static let factCountMax = 256
 
-    func adopt(_ records: [AcquirerRecord], _ payouts: [BankOrder]) async throws -> BackupAnswer {
+    func adopt(_ records: [HostRecord], _ payouts: [BankOrder]) async throws -> BackupAnswer {
         await readMerchants()
         var (count, conflicts) = (0, [String]())
         var (facts, changed) = ([ShardEvent](), Set<PaymentID>())
-        for record in records {
-            let known = await payment(of: record.reference, at: record.link)
+        for given in records {
+            let record = given.record
+            let known = await payment(of: given)
             // A payment with two attempts has two records.
             if facts.count >= Self.factCountMax || known.map({ changed.contains($0) }) == true {
                 try await shard.commit(facts)
                 (facts, changed) = ([], [])
             }
             do throws(ClearingError) {
-                let more = try await adopt(record, known)
+                let more =
+                    given.names.isEmpty
+                    ? try await adopt(record, given.facts, known) : try await adopt(given, known)
                 guard !more.isEmpty else { continue }
                 facts += more
                 count += 1
@@ -90,8 +93,82 @@ extension Adopter {
         }
     }
 
-    private func adopt(_ record: AcquirerRecord, _ id: PaymentID?) async throws(ClearingError)
+    private func payment(of given: HostRecord) async -> PaymentID? {
+        guard let name = given.names.first else {
+            return await payment(of: given.record.reference, at: given.record.link)
+        }
+        return await AttemptFinder(replica: replica, link: given.record.link)
+            .first(reference: given.record.reference, name: name) { attempt, _ in
+                given.begins(with: attempt.trace)
+            }?.place.payment
+    }
+
+    /// A record of assigned terminals.
+    private func adopt(_ given: HostRecord, _ id: PaymentID?) async throws(ClearingError)
         -> [ShardEvent]
+    {
+        let record = given.record
+        guard let link = shard.routing.links?.options(of: record.link) else {
+            throw ClearingError("there is no such link")
+        }
+        let known: Payment? = if let id { await replica.payment(id) } else { nil }
+        let (merchant, first, category) = try origin(of: given, known)
+        let context = await context(of: merchant, at: link)
+        var creation: PaymentCreated?
+        if known == nil {
+            creation = try record.creation(
+                for: MerchantMode(merchant: merchant, isLive: link.isLive), in: context,
+                random: shard.random, version: shard.host.clusterVersion)
+        }
+        let payment = known ?? Payment(creation!)
+        let adopted = try shard.traces.use { traces in
+            Result { () throws(ClearingError) in
+                let adoption = try PaymentAdoption(
+                    of: payment, to: given, from: first, category: category, in: context,
+                    terminals: &traces.terminals)
+                return (payment: adoption.payment, events: adoption.events)
+            }
+        }.get()
+        guard let creation else { return facts(of: adopted, base: payment.version) }
+        return [method(of: creation)] + facts(of: adopted, base: 0, after: [.created(creation)])
+    }
+
+    /// The merchant of such a record, and the trace of its attempt: by the restored payment, by the
+    /// original's later log, or else by the one merchant that has this number and terminal.
+    private func origin(of given: HostRecord, _ known: Payment?) throws(ClearingError) -> (
+        MerchantID, AcquirerTrace, category: String
+    ) {
+        let (record, name) = (given.record, given.names[0])
+        var logged = laterAttempts["\(record.link) \(name.key)"] ?? []
+        if let known { logged = known.attempts.map { (known.merchant, $0.trace) } }
+        if let (merchant, trace) = logged.last(where: { given.begins(with: $0.trace) }) {
+            guard let assigned = trace.assigned, assigned.merchantNumber == record.merchant,
+                name.names(trace)
+            else { throw ClearingError("another payment has this reference") }
+            return (merchant, trace, assigned.category)
+        }
+        let fitting = merchants.compactMap { merchant -> (MerchantID, String)? in
+            guard let identity = shard.traces.identity(of: merchant, at: record.link),
+                identity.merchantNumber == record.merchant,
+                identity.terminals.contains(name.terminal), let category = identity.category
+            else { return nil }
+            return (merchant, category)
+        }
+        guard fitting.count == 1 else {
+            throw ClearingError("\(fitting.count) merchants have its merchant number and terminal")
+        }
+        let trace = shard.traces.use { traces in
+            guard let sequence = given.ownReference.flatMap({ Base36.value($0.dropFirst(3)) })
+            else { return traces.allocate(link: record.link, at: shard.clock.nextStamp()) }
+            return AcquirerTrace(
+                link: record.link, shard: traces.shard, sequence: sequence,
+                transmittedAt: shard.clock.nextStamp())
+        }
+        return (fitting[0].0, trace, fitting[0].1)
+    }
+
+    private func adopt(_ record: AcquirerRecord, _ host: ProcessorFacts?, _ id: PaymentID?)
+        async throws(ClearingError) -> [ShardEvent]
     {
         guard let link = shard.routing.links?.options(of: record.link) else {
             throw ClearingError("there is no such link")
@@ -104,13 +181,14 @@ extension Adopter {
         else { throw ClearingError("its merchant is unknown, or another") }
         let context = await context(of: merchant, at: link)
         if let known {
-            let adoption = try PaymentAdoption(of: known, to: record, in: context)
+            let adoption = try PaymentAdoption(of: known, to: record, facts: host, in: context)
             return facts(of: (adoption.payment, adoption.events), base: known.version)
         }
         let creation = try record.creation(
             for: MerchantMode(merchant: merchant, isLive: link.isLive), in: context,
             random: shard.random, version: shard.host.clusterVersion)
-        let adoption = try PaymentAdoption(of: Payment(creation), to: record, in: context)
+        let adoption = try PaymentAdoption(
+            of: Payment(creation), to: record, facts: host, in: context)
         return [method(of: creation)]
             + facts(of: (adoption.payment, adoption.events), base: 0, after: [.created(creation)])
     }

@@ -20,6 +20,9 @@ actor Adopter: LoopActor {
     private let archiver: Archiver?
     /// Those with an account, or with events.
     private(set) var merchants: [MerchantID] = []
+    /// The attempts of the original's later log that have an assigned terminal, by their link and
+    /// name: a merchant number may be that of several merchants.
+    private(set) var laterAttempts: [String: [(merchant: MerchantID, trace: AcquirerTrace)]] = [:]
     private var takeover: BackupAnswer?
     private var lane = Mailbox()
 
@@ -42,7 +45,15 @@ actor Adopter: LoopActor {
         switch (ask, restoration.phase) {
         case (.checkOriginal, _): _ = try await silentHistories(restoration)
         case (.takeOver, _): return pollTakeover(restoration)
-        case (.adopt(let records, let payouts), .adopting): return try await adopt(records, payouts)
+        case (.adopt(let records, let payouts), .adopting):
+            return try await adopt(records.map { HostRecord($0) }, payouts)
+        case (.adoptNamed(let records), .adopting): return try await adopt(records, [])
+        case (.keepSTANs(let link, let sent), .adopting):
+            guard shard.host.clusterVersion.supports(.acquirerIdentities) else { break }
+            shard.traces.use { traces in
+                for one in sent { traces.terminals.keep(one.stans, of: one.terminal, at: link) }
+            }
+            try await shard.commit([])
         case (.adoptListed(let records), .adopting): return try await adopt(listed: records)
         case (.open, .adopting):
             restoration.phase = .open(since: shard.clock.nextStamp())
@@ -104,6 +115,7 @@ actor Adopter: LoopActor {
         let histories = try await silentHistories(restoration)
         var (count, conflicts) = (0, [String]())
         var dropped = DroppedSettings(of: replica.group)
+        laterAttempts = [:]
         if let archiver, let last = histories.last {
             if await replica.catalog().history.isEmpty {
                 try await Archiver.beginHistory(of: shard)
@@ -163,6 +175,14 @@ actor Adopter: LoopActor {
                 }
             }
             dropped.note(events)
+            for case .payment(let scope, _, let facts) in events {
+                for case .attemptStarted(let start) in facts where start.trace.assigned != nil {
+                    let key = "\(start.trace.link) \(MessageName(start.trace).key)"
+                    laterAttempts[key, default: []].append((scope.merchant, start.trace))
+                    // An adopted attempt without a reference must not get this one's.
+                    shard.traces.use { $0.next = max($0.next, start.trace.sequence + 1) }
+                }
+            }
             for event in events where event.outlivesRestore {
                 var facts = [event.carried]
                 if case .erased(let rows) = event { facts += await shard.screener.forgetting(rows) }

@@ -17,6 +17,10 @@ package enum BackupAsk: Hashable, Sendable {
     case open
     /// From version 9 of the cluster on.
     case adoptListed([ProcessorRecord])
+    /// This and the next case need version 11.
+    case adoptNamed([HostRecord])
+    /// The original has sent these lately.
+    case keepSTANs(link: String, [SentSTANs])
 }
 
 /// A payout as its bank has it.
@@ -53,6 +57,8 @@ extension BackupAsk: BinaryCodable {
         case .adopt(let records, let payouts): writer.fields(6, records, payouts)
         case .open: writer.fields(7)
         case .adoptListed(let records): writer.fields(8, records)
+        case .adoptNamed(let records): writer.fields(30, records)
+        case .keepSTANs(let link, let sent): writer.fields(31, link, sent)
         }
     }
 
@@ -70,6 +76,8 @@ extension BackupAsk: BinaryCodable {
         case 6: self = .adopt(try reader.field(), payouts: try reader.field())
         case 7: self = .open
         case 8: self = .adoptListed(try reader.field())
+        case 30: self = .adoptNamed(try reader.field())
+        case 31: self = .keepSTANs(link: try reader.field(), try reader.field())
         default: throw .invalid(what: "ask about backups", offset: start)
         }
     }

@@ -152,7 +152,7 @@ extension TransactionActor {
         guard case .confirm(let card?, _, _) = order.command else { return .methodMissing }
         let owner = MerchantMode(merchant: order.merchant, isLive: order.isLive)
         // The session is read last, right before its next version is proposed.
-        let needs = LinkNeeds(
+        let needs = shard.routing.needs(
             of: order.merchant, isLive: order.isLive, hasCard: card.instrument.card != nil)
         _ = await shard.untilLinkIsUsable(for: needs, deadline: order.deadline)
         let payment = await shard.replica.payment(id)

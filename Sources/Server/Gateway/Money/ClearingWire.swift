@@ -18,6 +18,8 @@ package enum ClearingAsk: Hashable, Sendable {
     case correct(PaymentID, note: String)
     /// From version 9 on.
     case books(BooksAsk)
+    /// Which of these lines are about the shard's payments. From version 11 on.
+    case find(source: String, [ClearingLine])
 }
 
 package enum ClearingAnswer: Hashable, Sendable {
@@ -30,6 +32,8 @@ package enum ClearingAnswer: Hashable, Sendable {
     case corrected(eventCount: Int?)
     case accounts([BookAccount])
     case submissions([DueSubmission])
+    /// For each line the start of its attempt; nil where the shard has none.
+    case found([Timestamp?])
 }
 
 /// How far a shard is with its sources.
@@ -56,6 +60,7 @@ extension ClearingAsk: BinaryCodable {
         case .resolve(let id, let note): writer.fields(7, id, note)
         case .correct(let id, let note): writer.fields(8, id, note)
         case .books(let ask): writer.fields(9, ask)
+        case .find(let source, let lines): writer.fields(30, source, lines)
         }
     }
 
@@ -76,6 +81,7 @@ extension ClearingAsk: BinaryCodable {
         case 7: self = .resolve(id: try reader.field(), note: try reader.field())
         case 8: self = .correct(try reader.field(), note: try reader.field())
         case 9: self = .books(try reader.field())
+        case 30: self = .find(source: try reader.field(), try reader.field())
         default: throw .invalid(what: "ask about clearing", offset: start)
         }
     }
@@ -91,6 +97,7 @@ extension ClearingAnswer: BinaryCodable {
         case .corrected(let count): writer.fields(4, count)
         case .accounts(let accounts): writer.fields(5, accounts)
         case .submissions(let due): writer.fields(6, due)
+        case .found(let times): writer.fields(30, times)
         }
     }
 
@@ -104,6 +111,7 @@ extension ClearingAnswer: BinaryCodable {
         case 4: self = .corrected(eventCount: try reader.field())
         case 5: self = .accounts(try reader.field())
         case 6: self = .submissions(try reader.field())
+        case 30: self = .found(try reader.field())
         default: throw .invalid(what: "answer about clearing", offset: start)
         }
     }

@@ -1,7 +1,6 @@
 import Clearing
 import Cluster
 import Environment
-import Payments
 import Primitives
 
 // Reads the files of one source for the shards whose links this node owns.
@@ -156,11 +155,13 @@ actor FolderReader: LoopActor {
         }
         var gathered = Dictionary(
             uniqueKeysWithValues: places.map { ($0, [ClearingBatch.Entry]()) })
+        let locator = LineLocator(source, shards: shards, loop: loop)
         var portions = start
         var count = 0
         while !portions.hasEnded, !gathered.isEmpty {
-            for line in try await portions.next(exchange) {
-                let place = shard(of: line)
+            let lines = try await portions.next(exchange)
+            guard let found = await locator.places(of: lines) else { return }
+            for (line, place) in zip(lines, found) {
                 gathered[place]?.append(ClearingBatch.Entry(place: count, line: line))
                 count += 1
                 guard let entries = gathered[place], entries.count >= pace.batchSize
@@ -195,15 +196,6 @@ actor FolderReader: LoopActor {
             if pause > .zero { await loop.sleep(for: pause) }
         }
         return false
-    }
-
-    /// The first shard keeps the breaks of lines that name none.
-    private func shard(of line: ClearingLine) -> Int {
-        let place =
-            source.isBank
-            ? PayoutID(line.reference)?.stem.slot.shard(of: shards.count)
-            : AcquirerTrace.shard(ofReference: line.reference).map { Int($0) }
-        return place.flatMap { shards.indices.contains($0) ? $0 : nil } ?? 0
     }
 }
 

@@ -19,6 +19,8 @@ public enum MoneyRow: Hashable, Sendable {
     case submission(Submission)
     /// From version 9 on.
     case account(BookAccount)
+    /// From version 11 on.
+    case terminal(TerminalUse)
 }
 
 public struct TransactionLine: Hashable, Sendable {
@@ -87,6 +89,7 @@ extension MoneyRow {
         case .purse(let purse): .purse(purse.owner, purse.currency, in: group)
         case .cursor(let cursor): key(.cursor, cursor.source)
         case .account(let account): key(.cursor, "books:\(account.cursor.source)")
+        case .terminal(let use): key(.cursor, "terminal:\(use.link):\(use.terminal)")
         case .progress(let done):
             key(.progress, "\(done.file.header.source):\(done.file.header.number)")
         case .break(let found): key(.clearingBreak, found.id)
@@ -101,7 +104,7 @@ extension MoneyRow {
         case .transaction(let line), .share(let line):
             (line.list, line.created.milliseconds, line.awaitedLink != nil)
         case .purse(let purse): (purse.isUntold ? Purse.untoldList : "", 0, purse.hasFunds)
-        case .cursor: ("", 0, false)
+        case .cursor, .terminal: ("", 0, false)
         case .account: (Self.accountList, 0, false)
         case .progress(let done): (done.file.header.source, Int64(done.file.header.number), false)
         case .break(let found):
@@ -128,6 +131,7 @@ extension MoneyRow: BinaryCodable {
         case .piece(let file, let number, let bytes): writer.fields(6, file, number, bytes)
         case .submission(let submission): writer.fields(7, submission)
         case .account(let account): writer.fields(8, account)
+        case .terminal(let use): writer.fields(30, use)
         }
     }
 
@@ -143,6 +147,7 @@ extension MoneyRow: BinaryCodable {
         case 6: self = .piece(try reader.field(), try reader.field(), try reader.field())
         case 7: self = .submission(try reader.field())
         case 8: self = .account(try reader.field())
+        case 30: self = .terminal(try reader.field())
         default: throw .invalid(what: "row about money", offset: start)
         }
     }

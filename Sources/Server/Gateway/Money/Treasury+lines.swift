@@ -1,5 +1,6 @@
 import Clearing
 import Cluster
+import Connectors
 import Environment
 import Links
 import Payments
@@ -37,11 +38,28 @@ extension Treasury {
         }
         if replica.unwrittenCount < Self.unwrittenCountMax {
             if !source.isBank {
-                await prefetch(batch.entries.map(\.line.reference), at: source.name)
+                await prefetch(batch.entries.map(\.line), at: source.name)
             }
             await inLane { await $0.commit(batch, of: source) }
         }
         return await replica.cursor(of: source.name)
+    }
+
+    /// Nil for a link whose host repeats our references.
+    private func finder(at link: String) -> AttemptFinder? {
+        shard.routing.directory.connector(of: link).abilities.assignsReferences
+            ? AttemptFinder(replica: replica, link: link) : nil
+    }
+
+    func prefetch(_ lines: [ClearingLine], at link: String) async {
+        if let finder = finder(at: link) { return await finder.prefetch(lines) }
+        await prefetch(lines.map(\.reference), at: link)
+    }
+
+    /// The attempt that an acquirer's line is about.
+    func attempt(of line: ClearingLine, at link: String) async -> PaymentIndexEntry? {
+        if let finder = finder(at: link) { return await finder.attempt(of: line) }
+        return await attempt(line.reference, at: link)
     }
 
     func prefetch(_ references: [String], at link: String) async {
@@ -104,8 +122,8 @@ extension Treasury {
 
     private func take(ofAcquirer line: ClearingLine, _ intake: inout Intake) async throws(LineFault)
     {
-        guard let place = await attempt(line.reference, at: intake.source.name) else {
-            for other in sources where await attempt(line.reference, at: other.name) != nil {
+        guard let place = await attempt(of: line, at: intake.source.name) else {
+            for other in sources where await attempt(of: line, at: other.name) != nil {
                 throw .broken(.otherAcquirer, "it was sent to \(other.name)")
             }
             // In the API's units, as other breaks have their amounts.

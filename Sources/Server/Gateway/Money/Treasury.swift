@@ -98,6 +98,11 @@ actor Treasury: LoopActor {
         case .correct(let payment, let note):
             return await inLane { await $0.correct(payment, note: note) }
         case .books(let ask): return await Bookkeeper(treasury: self).answer(ask)
+        case .find(let source, let lines):
+            await prefetch(lines, at: source)
+            var times: [Timestamp?] = []
+            for line in lines { times.append(await attempt(of: line, at: source)?.created) }
+            return .found(times)
         }
     }
 

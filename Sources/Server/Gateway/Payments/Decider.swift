@@ -6,7 +6,7 @@ import Payments
 import Primitives
 import Routing
 
-/// Gives the pure decisions of payments and setups their context, and numbers a term's attempts.
+/// Gives the pure decisions of payments and setups their context.
 ///
 ///     command ─▶ screening ─▶ fees, the balance's limit ─▶ link ─▶ Payment.decide ─▶ events
 actor Decider: LoopActor {
@@ -20,11 +20,11 @@ actor Decider: LoopActor {
     private let routing: LinkChooser
     private let screener: Screener
     private let reserves: BalanceReserves
-    private var traces: TraceAllocator
+    private let traces: TraceKeeper
 
     init(
         _ replica: Replica<GatewayMachine>, options: GatewayOptions, clock: ShardClock,
-        routing: LinkChooser, screener: Screener, reserves: BalanceReserves
+        routing: LinkChooser, screener: Screener, reserves: BalanceReserves, traces: TraceKeeper
     ) {
         self.replica = replica
         self.options = options
@@ -32,13 +32,8 @@ actor Decider: LoopActor {
         self.routing = routing
         self.screener = screener
         self.reserves = reserves
+        self.traces = traces
         loop = replica.host.loop
-        traces = TraceAllocator(shard: replica.group.rawValue, next: 0)
-    }
-
-    /// Continues the numbers of earlier terms.
-    func resumeTraces(at sequence: UInt64) {
-        traces = TraceAllocator(shard: host.group.rawValue, next: sequence)
     }
 
     /// Decides a command on the payment's present state; a confirmation is screened first, and an
@@ -63,10 +58,11 @@ actor Decider: LoopActor {
     func decide(
         _ intent: SetupIntent, _ command: SetupCommand
     ) -> Result<[SetupEvent], Refusal> {
-        let context = DecisionContext(
+        var context = DecisionContext(
             now: clock.nextStamp(), link: routing.link(for: command, of: intent), fees: options.fees
         )
-        return intent.decide(command, in: context, traces: &traces)
+        context.identity = traces.identity(of: intent.facts.merchant, at: context.link)
+        return traces.use { [context] in intent.decide(command, in: context, traces: &$0) }
     }
 
     /// The start of a fallback from the payment's last attempt; nil when there is to be none.
@@ -75,13 +71,16 @@ actor Decider: LoopActor {
             let links = routing.links
         else { return nil }
         let now = clock.now(isLive: payment.isLive)
-        guard let found = links.onLoop({ $0.fallback(of: payment, at: now) }) else { return nil }
+        guard payment.permittedFallbackCause != nil,
+            case let obstacles = traces.obstacles(of: payment.merchant),
+            let found = links.onLoop({ $0.fallback(of: payment, at: now, obstacles: obstacles) })
+        else { return nil }
         var context = DecisionContext(
             now: now, link: found.link, fees: options.fees,
             currencies: links.options(of: found.link)?.currencies ?? .standard, route: found.route,
             clusterVersion: host.clusterVersion)
-        arrange(&context)
-        return payment.decideFallback(in: context, traces: &traces)
+        arrange(&context, for: payment.merchant)
+        return traces.use { [context] in payment.decideFallback(in: context, traces: &$0) }
     }
 
     /// The fees of a merchant: its account's, once it has one.
@@ -116,13 +115,14 @@ actor Decider: LoopActor {
             offer: options.offer(isLive: payment.isLive), refundMaximum: refundMaximum,
             currencies: currencies ?? .standard,
             route: route, clusterVersion: host.clusterVersion)
-        arrange(&context)
-        return payment.decide(command, in: context, traces: &traces)
+        arrange(&context, for: payment.merchant)
+        return traces.use { [context] in payment.decide(command, in: context, traces: &$0) }
     }
 
     /// Adds the ways of the link's processor.
-    private func arrange(_ context: inout DecisionContext) {
+    private func arrange(_ context: inout DecisionContext, for merchant: MerchantID) {
         guard let link = context.link, let links = routing.links else { return }
+        context.identity = traces.identity(of: merchant, at: link)
         let abilities = links.connector(of: link).abilities
         guard abilities.holdsFirst else { return }
         context.linkChallenges = abilities.challenges

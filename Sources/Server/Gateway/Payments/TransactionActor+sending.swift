@@ -130,8 +130,11 @@ extension TransactionActor {
         let link = attempt.trace.link
         guard let links = shard.routing.links,
             let method = await shard.replica.method(attempt.method.id),
-            var operation = LinkOperation(request, of: payment)
+            var operation = LinkOperation(request, of: payment),
+            // A request cannot wait for its STAN.
+            operation.trace.assigned?.notBefore == nil
         else { return PaymentInput(.notSent(request)) }
+        await shard.describeMerchant(in: &operation)
         if operation.kind != .increment {
             guard let presence = operation.presence.restoring(proof) else {
                 return PaymentInput(.notSent(request))
@@ -163,7 +166,14 @@ extension TransactionActor {
             await shard.codes.drop(of: method.id)
         }
         return outcome(of: reply, to: request, sendBy: sendBy) { answer in
-            connector.read(answer, to: operation).input(
+            var reading = connector.read(answer, to: operation)
+            // No later message could name the approval: it is reversed.
+            if case .approved(_, _, _?) = reading, operation.arrangement == nil,
+                !shard.host.clusterVersion.supports(.acquirerIdentities)
+            {
+                reading = .unknown
+            }
+            return reading.input(
                 for: request, operation, sentVerificationCode: code != nil,
                 acceptedFor: connector.abilities.acceptedLifetime)
         }
@@ -210,9 +220,10 @@ extension TransactionActor {
     private func result(of effect: Effect, of payment: Payment) async -> PaymentCommand? {
         if case .refund = effect.kind, let command = await refusedRefund(effect) { return command }
         let (link, isRepeat) = (effect.trace.link, sentEffects.contains(effect.number))
-        guard let links = shard.routing.links, links.isUp(link),
-            var operation = LinkOperation(effect, of: payment, isRepeat: isRepeat)
+        guard shard.traces.maySend(effect, of: payment), let links = shard.routing.links,
+            links.isUp(link), var operation = LinkOperation(effect, of: payment, isRepeat: isRepeat)
         else { return nil }
+        await shard.describeMerchant(in: &operation)
         let connector = links.connector(of: link)
         if isRepeat, let lifetime = connector.abilities.keyLifetime {
             let now = shard.clock.now(isLive: payment.isLive)
@@ -302,5 +313,14 @@ extension TransactionActor {
     private func sleep(until instant: MonotonicInstant) async {
         let rest = instant - loop.now
         if rest > .zero { await loop.sleep(for: rest) }
+    }
+}
+
+extension ShardGateway {
+    /// Adds the merchant's name and profile, which a dialect may send.
+    func describeMerchant(in operation: inout LinkOperation) async {
+        let account = await replica.account(operation.merchant)
+        operation.merchantName = account?.settings.name ?? options.names[operation.merchant] ?? ""
+        operation.profile = options.profile(of: operation.merchant, account)
     }
 }

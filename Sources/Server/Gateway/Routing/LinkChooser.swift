@@ -10,9 +10,11 @@ import Routing
 struct LinkChooser {
     private let host: ShardHost
     let directory: LinkDirectory
+    private let traces: TraceKeeper
     private let hasPolicy: Bool
 
-    init(_ host: ShardHost, directory: LinkDirectory, hasPolicy: Bool) {
+    init(_ host: ShardHost, directory: LinkDirectory, traces: TraceKeeper, hasPolicy: Bool) {
+        self.traces = traces
         self.host = host
         self.directory = directory
         self.hasPolicy = hasPolicy
@@ -41,7 +43,7 @@ struct LinkChooser {
 
     /// The same for a setup intent.
     func link(for command: SetupCommand, of intent: SetupIntent) -> String? {
-        let needs = LinkNeeds(of: intent.facts.merchant, isLive: intent.facts.isLive)
+        let needs = needs(of: intent.facts.merchant, isLive: intent.facts.isLive)
         guard hasPolicy else { return usableLink(for: needs) }
         var method = intent.method
         if case .confirm(let given?, _, _) = command { method = given }
@@ -54,15 +56,27 @@ struct LinkChooser {
     /// link may come up or be added. Where waiting cannot help, the caller is told that.
     func replyWithoutLink(for needs: LinkNeeds) -> CommandReply {
         guard links?.onLoop({ $0.cannotMeet(needs) }) == true else { return .failure(.unavailable) }
-        return .outcome(.refused(.noLinkAvailable, nil), replayOf: nil)
+        return refusal(of: needs)
+    }
+
+    private func refusal(of needs: LinkNeeds) -> CommandReply {
+        let standings = needs.obstacles.filter {
+            links?.options(of: $0.key)?.isLive == needs.isLive
+        }
+        .values
+        let refusal: Refusal =
+            standings.contains(.terminalsExhausted)
+            ? .object(.unserved(.terminalsExhausted))
+            : standings.contains(.noIdentity) ? .object(.unserved(.noIdentity)) : .noLinkAvailable
+        return .outcome(.refused(refusal, nil), replayOf: nil)
     }
 
     /// The same for a payment, which a rule may keep from the links that could take it.
     func replyWithoutLink(to command: PaymentCommand, on payment: Payment) -> CommandReply {
         guard let (method, kind, needs) = attempt(of: command, on: payment),
             links?.onLoop({ $0.policyRulesOut(payment, method, kind, needs: needs) }) == true
-        else { return replyWithoutLink(for: needs(of: command, on: payment)) }
-        return .outcome(.refused(.noLinkAvailable, nil), replayOf: nil)
+        else { return replyWithoutLink(for: self.needs(of: command, on: payment)) }
+        return refusal(of: needs)
     }
 
     private func usableLink(for needs: LinkNeeds) -> String? {
@@ -73,7 +87,15 @@ struct LinkChooser {
     /// The needs of a command that has found no link.
     func needs(of command: PaymentCommand, on payment: Payment) -> LinkNeeds {
         attempt(of: command, on: payment)?.needs
-            ?? LinkNeeds(of: payment.merchant, isLive: payment.isLive)
+            ?? needs(of: payment.merchant, isLive: payment.isLive)
+    }
+
+    func needs(
+        of merchant: MerchantID, isLive: Bool, hasCard: Bool = true, challenge: Bool = false
+    ) -> LinkNeeds {
+        LinkNeeds(
+            of: merchant, isLive: isLive, hasCard: hasCard, challenge: challenge,
+            obstacles: traces.obstacles(of: merchant))
     }
 
     /// The attempt that a command may start.
@@ -95,7 +117,7 @@ struct LinkChooser {
         default: return nil
         }
         guard let method else { return nil }
-        let needs = LinkNeeds(
+        let needs = needs(
             of: payment.merchant, isLive: payment.isLive, hasCard: method.instrument.card != nil,
             challenge: challenge)
         return (method, kind, needs)

@@ -18,7 +18,7 @@ extension MerchantActor {
     func setUp(
         _ order: SetupOrder, _ request: MerchantRequest, _ key: KeyFacts
     ) async -> CommandReply {
-        let needs = LinkNeeds(of: id, isLive: request.isLive)
+        let needs = shard.routing.needs(of: id, isLive: request.isLive)
         if order.asksIssuer {
             guard !shard.routing.directory.offer(to: id, isLive: request.isLive).refusesCards else {
                 return reply(toUnserved: .noLinkForCardNumbers)
@@ -33,7 +33,8 @@ extension MerchantActor {
             defer { leaveObjects() }
             guard case .failure(let refusal) = decided else { return .failure(.unavailable) }
             if refusal == .noLinkAvailable {
-                return shard.routing.replyWithoutLink(for: needs)
+                return shard.routing.replyWithoutLink(
+                    for: shard.routing.needs(of: id, isLive: request.isLive))
             }
             return await refuse(refusal, key)
         }
@@ -128,10 +129,10 @@ extension MerchantActor {
             break
         case .customer, .detached: return []
         }
-        // At an ISO 8583 host the reference serves as the network's id.
+        // At an ISO 8583 host that tells no ids the reference serves as the network's.
         let ready = method.setUp(
             for: customer,
-            networkTransactionID: attempt.arrangement == nil
+            networkTransactionID: attempt.arrangement == nil && attempt.processor == nil
                 ? attempt.trace.reference : attempt.processor?.networkTransactionID)
         return [
             .recordChanged(.method(ready), told: method.owner == .none ? .methodAttached : nil)
@@ -263,6 +264,7 @@ extension MerchantActor {
             verification, of: intent.facts.merchant, isLive: intent.facts.isLive)
         guard let presence = operation.presence.restoring(proof) else { return failure }
         operation.presence = presence
+        await shard.describeMerchant(in: &operation)
         let link = verification.trace.link
         if let options = shard.routing.links?.options(of: link) {
             operation.mayCarryNumber = options.takesCardNumbers

@@ -262,6 +262,7 @@ public enum GatewayMachine: ShardMachine {
             } else {
                 current!.mustEvolve(event, context)
             }
+            index(event, of: current!.payment, group, &table)
             guard context.keepsEvents else { continue }
             let next = events.indices.contains(place + 1) ? events[place + 1] : nil
             let told = current!.payment.announcements(

@@ -33,6 +33,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     nonisolated let replica: Replica<GatewayMachine>
     nonisolated var host: ShardHost { replica.host }
     private nonisolated let node: ClusterNode
+    nonisolated let links: LinkDirectory
     nonisolated let loop: any NodeLoop
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
 
@@ -61,9 +62,11 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     private static let pause = Duration.milliseconds(25)
 
     init(
-        replica: Replica<GatewayMachine>, node: ClusterNode, loop: any NodeLoop,
-        archive: ArchiveParts?, makeTerm: @escaping @Sendable (Term) -> ShardGateway
+        replica: Replica<GatewayMachine>, node: ClusterNode, links: LinkDirectory,
+        loop: any NodeLoop, archive: ArchiveParts?,
+        makeTerm: @escaping @Sendable (Term) -> ShardGateway
     ) {
+        self.links = links
         self.replica = replica
         self.node = node
         self.loop = loop
@@ -355,7 +358,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
             case (.lastBackup, nil), (.prepare, nil), (.finish, nil):
                 return .failed("\(node.seat.name) has no backup.destination")
             case (.restoration, _), (.checkOriginal, _), (.takeOver, _), (.adopt, _), (.open, _),
-                (.adoptListed, _):
+                (.adoptListed, _), (.adoptNamed, _), (.keepSTANs, _):
                 return .done(count: 0, conflicts: [])
             }
         } catch { return gateway.hasEnded ? nil : .failed("\(error)") }

@@ -29,6 +29,7 @@ actor ShardGateway: LoopActor {
     private let webhooks: WebhookParts?
 
     nonisolated let clock: ShardClock
+    nonisolated let traces: TraceKeeper
     nonisolated let routing: LinkChooser
     nonisolated let decider: Decider
     nonisolated let screener: Screener
@@ -81,12 +82,14 @@ actor ShardGateway: LoopActor {
         predecessorSilentFrom =
             replica.host.hasPeers ? loop.now + LinkTiming.silence(options.sendWithin) : loop.now
         clock = ShardClock(replica.host)
-        routing = LinkChooser(replica.host, directory: links, hasPolicy: options.routing != nil)
+        traces = TraceKeeper(replica, links: options.identities, onNotice: onNotice)
+        routing = LinkChooser(
+            replica.host, directory: links, traces: traces, hasPolicy: options.routing != nil)
         screener = Screener(replica, clock: clock)
         reserves = BalanceReserves(replica)
         decider = Decider(
             replica, options: options, clock: clock, routing: routing, screener: screener,
-            reserves: reserves)
+            reserves: reserves, traces: traces)
         declines = CardDeclines(replica)
         codes = VerificationCodes(loop: loop, random: random)
         payers = RecentPayers(loop: loop)
@@ -99,12 +102,14 @@ actor ShardGateway: LoopActor {
     /// Takes up work that is open in the log. Commands are accepted once it returns.
     func begin() async {
         var stored = Timestamp(milliseconds: 0)
+        var sequence: UInt64 = 0
         if case .shard(let facts)? = await replica.fetch(.shard(group)) {
-            await decider.resumeTraces(at: facts.nextTraceSequence)
+            sequence = facts.nextTraceSequence
             stored = facts.stamp
             await clock.raiseTestLead(to: facts.testLead ?? 0)
             if facts.testLead != nil { host.noteInUse(.testClock) }
         }
+        await traces.begin(at: sequence)
         if await replica.usesRecords { host.noteInUse(.records) }
         await clock.begin(after: stored) { self.hasEnded }
         await screener.use(replica.modelShelf())
@@ -260,12 +265,14 @@ actor ShardGateway: LoopActor {
         }
         let rows = screener.onLoop { $0.takeChangedProfiles() }
         if !rows.isEmpty { kept.append(.radar(rows)) }
+        if let terminals = traces.onLoop({ $0.changes }) { kept.append(terminals) }
         if clock.isCorrected { kept.append(.clockCorrected) }
         return ShardEntry(stamp: stamp, events: kept)
     }
 
     private func committed(_ entry: ShardEntry, _ events: [ShardEvent]) {
         clock.onLoop { $0.committed(entry) }
+        traces.onLoop { $0.committed(entry) }
         metrics.committed(events)
         screener.onLoop { $0.committed(events) }
         searches.onLoop { $0.committed(events) }
@@ -351,6 +358,7 @@ actor ShardGateway: LoopActor {
     func addBacklog(to backlog: inout GatewayBacklog) async {
         backlog.paymentCount += payments.count
         backlog.reversalCount += payments.values.count { $0.onLoop { $0.isReversing } }
+        traces.onLoop { $0.addUse(to: &backlog.terminalPercents) }
         backlog.webhookCount += await deliveries?.backlog() ?? 0
     }
 
@@ -395,6 +403,10 @@ actor ShardGateway: LoopActor {
 
     /// The attempt of an approval that its link had forgotten, as after a restart.
     private func subject(of approval: UnmatchedApproval) async -> LinkSubject? {
+        if approval.hasHostReference {
+            return await AttemptFinder(replica: replica, link: approval.link).request(of: approval)
+                .map { LinkSubject(payment: $0, request: $1) }
+        }
         let key = AggregateKey.attempt(
             link: approval.link, reference: approval.reference, in: host.group)
         guard case .attempt(let place)? = await replica.fetch(key),

@@ -11,10 +11,14 @@ package struct LinkNeeds: Sendable {
     let hasCard: Bool
     /// Whether the processor has to authenticate the cardholder.
     let challenge: Bool
+    /// The links at which the merchant lacks an identity or a free STAN, as its shard knows.
+    package let obstacles: [String: Route.Standing]
 
     package init(
-        of merchant: MerchantID, isLive: Bool, hasCard: Bool = true, challenge: Bool = false
+        of merchant: MerchantID, isLive: Bool, hasCard: Bool = true, challenge: Bool = false,
+        obstacles: [String: Route.Standing]
     ) {
+        self.obstacles = obstacles
         self.merchant = merchant
         self.isLive = isLive
         self.hasCard = hasCard
@@ -27,6 +31,7 @@ extension RegionLinks {
     ///
     /// - Parameter link: nil for an ISO 8583 link that only its owner's file names.
     func obstacle(of link: LinkOptions?, to needs: LinkNeeds) -> Route.Standing? {
+        if let link, let standing = needs.obstacles[link.name] { return standing }
         guard link?.connector != nil || !needs.hasCard || needs.challenge else { return nil }
         let abilities = parts.connectors[link?.connector].connector.abilities
         // An older node can read none of the reasons.

@@ -72,7 +72,9 @@ extension RegionLinks {
     }
 
     /// The route of a fallback from the payment's last attempt; nil when there is to be none.
-    package func fallback(of payment: Payment, at now: Timestamp) -> (link: String, route: Route)? {
+    package func fallback(
+        of payment: Payment, at now: Timestamp, obstacles: [String: Route.Standing]
+    ) -> (link: String, route: Route)? {
         guard let policy = parts.routing?.policy(of: payment.id),
             let cause = payment.permittedFallbackCause, let last = payment.attempts.last
         else { return nil }
@@ -80,7 +82,7 @@ extension RegionLinks {
         let needs = LinkNeeds(
             of: payment.merchant, isLive: payment.isLive,
             hasCard: last.method.instrument.card != nil,
-            challenge: last.arrangement?.asksForChallenge ?? false)
+            challenge: last.arrangement?.asksForChallenge ?? false, obstacles: obstacles)
         guard tried.count <= policy.fallbackCountMax,
             cause != .declined || policy.fallbackCodes.contains(last.failure?.responseCode ?? ""),
             var found = route(

@@ -9,11 +9,13 @@ struct ShownAccount: Sendable {
     var created: Timestamp?
     var plan: PayoutPlan?
     var logo: FileID?
+    var profile = MerchantProfile()
 }
 
 extension ShownAccount {
     init(_ account: Account, plan: PayoutPlan? = nil) {
         self.init(id: account.id, name: account.settings.name, created: account.created, plan: plan)
+        profile = account.settings.profile
     }
 }
 
@@ -37,6 +39,8 @@ extension JSONWriter {
             writer.null("url")
         }
         member("charges_enabled", true)
+        if !account.profile.isEmpty { company(of: account.profile) }
+        if let country = account.profile.country { member("country", country.code) }
         member("created", account.created?.seconds)
         member("details_submitted", true)
         emptyList("external_accounts", url: "/v1/accounts/\(id)/external_accounts")
@@ -70,5 +74,23 @@ extension JSONWriter {
             }
         }
         member("type", "standard")
+    }
+
+    /// As at Stripe, the tax id itself is not shown.
+    private mutating func company(of profile: MerchantProfile) {
+        object("company") { writer in
+            writer.object("address") { writer in
+                func part(_ part: MerchantProfile.Part) -> String? {
+                    profile[part].isEmpty ? nil : profile[part]
+                }
+                writer.member("city", part(.city))
+                writer.member("country", part(.country))
+                writer.member("line1", part(.line1))
+                writer.member("line2", part(.line2))
+                writer.member("postal_code", part(.postalCode))
+                writer.member("state", part(.state))
+            }
+            writer.member("tax_id_provided", !profile.taxID.isEmpty)
+        }
     }
 }

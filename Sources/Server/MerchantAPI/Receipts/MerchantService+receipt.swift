@@ -52,6 +52,7 @@ extension MerchantReader {
         var receipt = Receipt(payment: payment, attempt: attempt)
         if case .object(.account(let account)?) = try await ask(.account) {
             receipt.merchantName = account.settings.name
+            receipt.merchantAddress = account.settings.profile.addressText
         }
         receipt.logo = try await logo().map { LogoAddress($0.id, of: $0.owner) }
         if let id = payment.terms.details.session,

@@ -7,6 +7,8 @@ struct Receipt: Sendable {
     let payment: Payment
     let attempt: Attempt
     var merchantName = ""
+    /// Without the tax id, which may be a person's.
+    var merchantAddress = ""
     var logo: LogoAddress?
     /// Of the payment's session.
     var order: CheckoutTerms?
@@ -34,6 +36,9 @@ struct ReceiptPage {
         let badge: HTMLText =
             receipt.payment.isLive ? "" : #"<span class="badge">\#(locale.texts.testMode)</span>"#
         let logo: HTMLText = receipt.logo?.image ?? ""
+        let address: HTMLText =
+            receipt.merchantAddress.isEmpty
+            ? "" : #"<p id="address"><bdi>\#(receipt.merchantAddress)</bdi></p>"#
         let html: HTMLText = """
             <!doctype html>
             <html lang="\(locale.tag)" dir="\(locale.texts.isRightToLeft ? "rtl" : "ltr")">
@@ -44,7 +49,7 @@ struct ReceiptPage {
             <link rel="stylesheet" href="\(WebAsset.address(of: "receipt.css"))">
             <script defer src="\(WebAsset.address(of: "receipt.js"))"></script>
             <main>
-            <p class="shop">\(logo)<bdi>\(name)</bdi> \(badge)</p>
+            <p class="shop">\(logo)<bdi>\(name)</bdi> \(badge)</p>\(address)
             <h1>\(texts.title)</h1>
             <dl id="facts">\(HTMLText(facts))</dl>
             \(goods)

@@ -1,4 +1,4 @@
-import { Card, Empty, Field, Loaded, Page } from "../../design";
+import { Card, Empty, Facts, Field, Loaded, Page } from "../../design";
 import { currentMode } from "../addresses";
 import { post } from "../api/client";
 import { Account } from "../api/openapi";
@@ -57,6 +57,24 @@ function LogoCard({ account, onDone }: { account: Account; onDone: () => void })
   );
 }
 
+function BusinessCard({ account }: { account: Account }): JSX.Element {
+  const address = account.company?.address;
+  const place = [address?.postal_code, address?.city].filter(Boolean).join(" ");
+  const lines = [address?.line1, address?.line2, place, address?.state].filter(Boolean);
+  const facts: [string, string][] = [
+    ["Name", account.business_profile.name ?? "Not set"],
+    ["Country", account.country ?? "Not set"],
+    ["Address", lines.join(", ") || "Not set"],
+    ["Tax ID", account.company?.tax_id_provided ? "On file" : "Not set"],
+  ];
+  return (
+    <Card title="Business">
+      <Facts facts={facts} />
+      <p>The operator of this gateway changes these for you.</p>
+    </Card>
+  );
+}
+
 export function Branding(): JSX.Element {
   const found = useGet<Account>("/v1/account");
   return (
@@ -65,7 +83,12 @@ export function Branding(): JSX.Element {
       lead="The payment page and receipts show your logo. Test mode and live mode each have one."
     >
       <Loaded from={found}>
-        {(account) => <LogoCard account={account} onDone={found.reload} />}
+        {(account) => (
+          <>
+            <LogoCard account={account} onDone={found.reload} />
+            <BusinessCard account={account} />
+          </>
+        )}
       </Loaded>
     </Page>
   );

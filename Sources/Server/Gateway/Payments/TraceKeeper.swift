@@ -1,0 +1,156 @@
+import Cluster
+import Environment
+import Payments
+import Primitives
+import StateStore
+
+/// Numbers the messages of one term, and knows the identities that acquirers have assigned to the
+/// shard's merchants. Loop only.
+///
+///     routing ─▶ obstacles ─▶ decision takes traces ─▶ entry carries the changed terminals
+actor TraceKeeper: LoopActor {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+
+    private let replica: Replica<GatewayMachine>
+    /// By link.
+    private let links: [String: LinkIdentities]
+    private let onNotice: @Sendable (GatewayNotice) -> Void
+    private var traces: TraceAllocator
+    /// Those of the accounts that have any.
+    private var assignments: [MerchantID: [IdentityAssignment]] = [:]
+    private var hasTerminals = false
+
+    init(
+        _ replica: Replica<GatewayMachine>, links: [String: LinkIdentities],
+        onNotice: @escaping @Sendable (GatewayNotice) -> Void
+    ) {
+        self.replica = replica
+        self.links = links
+        self.onNotice = onNotice
+        loop = replica.host.loop
+        traces = TraceAllocator(shard: replica.group.rawValue, next: 0)
+    }
+
+    /// Continues the numbers of earlier terms.
+    func begin(at sequence: UInt64) async {
+        var rows: [TerminalUse] = []
+        for case .money(.terminal(let row)) in await replica.allAggregates(.cursor) {
+            rows.append(row)
+        }
+        if !rows.isEmpty { replica.host.noteInUse(.acquirerIdentities) }
+        hasTerminals = !rows.isEmpty || !links.isEmpty
+        let shard = replica.group.rawValue
+        traces = TraceAllocator(
+            shard: shard, next: sequence,
+            terminals: TerminalBook(
+                shard: Int(shard), of: replica.host.shardCount,
+                stanMax: links.mapValues(\.stanMax), rows: rows))
+        guard !links.isEmpty else { return }
+        for case .record(let record) in await replica.allAggregates(.account) { note(record) }
+    }
+
+    /// Runs a decision that may take traces.
+    nonisolated func use<Value: Sendable>(_ body: @Sendable (inout TraceAllocator) -> Value)
+        -> Value
+    {
+        onLoop { keeper in
+            keeper.readClock()
+            return body(&keeper.traces)
+        }
+    }
+
+    private func readClock() {
+        if hasTerminals { traces.terminals.setTime(replica.host.clusterTime.timestamp) }
+    }
+
+    // MARK: Identities
+
+    /// Nil at a link whose acquirer assigns none. It may be incomplete.
+    nonisolated func identity(of merchant: MerchantID, at link: String?) -> AcquirerIdentity? {
+        guard let link, let given = links[link] else { return nil }
+        let assigned = onLoop { $0.assignments[merchant] }?.first { $0.link == link }
+        return given.identity(of: merchant, assigned: assigned?.identity)
+    }
+
+    /// The links at which the merchant can begin no payment now, and why.
+    nonisolated func obstacles(of merchant: MerchantID) -> [String: Route.Standing] {
+        var found: [String: Route.Standing] = [:]
+        for link in links.keys.sorted() {
+            guard replica.host.clusterVersion.supports(.acquirerIdentities) else {
+                found[link] = .unfit
+                onNotice(.identitiesWait(link: link))
+                continue
+            }
+            guard let identity = identity(of: merchant, at: link), identity.isComplete else {
+                found[link] = .noIdentity
+                continue
+            }
+            if !use({ $0.terminals.hasRoom(in: identity.terminals, at: link, turn: $0.next) }) {
+                found[link] = .terminalsExhausted
+                onNotice(.terminalsExhausted(link: link, merchant))
+            }
+        }
+        return found
+    }
+
+    private func note(_ record: MerchantRecord) {
+        guard case .account(let account) = record else { return }
+        assignments[account.id] = account.identities.isEmpty ? nil : account.identities
+    }
+
+    /// By link, the per cents of the fullest pool that new payments have used.
+    func addUse(to percents: inout [String: Int]) {
+        readClock()
+        let shard = Int(replica.group.rawValue)
+        for (link, given) in links {
+            var pools: Set = [given.common.terminals]
+            for merchant in Array(given.merchants.keys) + assignments.keys
+            where merchant.stem.slot.shard(of: replica.host.shardCount) == shard {
+                pools.insert(identity(of: merchant, at: link)?.terminals ?? [])
+            }
+            let shares = pools.subtracting([[]]).map {
+                traces.terminals.usedShare(of: $0, at: link)
+            }
+            percents[link] = max(percents[link] ?? 0, Int((shares.max() ?? 0) * 100))
+        }
+    }
+
+    // MARK: The log
+
+    /// Keeps the STANs of a payment's open effects from other messages, for as long as they are
+    /// repeated. False while the next one has to wait for its STAN.
+    nonisolated func maySend(_ next: Effect, of payment: Payment) -> Bool {
+        guard let assigned = next.trace.assigned else { return true }
+        use { traces in
+            for effect in payment.effects where effect.state == .open {
+                guard let open = effect.trace.assigned else { continue }
+                traces.terminals.keep(
+                    open.stan...open.stan, of: open.terminal, at: effect.trace.link)
+            }
+        }
+        return assigned.notBefore.map { $0 <= replica.host.clusterTime.timestamp } ?? true
+    }
+
+    /// The fact that the next entry has to carry.
+    var changes: ShardEvent? {
+        let rows = traces.terminals.changedRows
+        return rows.isEmpty ? nil : .stored(rows.map { .terminal($0) })
+    }
+
+    func committed(_ entry: ShardEntry) {
+        guard hasTerminals else { return }
+        for event in entry.events {
+            switch event {
+            case .stored(let rows):
+                for case .terminal(let row) in rows { traces.terminals.committed(row) }
+            case .recordChanged(let record, _): note(record)
+            case .recordCarried(.account(let carried)):
+                // An older one is not stored.
+                let key = AggregateKey.record(.account(carried), in: replica.group)
+                if case .record(let record)? = replica.aggregate(key) { note(record) }
+            default: continue
+            }
+        }
+    }
+}
