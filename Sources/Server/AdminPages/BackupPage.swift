@@ -90,7 +90,7 @@ package struct RestorePage: Codable, Sendable {
         let withBooks = node.linksWithBooks.map(\.name)
         links = configuration.links.map(\.name).filter { !withBooks.contains($0) }
         linksWithTerminals = configuration.gateway.identities.keys.sorted()
-        banks = node.sources.filter(\.isBank).map(\.name)
+        banks = node.sources.filter { $0.isBank && $0.profile == nil }.map(\.name)
         echoMilliseconds = configuration.links.map(\.echoInterval.wholeMilliseconds).max() ?? 0
         for shard in 0..<configuration.shardCount {
             guard case .restoration(let found) = await node.ask(.restoration, of: shard) else {

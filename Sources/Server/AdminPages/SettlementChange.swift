@@ -46,6 +46,7 @@ package enum SettlementChange {
             case "clock": try await setClock(parameters, node)
             case "resolve": try await resolve(parameters, node)
             case "correct": try await correct(parameters, node)
+            case "resend": try await resend(parameters, node)
             case "skip": try await skip(parameters, node)
             case "plan": try await plan(parameters, node)
             default: wrong("no such change")
@@ -98,6 +99,21 @@ package enum SettlementChange {
         return (200, "\(id) \(isChanged ? "is corrected" : "needs no correction")\n", nil)
     }
 
+    private static func resend(_ parameters: [String: String], _ node: Node)
+        async throws(MoneyObstacle) -> Result
+    {
+        guard let id = parameters["id"], let note = parameters["note"], !note.isEmpty,
+            note.isShortLine
+        else { return wrong("a note is one line of up to 100 characters") }
+        return switch try await node.resend(id, note: note) {
+        case .ordered: (200, "the payout of \(id) is ordered again\n", nil)
+        case .repeated:
+            (200, "the payout of \(id) was ordered again before; nothing is sent\n", nil)
+        case .knownToBank: (409, "the bank has answered this payout; nothing is sent\n", nil)
+        case .noSuchBreak: (404, "there is no such break of an order, such as po_…:order-1\n", nil)
+        }
+    }
+
     private static func skip(_ parameters: [String: String], _ node: Node)
         async throws(MoneyObstacle) -> Result
     {
@@ -134,6 +150,9 @@ package enum SettlementChange {
                 holder.first.map({ $0.isLetter || $0.isNumber }) == true
             else {
                 return wrong("a holder's name is one short line that begins with a letter or digit")
+            }
+            for source in node.sources where source.isLive == owner.isLive {
+                if let refusal = source.refusal(ofHolder: holder) { return wrong(refusal) }
             }
         }
         let before = try await node.plan(of: owner)

@@ -49,6 +49,14 @@ extension Node {
         return nil
     }
 
+    /// Orders the payout of a break again.
+    package func resend(_ id: String, note: String) async throws(MoneyObstacle) -> Resending {
+        try checkVersion(.singleDelivery)
+        for case .resent(let outcome) in try await ask(.resend(id: id, note: note))
+        where outcome != .noSuchBreak { return outcome }
+        return .noSuchBreak
+    }
+
     /// The answers of all shards.
     package func ask(_ ask: ClearingAsk) async throws(MoneyObstacle) -> [ClearingAnswer] {
         try checkVersion()

@@ -15,7 +15,7 @@ struct SettlementCommand: ParsableCommand {
         subcommands: [
             SettlementListCommand.self, SettlementShowCommand.self, SettlementBreaksCommand.self,
             SettlementResolveCommand.self, SettlementCorrectCommand.self,
-            SettlementSkipCommand.self,
+            SettlementResendCommand.self, SettlementSkipCommand.self,
         ])
 
 }

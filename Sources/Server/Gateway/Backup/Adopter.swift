@@ -194,8 +194,8 @@ actor Adopter: LoopActor {
         return isWhole && index >= end
     }
 
-    /// Sets the test clock, and returns the orders that lie in the banks' folders: no journal has
-    /// those.
+    /// Sets the test clock, and returns the orders that lie or are recorded in the banks' folders:
+    /// no journal has the first, and a real bank has no journal.
     private func readFolders() async throws -> [BankOrder] {
         guard let exchange = shard.exchange else { return [] }
         var orders: [BankOrder] = []
@@ -206,14 +206,14 @@ actor Adopter: LoopActor {
                     return String(decoding: try files.read(path, at: 0, count: 4096), as: UTF8.self)
                         .split(whereSeparator: \.isNewline).map(String.init)
                 }
-                let names = try files.list(source.folder.outgoing).filter {
-                    $0.hasPrefix(PayoutKind.prefix)
+                let paths = try [source.folder.outgoing, source.folder.sent].flatMap { folder in
+                    try files.list(folder).filter {
+                        $0.hasPrefix(PayoutKind.prefix) && $0.hasSuffix(".csv")
+                    }.map { "\(folder)/\($0)" }
                 }
                 return (
                     try read(source.folder.clock).first.flatMap { Int64($0) },
-                    try names.flatMap { try read("\(source.folder.outgoing)/\($0)") }.compactMap {
-                        try? ClearingLine(text: $0)
-                    }
+                    try paths.flatMap(read).compactMap { try? ClearingLine(text: $0) }
                 )
             }.get()
             if let lead, !source.isLive {

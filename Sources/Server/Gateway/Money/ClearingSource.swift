@@ -1,5 +1,6 @@
 public import Clearing
 public import Environment
+public import ISO20022
 
 /// An acquirer or a bank that exchanges files with the gateway.
 public struct ClearingSource: Hashable, Sendable {
@@ -8,12 +9,23 @@ public struct ClearingSource: Hashable, Sendable {
     public let isBank: Bool
     public let isLive: Bool
     public let folder: ClearingFolder
+    /// The gateway's account at a bank that speaks ISO 20022; nil for every other source.
+    public let profile: BankProfile?
 
-    public init(name: String, isBank: Bool, isLive: Bool, folder: ClearingFolder) {
+    public init(
+        name: String, isBank: Bool, isLive: Bool, folder: ClearingFolder,
+        profile: BankProfile? = nil
+    ) {
         self.name = name
         self.isBank = isBank
         self.isLive = isLive
         self.folder = folder
+        self.profile = profile
+    }
+
+    /// The reason why this source's orders cannot name the holder of an account; nil if they can.
+    package func refusal(ofHolder name: String) -> String? {
+        profile == nil ? nil : CreditTransfer.refusal(ofName: name)?.description
     }
 }
 

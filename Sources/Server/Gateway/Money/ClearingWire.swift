@@ -18,6 +18,8 @@ package enum ClearingAsk: Hashable, Sendable {
     case correct(PaymentID, note: String)
     /// From version 9 on.
     case books(BooksAsk)
+    /// From version 11 on.
+    case resend(id: String, note: String)
     /// Which of these lines are about the shard's payments. From version 11 on.
     case find(source: String, [ClearingLine])
 }
@@ -32,6 +34,7 @@ package enum ClearingAnswer: Hashable, Sendable {
     case corrected(eventCount: Int?)
     case accounts([BookAccount])
     case submissions([DueSubmission])
+    case resent(Resending)
     /// For each line the start of its attempt; nil where the shard has none.
     case found([Timestamp?])
 }
@@ -60,6 +63,7 @@ extension ClearingAsk: BinaryCodable {
         case .resolve(let id, let note): writer.fields(7, id, note)
         case .correct(let id, let note): writer.fields(8, id, note)
         case .books(let ask): writer.fields(9, ask)
+        case .resend(let id, let note): writer.fields(10, id, note)
         case .find(let source, let lines): writer.fields(30, source, lines)
         }
     }
@@ -81,6 +85,7 @@ extension ClearingAsk: BinaryCodable {
         case 7: self = .resolve(id: try reader.field(), note: try reader.field())
         case 8: self = .correct(try reader.field(), note: try reader.field())
         case 9: self = .books(try reader.field())
+        case 10: self = .resend(id: try reader.field(), note: try reader.field())
         case 30: self = .find(source: try reader.field(), try reader.field())
         default: throw .invalid(what: "ask about clearing", offset: start)
         }
@@ -97,6 +102,7 @@ extension ClearingAnswer: BinaryCodable {
         case .corrected(let count): writer.fields(4, count)
         case .accounts(let accounts): writer.fields(5, accounts)
         case .submissions(let due): writer.fields(6, due)
+        case .resent(let outcome): writer.fields(7, outcome)
         case .found(let times): writer.fields(30, times)
         }
     }
@@ -111,6 +117,7 @@ extension ClearingAnswer: BinaryCodable {
         case 4: self = .corrected(eventCount: try reader.field())
         case 5: self = .accounts(try reader.field())
         case 6: self = .submissions(try reader.field())
+        case 7: self = .resent(try reader.field())
         case 30: self = .found(try reader.field())
         default: throw .invalid(what: "answer about clearing", offset: start)
         }

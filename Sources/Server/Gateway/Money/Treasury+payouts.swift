@@ -163,7 +163,13 @@ extension Treasury {
                 let bank = treasury.sources.first(where: { $0.name == found.terms.bank })
             else { return }
             await treasury.inLane { await $0.advance(found.id, at: bank) }
-            guard let payout = await treasury.replica.payout(found.id), case .unknown = payout.state
+            if let profile = bank.profile {
+                return await PayoutCourier(treasury: treasury).advance(found.id, at: bank, profile)
+            }
+            // An order in ISO 20022 is not repeated, whatever this node's file says of the bank.
+            guard let payout = await treasury.replica.payout(found.id),
+                case .unknown = payout.state,
+                await treasury.replica.delivery(of: payout.id) == nil
             else { return }
             let now = treasury.loop.now
             if let last = treasury.ordered[payout.id],
@@ -175,6 +181,21 @@ extension Treasury {
             }
         }
         ordered = unknown
+        if sources.contains(where: { $0.profile != nil }) {
+            await PayoutCourier(treasury: self).resolveBreaks()
+        }
+    }
+
+    /// Cancels a pending payout to a replaced account, which may be a thief's. In the lane.
+    func cancelIfRedirected(_ payout: Payout) async -> Bool {
+        let terms = payout.terms
+        let account = await replica.plan(of: terms.owner).account(for: terms.amount.currency)
+        guard account != terms.destination,
+            case .success(let next) = payout.decide(
+                .cancel, at: shard.clock.now(isLive: terms.owner.isLive))
+        else { return false }
+        _ = await shard.proposeCertainly([next.fact(after: payout)])
+        return true
     }
 
     private func advance(_ id: PayoutID, at bank: ClearingSource) async {
@@ -183,15 +204,12 @@ extension Treasury {
         let now = shard.clock.now(isLive: bank.isLive)
         switch payout.state {
         case .pending:
-            // An account may have been replaced because it was a thief's.
-            let isReplaced =
-                await replica.plan(of: terms.owner).account(for: terms.amount.currency)
-                != terms.destination
-            guard isReplaced || terms.departure <= CivilDay(now),
-                case .success(let next) = payout.decide(isReplaced ? .cancel : .send, at: now)
+            guard await !cancelIfRedirected(payout), bank.profile == nil,
+                terms.departure <= CivilDay(now),
+                case .success(let next) = payout.decide(.send, at: now)
             else { return }
             _ = await shard.proposeCertainly([next.fact(after: payout)])
-        case .unknown(let day) where day.advanced(by: 1) < CivilDay(now):
+        case .unknown(let day) where bank.profile == nil && day.advanced(by: 1) < CivilDay(now):
             await report(
                 "\(id)", .missingWithThem, bank, subject: "\(id)",
                 "ordered on \(day), and not confirmed")

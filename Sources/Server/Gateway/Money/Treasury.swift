@@ -97,6 +97,10 @@ actor Treasury: LoopActor {
             }
         case .correct(let payment, let note):
             return await inLane { await $0.correct(payment, note: note) }
+        case .resend(let id, let note):
+            return await inLane { await PayoutCourier(treasury: $0).resend(id, note: note) }.map {
+                .resent($0)
+            }
         case .books(let ask): return await Bookkeeper(treasury: self).answer(ask)
         case .find(let source, let lines):
             await prefetch(lines, at: source)
@@ -132,12 +136,19 @@ actor Treasury: LoopActor {
     /// Writes a file for a source; false, and a line in the log, when it cannot.
     func send(_ bytes: [UInt8], named name: String, to source: ClearingSource) async -> Bool {
         let path = "\(source.folder.outgoing)/\(name)"
-        guard let result = await exchange?.run({ try $0.write(bytes, to: path) }) else {
-            return false
+        return await inFolder(of: source) { try $0.write(bytes, to: path) } != nil
+    }
+
+    /// Works in a source's folder; nil, and a line in the log, on an error.
+    func inFolder<Value: Sendable>(
+        of source: ClearingSource, _ work: @escaping @Sendable (any FileExchange) throws -> Value
+    ) async -> Value? {
+        do {
+            return try await exchange?.run(work).get()
+        } catch {
+            shard.onNotice(.fileNotWritten(source: source.name, reason: "\(error)"))
+            return nil
         }
-        guard case .failure(let error) = result else { return true }
-        shard.onNotice(.fileNotWritten(source: source.name, reason: "\(error)"))
-        return false
     }
 
     // MARK: Chores
