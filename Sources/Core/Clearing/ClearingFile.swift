@@ -173,6 +173,7 @@ public struct ClearingParser: Sendable {
         case .lines:
             guard total.count < Self.lineCountMax else { throw ClearingError("too many lines") }
             let line = try ClearingLine(fields: fields)
+            guard line.kind != .fee else { throw ClearingError("unknown kind of line") }
             total.add(line)
             checksum = CRC32C.checksum(line.encoded, from: checksum)
             return line.normalized

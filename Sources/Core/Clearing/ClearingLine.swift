@@ -19,6 +19,8 @@ public struct ClearingLine: Hashable, Sendable {
         case transfer
         // From the gateway.
         case payout, evidence
+        /// Only in the journal of a simulated acquirer that pays net.
+        case fee
     }
 
     public var kind: Kind
@@ -54,7 +56,7 @@ public struct ClearingLine: Hashable, Sendable {
     public var settledAmount: Int64 {
         switch kind {
         case .sale, .capture, .refundReturned: amount
-        case .refund, .chargeback: -amount
+        case .refund, .chargeback, .fee: -amount
         case .inquiry, .dispute, .disputeClosed, .fraudWarning, .payoutAccepted, .payoutPaid,
             .payoutReturned, .transfer, .payout, .evidence:
             0
@@ -117,7 +119,8 @@ public struct ClearingLine: Hashable, Sendable {
             line.reference = reference.withZeros(upTo: 12)
         case .chargeback, .inquiry, .dispute, .disputeClosed, .fraudWarning:
             line.reference = reference.withZeros(upTo: 12)
-        case .payoutAccepted, .payoutPaid, .payoutReturned, .transfer, .payout, .evidence: break
+        case .payoutAccepted, .payoutPaid, .payoutReturned, .transfer, .payout, .evidence, .fee:
+            break
         }
         return line
     }

@@ -103,7 +103,7 @@ public struct PaymentClearing: Sendable {
             try confirmCharge()
             guard hasPostedCharge else { throw Self.fault(.nothingCaptured) }
             if payment.fraudWarning == nil { add(.cleared(.fraudWarned(at: context.now))) }
-        case .payoutAccepted, .payoutPaid, .payoutReturned, .transfer, .payout, .evidence:
+        case .payoutAccepted, .payoutPaid, .payoutReturned, .transfer, .payout, .evidence, .fee:
             throw Self.unknown(line)
         }
     }

@@ -43,6 +43,8 @@ struct SettlementDesk: Sendable {
     private var lines: [ClearingLine] = []
     private var today = CivilDay(Timestamp(milliseconds: 0))
     var resent: [Int] = []
+    /// Issues `NetReport`s: fees are kept, and notices wait for the day's batch.
+    var paysNet = false
 
     /// The networks give 7 to 21 days.
     private static let evidenceDayCount: Int64 = 14
@@ -74,9 +76,11 @@ struct SettlementDesk: Sendable {
         round.done = mail.filter { decide($0) }
         while let day = series.dueDay(today) {
             close(day, book, answered: Set(mail.flatMap(\.lines).map(\.item)))
+            if paysNet { lines += NetReport.fees(of: lines) }
             round.files.append(series.file(lines, of: day, cutOver: now))
             lines = []
         }
+        guard !paysNet else { return round }
         if !lines.isEmpty { round.files.append(series.file(lines, of: today)) }
         lines = []
         return round

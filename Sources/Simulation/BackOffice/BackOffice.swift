@@ -31,13 +31,17 @@ public struct IssuedFile: Hashable, Sendable {
     }
 }
 
-/// Reads and writes a party's files in another format than the gateway's. Every call may block.
+/// Writes a party's files in another format than the gateway's. Every call may block.
 public protocol OfficeFormat: Sendable {
+    func issue(_ file: ClearingFile, of journal: FileJournal) throws -> [IssuedFile]
+}
+
+/// A format in which the party also gets its mail.
+public protocol MailFormat: OfficeFormat {
     /// The end of the names of its mail.
     var suffix: String { get }
     /// - Parameter delivery: differs each time that the file is written.
     func mail(named name: String, _ bytes: [UInt8], delivery: String) -> Mail
-    func issue(_ file: ClearingFile, of journal: FileJournal) throws -> [IssuedFile]
 }
 
 /// The work of one round.
@@ -91,6 +95,8 @@ public actor BackOffice: LoopActor {
         self.journal = journal
         self.loop = loop
     }
+
+    public nonisolated var format: (any OfficeFormat)? { parts.format }
 
     public func stop() { isStopped = true }
 
@@ -150,7 +156,7 @@ extension BackOffice.Parts {
         return try exchange.list(folder.outgoing).compactMap { name in
             if let mail = known[name] { return mail }
             let path = "\(folder.outgoing)/\(name)"
-            if let format, name.hasSuffix(format.suffix) {
+            if let format = format as? any MailFormat, name.hasSuffix(format.suffix) {
                 guard let revision = try exchange.revision(of: path) else { return nil }
                 let delivery = revision.map { "\($0)" }.joined(separator: "-")
                 return format.mail(named: name, try exchange.contents(path), delivery: delivery)

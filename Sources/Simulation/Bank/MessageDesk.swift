@@ -25,7 +25,7 @@ public struct MessageStyle: Hashable, Sendable {
 }
 
 /// Turns orders into the bank's lines, and each file of its journal into one message.
-final class MessageDesk: OfficeFormat {
+final class MessageDesk: MailFormat {
     let suffix = ".xml"
     private let style: MessageStyle
     /// Follows from the journal.

@@ -45,7 +45,7 @@ extension PaymentClearing {
         func step(_ kind: ClearingLine.Kind, _ item: String) -> ClearingLine {
             // The shortest time that the schemes give.
             ClearingLine(
-                kind, reference: line.reference, item: item, amount: units,
+                kind, reference: attempt.trace.reference, item: item, amount: units,
                 currency: line.gross.currency, detail: line.detail,
                 due: line.due ?? CivilDay(context.now).advanced(by: 7))
         }
@@ -56,14 +56,18 @@ extension PaymentClearing {
         case .sale: return [step(.capture, item(of: line, attempt))]
         case .refund: return [step(.refund, item(of: line, attempt))]
         case .refundReturned: return [step(.refundReturned, item(of: line, attempt))]
+        // Its end has come first.
+        case .inquiry where name.hasSuffix(Self.unnamed) && known?.status.isOpen == false,
+            .dispute where name.hasSuffix(Self.unnamed) && known?.status.isOpen == false:
+            return []
         case .inquiry: return [step(.inquiry, name)]
         case .dispute, .fundsWithdrawn: return [step(.dispute, name)]
         case .disputeLost: return opening
         case .chargeback: return opening + [step(.chargeback, name)]
-        case .disputeClosed, .fundsReinstated:
-            // The file that opens it may come later.
-            let first = known != nil && line.kind == .disputeClosed ? [] : [step(.dispute, name)]
-            return first + [step(.disputeClosed, name)]
+        case .fundsReinstated: return [step(.dispute, name), step(.disputeClosed, name)]
+        case .disputeClosed:
+            // The file that opens it may come later. An inquiry costs the merchant nothing.
+            return (known == nil ? [step(.inquiry, name)] : []) + [step(.disputeClosed, name)]
         case .fraudWarning: return [step(.fraudWarning, "")]
         case .fee, .reserve, .carried, .payout, .other:
             throw .broken(.missingWithUs, "the payment has no such line")

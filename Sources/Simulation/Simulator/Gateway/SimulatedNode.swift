@@ -289,8 +289,8 @@ final class SimulatedNode: @unchecked Sendable {
         configuration.gateway.testHoldSeconds = settings.holdSeconds
         configuration.gateway.balanceLimits[settings.merchant, isLive: false] =
             settings.balanceLimit
-        if settings.folders != nil {
-            configuration.gateway.sources = SimulatedFolders.sources
+        if let folders = settings.folders {
+            configuration.gateway.sources = folders.sources
             configuration.gateway.fees = MoneyChecks.fees
             configuration.backup.interval = .seconds(2)
         }

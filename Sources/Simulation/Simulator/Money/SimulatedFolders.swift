@@ -7,7 +7,7 @@ import Primitives
 /// The folders of a world's acquirer and bank, behind a transfer program that is not reliable.
 // Proof: a world and all its loops run on one thread.
 final class SimulatedFolders: FileExchange, @unchecked Sendable {
-    static let sources = ["acquirer", "bank"].map {
+    let sources = ["acquirer", "bank"].map {
         ClearingSource(
             name: $0, isBank: $0 == "bank", isLive: false, folder: ClearingFolder("/\($0)"))
     }
@@ -30,7 +30,7 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
     }
 
     func office(of incarnation: Incarnation, isBank: Bool) -> BackOffice.Parts {
-        let (acquirer, bank) = (Self.sources[0].folder, Self.sources[1].folder)
+        let (acquirer, bank) = (sources[0].folder, sources[1].folder)
         return BackOffice.Parts(
             folder: isBank ? bank : acquirer, bank: isBank ? nil : bank, exchange: self,
             worker: incarnation.makeWorker(), halt: incarnation.halt)
