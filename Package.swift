@@ -119,6 +119,7 @@ let core = layer(
         room("Routing", ["Payments", "Primitives"]),
         room("Risk", ["Primitives"]),
         room("Rules"),
+        room("Packs", ["Payments", "Primitives", heap]),
         room(
             "AdyenConnector",
             ["Clearing", "Connectors", "Payments", "Primitives", "Routing", "WebWire", crypto]),
@@ -197,7 +198,7 @@ let server = layer(
             "Gateway",
             [
                 "Archive", "BankFiles", "Clearing", "Cluster", "Connectors", "Environment",
-                "ISO20022", "Links", "Payments",
+                "ISO20022", "Links", "Packs", "Payments",
                 "Primitives", "Requests", "Resilience", "Risk", "Routing", "Rules", "StateStore",
                 "Telemetry", "Vault", "WebWire", deque,
             ]),
@@ -233,7 +234,7 @@ let server = layer(
             [
                 "AdyenConnector", "Archive", "Clearing", "Cluster", "Connectors", "Environment",
                 "Gateway", "ISO8583Connector", "ISO8583Link", "Journal", "Keyring", "Links",
-                "MerchantAPI", "MerchantConsole", "Payments", "Primitives", "Raft", "Resilience",
+                "MerchantAPI", "MerchantConsole", "Packs", "Payments", "Primitives", "Raft", "Resilience",
                 "Risk", "StateStore", "StripeConnector", "Telemetry", "Topology", "Vault",
                 "WebLink", "WebWire",
             ]),
@@ -265,7 +266,7 @@ let server = layer(
             [
                 "Archive", "Clearing", "Cluster", "ConfigText", "Connectors", "Environment",
                 "Gateway", "ISO8583Connector", "Keyring", "Links", "MerchantAPI", "MerchantConsole",
-                "Node", "NodeTLS", "Payments", "Primitives", "Renewal", "Resilience", "Risk",
+                "Node", "NodeTLS", "Packs", "Payments", "Primitives", "Renewal", "Resilience", "Risk",
                 "Routing", "Settings", "Telemetry", "Topology", "Vault", "WebWire",
             ]),
     ])
@@ -311,7 +312,7 @@ let simulation = layer(
             [
                 "Acquirer", "AdyenConnector", "Archive", "BackOffice", "Bank", "CSwiftHooks",
                 "Chaos", "Clearing", "Cluster", "Connectors", "Environment", "Gateway", "ISO8583",
-                "Keyring", "Linearizability", "Links", "MAC", "MerchantAPI", "Node", "Payments",
+                "Keyring", "Linearizability", "Links", "MAC", "MerchantAPI", "Node", "Packs", "Payments",
                 "Primitives", "ProcessorHost", "Processors", "Resilience", "Routing", "SQLiteDisk",
                 "StateStore", "StripeConnector", "Telemetry", "Topology", "Vault", "WebWire", deque,
                 heap,
@@ -343,10 +344,10 @@ let commandLine = layer(
                 "Clearing",
                 "Cluster", "CommandKit", "ConfigText", "Connectors", "Environment", "FraudLab",
                 "Gateway", "HSM", "ISO8583", "Ingress", "Journal", "Keyring", "Links", "MAC",
-                "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Payments", "PostQuantum",
+                "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Packs", "Payments", "PostQuantum",
                 "Primitives", "ProcessorHost", "Processors", "Reconciliation", "Renewal", "Risk",
                 "Routing", "Rules", "Settings", "Signing", "StateStore", "Telemetry", "Topology",
-                "Transport", "Vault", argumentParser, logging,
+                "Transport", "Vault", "WebWire", argumentParser, logging,
             ]),
         room(
             "Daemon",
@@ -444,6 +445,7 @@ let package = Package(
         tests(of: "Routing", ["Payments", "Primitives"]),
         tests(of: "Risk", ["Boosting", "CAllocations", "FraudLab", "Primitives"], optimized: true),
         tests(of: "Rules", ["Primitives"]),
+        tests(of: "Packs", ["CAllocations", "Payments", "Primitives", "Vault"]),
         tests(of: "ISO8583", ["Primitives", "ScriptKit"], optimized: true),
         .executableTarget(
             name: "CodecPipe", dependencies: ["ISO8583"], path: "Tests/CodecPipe",

@@ -26,6 +26,7 @@ extension RootCommand {
             VaultCommand.self, BackupCommand.self, LogsCommand.self, TopCommand.self, console,
             MerchantTeamCommand.self, ConfigCommand.self, ReconcileCommand.self,
             JournalCommand.self, RoutingCommand.self, RulesCommand.self, RiskCommand.self,
+            RangesCommand.self, PacksCommand.self,
         ]
         return CommandConfiguration(
             commandName: "sunny",

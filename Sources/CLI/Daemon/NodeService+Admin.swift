@@ -15,6 +15,8 @@ extension NodeService {
                 cluster: file.clusterName, node: file.configuration.name,
                 authorities: file.operators.authorities, now: { CivilClock.now }),
             isRequired: file.operators.areRequired, onSigned: { process.certificates.note($0) })
+        let signers = FileSigners(
+            node: process.node, cluster: file.clusterName, authorities: file.operators.authorities)
         return AdminBackend(
             metrics: process.metrics,
             supplement: { await process.presentMetrics() },
@@ -29,13 +31,7 @@ extension NodeService {
                     else { return nil }
                     return { await lines.next() }
                 },
-                "/admin/attempts": { [node = process.node, configuration = file.configuration] in
-                    let found = await node.paymentLines {
-                        RoutedAttempt.lines(of: $0, configuration)
-                    }
-                    guard let lines = found else { return nil }
-                    return { await lines.next() }
-                },
+                "/admin/attempts": { await RoutedAttempt.lines(of: process.node, file.configuration) },
                 "/admin/decisions": { await RiskPage.decisions(of: process.node) },
                 "/admin/payouts": { [node = process.node] in
                     guard let lines = await node.payoutLines({ JSON.line(PayoutRecord($0)) }) else {
@@ -167,12 +163,24 @@ extension NodeService {
                     page: { _ in JSON.line(await RiskPage(process.node)) },
                     change: { request in
                         await desk.change(AdminChange(request), .business) {
-                            await ModelDesk(
-                                node: process.node, cluster: file.clusterName,
-                                authorities: file.operators.authorities
-                            ).perform(request.name, request.parameters, request.body)
+                            await ModelDesk(signers)
+                                .perform(request.name, request.parameters, request.body)
                         }
                     }),
+                "packs": .init(
+                    page: { _ in await PacksPage(process.node).map(JSON.line) },
+                    change: { request in
+                        func perform() async -> MerchantChange.Result {
+                            await PackDesk(signers)
+                                .perform(request.name, request.parameters, request.body)
+                        }
+                        guard request.name == "piece" else {
+                            return await desk.change(AdminChange(request), .business, perform)
+                        }
+                        let (status, text, _) = await perform()
+                        return (status, text)
+                    }),
+                "ranges": .init(page: { JSON.line(await RangesPage(process.node, $0)) }),
                 "team": .init(
                     page: { await TeamPage(process.node, $0).map(JSON.line) },
                     change: { request in

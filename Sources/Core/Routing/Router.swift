@@ -27,6 +27,7 @@ public struct Router: Sendable {
     /// A policy's view of the links.
     struct Ranking {
         let rule: String?
+        let border: Route.Border?
         var candidates: [Route.Candidate] = []
         /// The place of the preferred candidate; nil when there is none, or chance alone decides.
         var preferred: Int?
@@ -36,7 +37,7 @@ public struct Router: Sendable {
     public let settings: RoutingSettings
     /// In order of preference.
     public let links: [String]
-    private let fees: [FeeSchedule?]
+    private let costs: [LinkCost?]
     private var rates: ApprovalRates
 
     /// The expected loss that exploring one link may cost.
@@ -47,7 +48,7 @@ public struct Router: Sendable {
     public init(_ settings: RoutingSettings, links: [String]) {
         self.settings = settings
         self.links = links
-        fees = links.map { link in settings.costs.first { $0.link == link }?.fees }
+        costs = links.map { link in settings.costs.first { $0.link == link } }
         rates = ApprovalRates(links: links)
     }
 
@@ -77,9 +78,10 @@ public struct Router: Sendable {
         if let preferred = ranking.preferred, preferred != chosen {
             reason = ranking.candidates[chosen].standing == .degraded ? .probe : .exploration
         }
-        let route = Route(
+        var route = Route(
             policy: policy.name, rule: ranking.rule, reason: reason,
             candidates: ranking.candidates, shadow: settings.shadow?.name)
+        route.border = ranking.border
         return (ranking.candidates[chosen].link, route)
     }
 
@@ -122,7 +124,7 @@ public struct Router: Sendable {
         let rule = policy.rules.first { $0.matches(request) && applies($0, standings) }
         let strategy = rule?.strategy ?? policy.strategy
         let estimates = rates.estimates(Segment(request), at: now)
-        var ranking = Ranking(rule: rule?.name)
+        var ranking = Ranking(rule: rule?.name, border: settings.border(of: request))
         var contenders: [Contender] = []
         ranking.candidates.reserveCapacity(links.count)
         contenders.reserveCapacity(links.count)
@@ -131,7 +133,8 @@ public struct Router: Sendable {
             let estimate = estimates[link]
             var candidate = Route.Candidate(link: links[link], standing: standing)
             candidate.approval = UInt16(clamping: Int(estimate.rate * Double(Route.whole) + 0.5))
-            candidate.cost = fees[link]?.fee(for: request.amount) ?? 0
+            let fees = costs[link]?.fees(for: ranking.border?.origin, request.funding)
+            candidate.cost = fees?.fee(for: request.amount) ?? 0
             candidate.milliseconds = UInt16(clamping: Int(estimate.milliseconds + 0.5))
             let order: Int? = rule == nil ? link : rule?.links.firstIndex(of: links[link])
             if let order, standing.isUsable {

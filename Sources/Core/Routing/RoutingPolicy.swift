@@ -11,6 +11,10 @@ public struct RoutingRequest: Hashable, Sendable {
     public let merchant: MerchantID
     /// The law under which the merchant's cards are kept.
     public let jurisdiction: String
+    /// These three choose among a link's prices.
+    public var funding = CardFunding.unknown
+    public var cardCountry: Country?
+    public var merchantCountry: Country?
 
     public init(
         amount: Money, brand: CardBrand, country: String?, kind: PaymentKind, merchant: MerchantID,
@@ -105,17 +109,6 @@ public struct RoutingPolicy: Hashable, Sendable {
     public init() {}
 }
 
-/// An acquirer's price for an approved attempt.
-public struct LinkCost: Hashable, Sendable {
-    public let link: String
-    public let fees: FeeSchedule
-
-    public init(link: String, fees: FeeSchedule) {
-        self.link = link
-        self.fees = fees
-    }
-}
-
 /// The part `routing` of a node's file.
 public struct RoutingSettings: Hashable, Sendable {
     public var policy = RoutingPolicy()
@@ -125,6 +118,8 @@ public struct RoutingSettings: Hashable, Sendable {
     /// Decides nothing; its choice is recorded.
     public var shadow: RoutingPolicy?
     public var costs: [LinkCost] = []
+    /// Besides the EEA.
+    public var areas: [PriceArea] = []
     /// The node's, which is that of the shards it leads.
     public var jurisdiction = ""
 

@@ -21,6 +21,19 @@ package struct PaymentStory: Codable, Sendable {
         /// The reasons of a decision, in lines.
         package var details: [String]?
         package var route: RouteStory?
+        package var card: Card?
+    }
+
+    /// The facts of a card's range, and their source.
+    package struct Card: Codable, Sendable {
+        package let country: String?
+        package let funding: String
+        package let product: String?
+        /// Left out for a test card.
+        package let pack: String?
+        /// These two are left out unless a route was priced by them.
+        package let merchantCountry: String?
+        package let origin: String?
     }
 
     package let id: String
@@ -98,6 +111,7 @@ extension PaymentStory {
             let milliseconds = String(1000 + last.milliseconds % 1000).dropFirst()
             let text = CivilText.text(last).replacing(" UTC", with: ".\(milliseconds)")
             var step = Step(at: text, what: event.words(in: payment))
+            if case .attemptStarted(let start) = event { step.card = Card(start) }
             if case .attemptStarted(let start) = event, !start.isBlocked, let route = start.route {
                 let currency = payment.terms.amount.currency
                 step.details = route.lines(chosen: start.trace.link, currency: currency)
@@ -105,10 +119,28 @@ extension PaymentStory {
                 // A fallback has the screening of the attempt before.
                 if start.isFallback { return step }
             }
-            let details = event.riskLines + (step.details ?? [])
+            let details = (step.card.map { [$0.line] } ?? []) + event.riskLines + (step.details ?? [])
             step.details = details.isEmpty ? nil : details
             return step
         }
+    }
+}
+
+extension PaymentStory.Card {
+    fileprivate init?(_ start: AttemptStarted) {
+        guard let card = start.method.instrument.card, card.issuance != .unknown else { return nil }
+        let border = start.route?.border
+        self.init(
+            country: card.issuance.country?.code, funding: card.funding.name,
+            product: card.issuance.product, pack: card.issuance.pack?.description,
+            merchantCountry: border?.merchant.code, origin: border?.origin.name)
+    }
+
+    fileprivate var line: String {
+        let facts = [country ?? "unknown country", funding == "unknown" ? nil : funding, product]
+        let source = pack.map { "by card-ranges pack \($0)" } ?? "as a test card"
+        let border = origin.map { "; \($0) for a merchant in \(merchantCountry ?? "")" } ?? ""
+        return "card of \(facts.compactMap { $0 }.joined(separator: ", ")), \(source)\(border)"
     }
 }
 

@@ -1,7 +1,6 @@
 import ConfigText
 import Gateway
 package import Node
-import NodeTLS
 import Primitives
 import Risk
 import Vault
@@ -79,20 +78,12 @@ package struct RiskPage: Codable, Sendable {
 /// The body of `install` is the model file in hexadecimal. Its id is the start of its hash, so the
 /// operator's signature and the audit log cover it.
 package struct ModelDesk: Sendable {
-    private let node: Node
-    private let cluster: String
-    /// The file with the authorities of operators.
-    private let authorities: String?
+    private typealias Refusal = FileSigners.Refusal
 
-    private struct Refusal: Error {
-        let text: String
-    }
+    private let signers: FileSigners
+    private var node: Node { signers.node }
 
-    package init(node: Node, cluster: String, authorities: String?) {
-        self.node = node
-        self.cluster = cluster
-        self.authorities = authorities
-    }
+    package init(_ signers: FileSigners) { self.signers = signers }
 
     package func perform(
         _ name: String, _ parameters: [String: String], _ body: [UInt8]
@@ -105,7 +96,7 @@ package struct ModelDesk: Sendable {
         case ("install", "champion"?), ("install", "challenger"?):
             do throws(Refusal) {
                 let isChampion = parameters["as"] == "champion"
-                let model = try model(id, body, now, revoked: await node.revokedOperators)
+                let model = try await model(id, body, now)
                 let change = ModelChange.install(model, asChampion: isChampion)
                 guard !isChampion else {
                     return await make(change, "model \(id) is the champion") {
@@ -152,8 +143,8 @@ package struct ModelDesk: Sendable {
     }
 
     private func model(
-        _ id: ModelID, _ body: [UInt8], _ now: Timestamp, revoked: [String]
-    ) throws(Refusal) -> InstalledModel {
+        _ id: ModelID, _ body: [UInt8], _ now: Timestamp
+    ) async throws(Refusal) -> InstalledModel {
         let file: ModelFile
         do throws(ModelFile.Refusal) {
             guard let bytes = Hexadecimal.bytes(String(decoding: body, as: UTF8.self)) else {
@@ -166,24 +157,8 @@ package struct ModelDesk: Sendable {
         guard file.model(sha256: sha256Digest).id == id else {
             throw Refusal(text: "the file is not model \(id)")
         }
-        guard let signature = file.signature else {
-            throw Refusal(text: "the model file is not signed")
-        }
-        let trusted = authorities.flatMap { try? CredentialFiles.authorities(in: $0) } ?? []
-        if let name = OperatorSignature.name(in: signature.certificate), revoked.contains(name) {
-            throw Refusal(
-                text: "the model file's signature is refused: \(OperatorDesk.revoked(name))")
-        }
-        do throws(OperatorRefusal) {
-            let signer = try OperatorSignature.verify(
-                file.signedText, signature.value, certificate: signature.certificate,
-                authorities: trusted, cluster: cluster, now: now)
-            return InstalledModel(file, id: id, signer: signer, at: now)
-        } catch {
-            let reason =
-                error == .wrongSignature
-                ? "it is not that of this file" : OperatorGate.explain(error)
-            throw Refusal(text: "the model file's signature is refused: \(reason)")
-        }
+        let signer = try await signers.signer(
+            of: file.signedText, file.signature, in: "the model file")
+        return InstalledModel(file, id: id, signer: signer, at: now)
     }
 }

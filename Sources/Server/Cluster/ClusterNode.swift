@@ -105,6 +105,8 @@ public actor ClusterNode: LoopActor {
     package static let credentialGroup = GroupID(.max - 10)
     /// The group of asks for the notices that a link's check has caused.
     package static let noticeGroup = GroupID(.max - 11)
+    /// The group of asks for the packs that a node has.
+    package static let packGroup = GroupID(.max - 12)
 
     /// The versions that this node supports.
     nonisolated let supportedVersions: SupportedVersions

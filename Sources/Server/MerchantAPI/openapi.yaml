@@ -4150,6 +4150,8 @@ components:
     CardBrand:
       type: string
       enum: [visa, mastercard, amex, discover, diners, jcb, unionpay, maestro, elo, mir, troy, unknown]
+    CardCountry: {description: The issuer's., type: [string, "null"], pattern: '^[A-Z]{2}$'}
+    CardProduct: {description: Left out where the card ranges name no product., type: string}
     CardFunding: {type: string, enum: [credit, debit, prepaid, unknown]}
 
     Address:
@@ -4480,7 +4482,8 @@ components:
           description: The end of a hold; only with `capture_method=manual`.
           $ref: "#/components/schemas/Time"
         checks: {$ref: "#/components/schemas/CardChecks"}
-        country: {type: "null"}
+        country: {$ref: "#/components/schemas/CardCountry"}
+        description: {$ref: "#/components/schemas/CardProduct"}
         exp_month: {type: integer, minimum: 1, maximum: 12}
         exp_year: {type: integer, minimum: 2000, maximum: 2099}
         extended_authorization:
@@ -4835,7 +4838,8 @@ components:
           properties:
             brand: {$ref: "#/components/schemas/CardBrand"}
             checks: {$ref: "#/components/schemas/CardChecks"}
-            country: {type: "null"}
+            country: {$ref: "#/components/schemas/CardCountry"}
+            description: {$ref: "#/components/schemas/CardProduct"}
             display_brand: {$ref: "#/components/schemas/CardBrand"}
             exp_month: {type: integer, minimum: 1, maximum: 12}
             exp_year: {type: integer, minimum: 2000, maximum: 2099}
@@ -5021,7 +5025,8 @@ components:
                 [
                   American Express, Diners Club, Discover, JCB, MasterCard, UnionPay, Unknown, Visa
                 ]
-            country: {type: "null"}
+            country: {$ref: "#/components/schemas/CardCountry"}
+            description: {$ref: "#/components/schemas/CardProduct"}
             cvc_check: {type: [string, "null"], enum: [unchecked, null]}
             dynamic_last4: {type: "null"}
             exp_month: {type: integer, minimum: 1, maximum: 12}

@@ -40,6 +40,7 @@ public actor Node: LoopActor {
     let rotation: KeyRotation
     let digests: RequestDigests
     package nonisolated let credentials: CredentialCopy
+    nonisolated let packs: PackCopy
     let notices: NoticeDesk
     let webLinks: [String: WebLink]
     /// By link.
@@ -140,8 +141,10 @@ public actor Node: LoopActor {
         let (keys, jurisdiction) = (environment.vault.keys, configuration.jurisdiction)
         vault = try VaultKeeper(cluster, environment)
         digests = RequestDigests(keys, cluster, jurisdiction: jurisdiction)
+        packs = PackCopy(cluster, replicas, in: environment)
         let cards = NodeCards(
-            keys: keys, cluster: cluster, digests: digests, jurisdiction: jurisdiction)
+            keys: keys, cluster: cluster, digests: digests, jurisdiction: jurisdiction,
+            packs: packs)
         let activity = MerchantActivity()
         credentials = CredentialCopy(cluster, replicas)
         router = GatewayRouter(
@@ -377,6 +380,7 @@ public actor Node: LoopActor {
         await cluster.answer(for: ClusterNode.noticeGroup, by: notices)
         await credentials.start(isNeeded: !webLinks.isEmpty)
         if closedBy == nil { await router.start() }
+        await packs.start(router)
         await cluster.start()
         if let closedBy { _ = Task { await self.startRestored(closedBy) } }
         if let hours = backupOptions?.everyHours, hours > 0 {
@@ -392,6 +396,7 @@ public actor Node: LoopActor {
         await cluster.prepareToStop()
         await rotation.stop()
         await credentials.stop()
+        await packs.stop()
         await handOver()
         await vault.stop()
         await router.stop()

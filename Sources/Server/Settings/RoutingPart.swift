@@ -29,7 +29,7 @@ package enum RoutingPart {
         _ root: ConfigurationSection, links: [String]
     ) throws(CommandFailure) -> RoutingSettings {
         let section = try root.section(
-            "routing", keys: policyKeys + ["costs", "experiment", "shadow"])
+            "routing", keys: policyKeys + ["costs", "areas", "experiment", "shadow"])
         guard links.count <= Route.candidateCountMax else {
             throw root.failure(
                 "routing", "a policy chooses among \(Route.candidateCountMax) links at most",
@@ -59,34 +59,9 @@ package enum RoutingPart {
         if section.has("shadow") {
             settings.shadow = try variant("shadow", section.section("shadow", keys: policyKeys))
         }
-        if section.has("costs") { settings.costs = try costs(section, links) }
+        if section.has("costs") { settings.costs = try CostsPart.costs(section, links) }
+        if section.has("areas") { settings.areas = try CostsPart.areas(section) }
         return settings
-    }
-
-    private static func costs(
-        _ section: ConfigurationSection, _ links: [String]
-    ) throws(CommandFailure) -> [LinkCost] {
-        var costs: [LinkCost] = []
-        let keys = ["link", "basis_points", "fixed_minor_units"]
-        for cost in try section.sections("costs", keys: keys) {
-            let link = try cost.name("link")
-            try check([link], "link", of: cost, links)
-            guard !costs.contains(where: { $0.link == link }) else {
-                throw cost.failure("link", "\(link) has a cost already", remedy: "remove one")
-            }
-            let fees = FeeSchedule(
-                basisPoints: Int64(try cost.integer("basis_points", in: 0...10_000, else: 0)),
-                fixedMinorUnits: Int64(
-                    try cost.integer("fixed_minor_units", in: 0...100_000, else: 0)))
-            costs.append(LinkCost(link: link, fees: fees))
-        }
-        // A link without a price would look free.
-        if !costs.isEmpty,
-            let missing = links.first(where: { link in !costs.contains { $0.link == link } })
-        {
-            throw section.failure("costs", "\(missing) has no cost", remedy: "add it")
-        }
-        return costs
     }
 
     /// Keys that are left out are as in `base`.
@@ -182,7 +157,7 @@ package enum RoutingPart {
         return rule
     }
 
-    private static func check(
+    static func check(
         _ names: [String], _ key: String, of section: ConfigurationSection, _ links: [String]
     ) throws(CommandFailure) {
         guard Set(names).count == names.count else {
@@ -206,13 +181,10 @@ package enum RoutingPart {
 
     static func tree(_ settings: RoutingSettings) -> ConfigurationTree {
         var all = pairs(settings.policy)
-        let costs: [ConfigurationTree] = settings.costs.map {
-            [
-                "link": .text($0.link), "basis_points": .number(Int($0.fees.basisPoints)),
-                "fixed_minor_units": .number(Int($0.fees.fixedMinorUnits)),
-            ]
+        all.append(Pair(key: "costs", value: .list(settings.costs.map(CostsPart.tree))))
+        if !settings.areas.isEmpty {
+            all.append(Pair(key: "areas", value: .list(settings.areas.map(CostsPart.tree))))
         }
-        all.append(Pair(key: "costs", value: .list(costs)))
         if let experiment = settings.experiment {
             let percent = Pair(key: "percent", value: .number(settings.experimentPercent))
             all.append(Pair(key: "experiment", value: .mapping([percent] + pairs(experiment))))

@@ -103,8 +103,13 @@ struct RiskSignCommand: ParsableCommand {
 
 extension OperatorFolder {
     func sign(_ model: inout ModelFile) throws(CommandFailure) {
-        model.signature = try use { [text = model.signedText] credentials throws(CredentialError) in
-            ModelFile.Signature(
+        model.signature = try signature(ofFile: model.signedText)
+    }
+
+    /// For a model or a pack.
+    func signature(ofFile text: [UInt8]) throws(CommandFailure) -> PackSignature {
+        try use { credentials throws(CredentialError) in
+            PackSignature(
                 certificate: credentials.certificate,
                 value: try OperatorSignature.sign(text, key: credentials.key))
         }

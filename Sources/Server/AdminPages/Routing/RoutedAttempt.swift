@@ -1,7 +1,8 @@
+import Cluster
 import Gateway
 import Links
 package import Node
-package import Payments
+import Payments
 import Primitives
 package import Routing
 
@@ -16,6 +17,10 @@ package struct RoutedAttempt: Codable, Sendable {
     let currency: String
     let brand: String
     let country: String?
+    let funding: String?
+    let cardCountry: String?
+    /// As the route has it, or else as the account has it now.
+    let merchantCountry: String?
     let kind: String
     let link: String
     package let route: RouteStory
@@ -26,13 +31,26 @@ package struct RoutedAttempt: Codable, Sendable {
     /// Whether a fallback from it was approved.
     package let isRescued: Bool
 
-    /// The lines of a payment, without the last line's end.
-    package static func lines(of payment: Payment, _ node: NodeConfiguration) -> [UInt8] {
-        let found = payment.attempts.compactMap { RoutedAttempt($0, of: payment, node) }
-        return Array(found.map(JSON.line).joined(separator: [UInt8(ascii: "\n")]))
+    /// The lines of the node's shards, in portions; nil without their present state.
+    package static func lines(
+        of node: Node, _ configuration: NodeConfiguration
+    ) async -> (@Sendable () async -> [UInt8]?)? {
+        let hasProfiles = await node.cluster.version.supports(.merchantProfiles)
+        let accounts = hasProfiles ? await node.accounts() ?? [] : []
+        let countries = accounts.reduce(into: [MerchantID: Country]()) {
+            $0[$1.id] = $1.settings.profile.country
+        }
+        let lines = await node.paymentLines { payment in
+            let found = payment.attempts.compactMap {
+                RoutedAttempt($0, of: payment, configuration, countries[payment.merchant])
+            }
+            return Array(found.map(JSON.line).joined(separator: [UInt8(ascii: "\n")]))
+        }
+        guard let lines else { return nil }
+        return { await lines.next() }
     }
 
-    private init?(_ attempt: Attempt, of payment: Payment, _ node: NodeConfiguration) {
+    private init?(_ attempt: Attempt, of payment: Payment, _ node: NodeConfiguration, _ home: Country?) {
         guard !attempt.start.isFallback else { return nil }
         switch attempt.state {
         case .pending, .accepted, .notSent, .reversing: return nil
@@ -49,6 +67,9 @@ package struct RoutedAttempt: Codable, Sendable {
         currency = payment.terms.amount.currency.code
         brand = attempt.method.instrument.brand.name
         country = attempt.method.billing.country
+        funding = attempt.method.instrument.card?.funding.name
+        cardCountry = attempt.method.instrument.card?.issuance.country?.code
+        merchantCountry = (decided.border?.merchant ?? home)?.code
         kind = payment.kind(of: attempt).name
         link = chosen
         route = RouteStory(decided)
@@ -81,9 +102,12 @@ package struct RoutedAttempt: Codable, Sendable {
             let kind = PaymentKind.allCases.first(where: { $0.name == kind }),
             (0...Money.chargeMaximum).contains(amount)
         else { return nil }
-        let request = RoutingRequest(
+        var request = RoutingRequest(
             amount: Money(minorUnits: amount, currency: currency), brand: brand, country: country,
             kind: kind, merchant: merchant, jurisdiction: jurisdiction)
+        request.funding = CardFunding.allCases.first { $0.name == funding } ?? .unknown
+        request.cardCountry = cardCountry.flatMap(Country.init(code:))
+        request.merchantCountry = merchantCountry.flatMap(Country.init(code:))
         let outcome: Router.Outcome =
             isApproved ? .approved : responseCode.map { .declined(responseCode: $0) } ?? .unanswered
         return PastRouting(

@@ -1,13 +1,14 @@
 import Archive
 import Cluster
 package import Environment
+import Packs
 import Payments
 package import Primitives
 import Risk
 package import StateStore
 
 /// The settings that changed after a restored moment, and that adoption does not carry over: fraud
-/// rules, payment links, products, prices, logos and risk models.
+/// rules, payment links, products, prices, logos, risk models and packs.
 package struct DroppedSettings: Sendable {
     private let group: GroupID
     /// The last state of each in the later log.
@@ -32,7 +33,9 @@ package struct DroppedSettings: Sendable {
                     later[key] = event.outlivesRestore ? nil : .record(record)
                 }
             case .radar(let rows):
-                for row in rows where row.isOfModels { later[row.key(in: group)] = .radar(row) }
+                for row in rows where row.isOfModels || row.shelvedKind != nil {
+                    later[row.key(in: group)] = .radar(row)
+                }
             default: continue
             }
         }
@@ -85,8 +88,10 @@ package struct DroppedSettings: Sendable {
             return lines(from: old, to: branding.header, "logo")
         case .radar(let row)?:
             let kept: RadarRow? = if case .radar(let row)? = old { row } else { nil }
-            let (before, after) = (models(in: kept), models(in: row))
-            return before == after ? [] : ["the change of risk models from \(before) to \(after)"]
+            let text = row.isOfModels ? models : pack
+            let (before, after) = (text(kept), text(row))
+            let subject = row.shelvedKind.map { "the \($0.name) pack" } ?? "risk models"
+            return before == after ? [] : ["the change of \(subject) from \(before) to \(after)"]
         default: return []
         }
     }
@@ -110,6 +115,10 @@ package struct DroppedSettings: Sendable {
         return "\(rule.action.name) if \(predicate.joined())"
     }
 
+    private static func pack(in row: RadarRow?) -> String {
+        row.flatMap { try? PackShelf(encoded: $0.bytes) }?.current?.id.description ?? "none"
+    }
+
     private static func models(in row: RadarRow?) -> String {
         let shelf = row.flatMap { try? ModelShelf(encoded: $0.bytes) } ?? ModelShelf()
         let champion = shelf.champion?.card.id.description ?? "none"
@@ -119,4 +128,8 @@ package struct DroppedSettings: Sendable {
 
 extension RadarRow {
     fileprivate var isOfModels: Bool { kind != .profile && id == "models" }
+
+    fileprivate var shelvedKind: PackKind? {
+        kind == .pack ? PackKind.allCases.first { $0.shelfID == id } : nil
+    }
 }

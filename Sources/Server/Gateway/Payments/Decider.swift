@@ -93,22 +93,24 @@ actor Decider: LoopActor {
     ) async -> Result<[PaymentEvent], Refusal> {
         let account = await replica.account(payment.merchant)
         let fees = account?.settings.fees ?? options.fees
+        let country = options.profile(of: payment.merchant, account).country
         let wanted =
             account.map { $0.settings.balanceLimit(isLive: payment.isLive) }
             ?? options.balanceLimits[payment.merchant, isLive: payment.isLive]
         guard let limit = wanted?.minorUnits(in: payment.terms.amount.currency) else {
-            return decide(payment, command, fees: fees, refundMaximum: nil)
+            return decide(payment, command, in: country, fees: fees, refundMaximum: nil)
         }
         return await reserves.decide(command, on: payment, limit: limit) { maximum in
-            onLoop { $0.decide(payment, command, fees: fees, refundMaximum: maximum) }
+            onLoop { $0.decide(payment, command, in: country, fees: fees, refundMaximum: maximum) }
         }
     }
 
     /// Synchronous, so that nothing can change meanwhile.
     private func decide(
-        _ payment: Payment, _ command: PaymentCommand, fees: FeeSchedule, refundMaximum: Int64?
+        _ payment: Payment, _ command: PaymentCommand, in country: Country?, fees: FeeSchedule,
+        refundMaximum: Int64?
     ) -> Result<[PaymentEvent], Refusal> {
-        let (link, route) = routing.route(command, of: payment)
+        let (link, route) = routing.route(command, of: payment, merchantCountry: country)
         let currencies = link.flatMap { routing.links?.options(of: $0)?.currencies }
         var context = DecisionContext(
             now: clock.now(isLive: payment.isLive), link: link, fees: fees,

@@ -27,14 +27,17 @@ struct LinkChooser {
     var canOpenCards: Bool { links?.canOpenCards ?? true }
 
     /// The link for a command that may start an attempt, and the reasons that are stored with it.
-    func route(_ command: PaymentCommand, of payment: Payment) -> (link: String?, route: Route?) {
+    func route(
+        _ command: PaymentCommand, of payment: Payment, merchantCountry: Country?
+    ) -> (link: String?, route: Route?) {
         guard let (method, kind, needs) = attempt(of: command, on: payment) else {
             return (nil, nil)
         }
         guard hasPolicy else { return (usableLink(for: needs), nil) }
-        guard let found = links?.onLoop({ $0.route(payment, method, kind, needs: needs) }) else {
-            return (nil, nil)
+        let found = links?.onLoop {
+            $0.route(payment, method, kind, needs: needs, merchantCountry: merchantCountry)
         }
+        guard let found else { return (nil, nil) }
         let isDecision = found.route.candidates.count > 1 || found.route.rule != nil
         return (
             found.link, isDecision && host.clusterVersion.supports(.routing) ? found.route : nil

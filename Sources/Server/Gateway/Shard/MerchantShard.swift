@@ -46,6 +46,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
     /// These serve operators' asks during the present term.
     private var eraser: Eraser?
     private var models: ModelKeeper?
+    private var packs: PackKeeper?
     /// Of the present term, while the shard is closed.
     private var adopter: Adopter?
     private var lateApprovalCount = 0
@@ -129,6 +130,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
             let gateway = shard.makeTerm(term)
             shard.serving.start(gateway)
             (shard.eraser, shard.models) = (Eraser(gateway), ModelKeeper(gateway))
+            shard.packs = PackKeeper(gateway)
             _ = Task { await shard.begin(gateway) }
         }
     }
@@ -153,7 +155,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         onLoop { shard in
             guard let gateway = shard.serving.server, gateway.term == term else { return }
             shard.serving.end()
-            (shard.eraser, shard.models, shard.adopter) = (nil, nil, nil)
+            (shard.eraser, shard.models, shard.packs, shard.adopter) = (nil, nil, nil, nil)
             gateway.end()
         }
     }
@@ -295,6 +297,10 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         await askLeader(.models(ask), deadline: deadline) { await answerHere(ask) }
     }
 
+    func ask(_ ask: PackAsk, deadline: MonotonicInstant) async -> PackAnswer? {
+        await askLeader(.packs(ask), deadline: deadline) { await answerHere(ask) }
+    }
+
     func ask(_ told: LinkedNotice, deadline: MonotonicInstant) async -> NoticeReceipt? {
         await askLeader(.notice(told), deadline: deadline) { await answerHere(told) }
     }
@@ -332,6 +338,11 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         guard await current() != nil, let models, await host.readBarrier() else { return nil }
         host.noteInUse(.riskModels)
         return await models.answer(ask)
+    }
+
+    private func answerHere(_ ask: PackAsk) async -> PackAnswer? {
+        guard await current() != nil, let packs, await host.readBarrier() else { return nil }
+        return await packs.answer(ask)
     }
 
     private func answerHere(_ told: LinkedNotice) async -> NoticeReceipt? {
@@ -421,6 +432,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         case .clearing(let ask): answer = await answerHere(ask)?.encoded
         case .backup(let ask): answer = await answerHere(ask)?.encoded
         case .models(let ask): answer = await answerHere(ask)?.encoded
+        case .packs(let ask): answer = await answerHere(ask)?.encoded
         case .notice(let told): answer = await answerHere(told)?.encoded
         case .lateApproval(let approval):
             let isTaken = await current()?.take(approval)

@@ -12,6 +12,7 @@ import Primitives
 ///     C2       backup           BackupAnswer
 ///     C7       models           ShardModels
 ///     C9       notice           NoticeReceipt
+///     CB       packs            PackAnswer
 enum ShardAsk {
     /// Asks whether the node leads the shard and serves it.
     case ping
@@ -22,6 +23,7 @@ enum ShardAsk {
     case backup(BackupAsk)
     case models(ModelAsk)
     case notice(LinkedNotice)
+    case packs(PackAsk)
 
     private enum Tag {
         static let versioned = MerchantAsk.formatVersion
@@ -31,6 +33,7 @@ enum ShardAsk {
         static let backup: UInt8 = 0xC2
         static let models: UInt8 = 0xC7
         static let notice: UInt8 = 0xC9
+        static let packs: UInt8 = 0xCB
     }
 
     var message: [UInt8] {
@@ -43,6 +46,7 @@ enum ShardAsk {
         case .backup(let ask): [Tag.backup] + ask.encoded
         case .models(let ask): [Tag.models] + ask.encoded
         case .notice(let told): [Tag.notice] + told.encoded
+        case .packs(let ask): [Tag.packs] + ask.encoded
         }
     }
 
@@ -64,6 +68,7 @@ enum ShardAsk {
         case (Tag.backup, _): try? .backup(BackupAsk(encoded: body))
         case (Tag.models, _): try? .models(ModelAsk(encoded: body))
         case (Tag.notice, _): try? .notice(LinkedNotice(encoded: body))
+        case (Tag.packs, _): try? .packs(PackAsk(encoded: body))
         default: nil
         }
     }

@@ -12,7 +12,7 @@ extension RegionLinks {
     /// - Parameter tried: the links that the same request has asked.
     package func route(
         _ payment: Payment, _ method: PaymentMethodSnapshot, _ kind: PaymentKind,
-        needs: LinkNeeds, tried: [String] = []
+        needs: LinkNeeds, merchantCountry: Country?, tried: [String] = []
     ) -> (link: String, route: Route)? {
         guard let settings = parts.routing,
             var standings = standings(for: needs, kind)
@@ -29,7 +29,9 @@ extension RegionLinks {
                 standings[place] = .unfit
             }
         }
-        let request = RoutingRequest(payment, method, kind, jurisdiction: settings.jurisdiction)
+        let request = RoutingRequest(
+            payment, method, kind, jurisdiction: settings.jurisdiction,
+            merchantCountry: merchantCountry)
         let (policy, chance) = (settings.policy(of: payment.id), parts.random.next())
         let found = routing?.router.route(
             request, by: policy, among: standings, at: loop.now, chance: chance)
@@ -87,7 +89,7 @@ extension RegionLinks {
             cause != .declined || policy.fallbackCodes.contains(last.failure?.responseCode ?? ""),
             var found = route(
                 payment, last.method, payment.kind(of: last), needs: needs,
-                tried: tried)
+                merchantCountry: last.start.route?.border?.merchant, tried: tried)
         else { return nil }
         // A message that was not sent counts neither for the schemes nor as load.
         guard

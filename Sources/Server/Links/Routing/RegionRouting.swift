@@ -40,12 +40,15 @@ struct RegionRouting: Sendable {
 extension RoutingRequest {
     package init(
         _ payment: Payment, _ method: PaymentMethodSnapshot, _ kind: PaymentKind,
-        jurisdiction: String
+        jurisdiction: String, merchantCountry: Country? = nil
     ) {
         self.init(
             amount: payment.terms.amount, brand: method.instrument.brand,
             country: method.billing.country,
             kind: kind, merchant: payment.merchant, jurisdiction: jurisdiction)
+        funding = method.instrument.card?.funding ?? .unknown
+        cardCountry = method.instrument.card?.issuance.country
+        self.merchantCountry = merchantCountry
     }
 }
 

@@ -111,7 +111,7 @@ extension MerchantService {
     ) async throws(APIError) -> NewPaymentMethod? {
         guard let draft else { return nil }
         let id = newMethodID(for: caller)
-        let token: TokenizedCard
+        var token: TokenizedCard
         do {
             token = try await tokenizer.tokenize(
                 number: draft.number, expiry: draft.expiry, as: id, of: caller.merchant,
@@ -121,10 +121,17 @@ extension MerchantService {
             case .unavailable: throw .vaultUnavailable
             }
         }
+        if !caller.isLive {
+            let documented = TestCards.range(of: draft.number)
+            token.funding = documented.funding
+            if gateway.clusterVersion.supports(.cardRanges) {
+                token.issuance.country = documented.country
+            }
+        }
         let facts = CardFacts(
             brand: draft.number.brand, lastFour: draft.number.lastFour, expiry: draft.expiry,
-            funding: draft.funding, fingerprint: token.fingerprint,
-            hasVerificationCode: draft.verificationCode != nil)
+            funding: token.funding, fingerprint: token.fingerprint,
+            hasVerificationCode: draft.verificationCode != nil, issuance: token.issuance)
         return NewPaymentMethod(
             id: id, instrument: .card(facts), sealedCard: token.sealedCard,
             verificationCode: draft.verificationCode, billing: draft.billing,

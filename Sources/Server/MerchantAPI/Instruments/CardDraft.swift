@@ -7,7 +7,6 @@ struct CardDraft: Sendable {
     let expiry: CardExpiry
     /// ASCII digits.
     let verificationCode: SensitiveBytes?
-    let funding: CardFunding
     var billing: BillingDetails
     let metadata: Metadata
 
@@ -42,7 +41,6 @@ struct CardDraft: Sendable {
         number = try Self.number(&parameters, "\(card)[number]", in: context)
         expiry = try Self.expiry(&parameters, card, in: context)
         verificationCode = try Self.verificationCode(&parameters, "\(card)[cvc]", number.brand)
-        funding = Self.funding(of: number)
         billing = try parameters.billingDetails(name("billing_details"))
         metadata = try parameters.metadata(name("metadata"))
     }
@@ -55,7 +53,6 @@ struct CardDraft: Sendable {
         number = try Self.number(&parameters, "card[number]", in: context)
         expiry = try Self.expiry(&parameters, "card", in: context)
         verificationCode = try Self.verificationCode(&parameters, "card[cvc]", number.brand)
-        funding = Self.funding(of: number)
         var billing = BillingDetails()
         billing.name = try parameters.clearableText("card[name]")
         billing.line1 = try parameters.clearableText("card[address_line1]")
@@ -81,7 +78,6 @@ struct CardDraft: Sendable {
         self.expiry = expiry
         verificationCode = SensitiveBytes(
             copying: "1234".utf8.prefix(number.brand.verificationCodeDigitCount))
-        funding = Self.funding(of: number)
         billing = BillingDetails()
         metadata = []
     }
@@ -169,18 +165,6 @@ struct CardDraft: Sendable {
                 "Your card's security code is invalid.", code: "invalid_cvc", param: "cvc")
         }
         return written.read { SensitiveBytes(copying: $0) }
-    }
-
-    /// How a card is paid off is in the schemes' range tables, which this gateway does not have; of
-    /// the public test cards it is documented.
-    private static func funding(of number: CardNumber) -> CardFunding {
-        guard TestCards.contains(number) else { return .unknown }
-        return switch number.lastFour {
-        case "5556" where number.brand == .visa: .debit
-        case "8210" where number.brand == .mastercard: .debit
-        case "5100" where number.brand == .mastercard: .prepaid
-        default: .credit
-        }
     }
 }
 

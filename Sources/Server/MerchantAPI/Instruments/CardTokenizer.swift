@@ -9,6 +9,7 @@ public import Primitives
 public protocol CardTokenizer: Sendable {
     /// Seals number and expiry for the payment method `id` of `merchant`, to which the seal is
     /// bound, and makes the number's fingerprint, which depends on merchant, mode and number only.
+    /// A live card also gets the facts of its range.
     func tokenize(
         number: CardNumber, expiry: CardExpiry, as id: PaymentMethodID, of merchant: MerchantID,
         isLive: Bool
@@ -22,6 +23,13 @@ public protocol CardTokenizer: Sendable {
 
     /// SHA-256 (FIPS 180-4): 32 bytes.
     func sha256(of message: [UInt8]) -> [UInt8]
+
+    /// Whether live cards get the facts of their ranges.
+    var hasCardRanges: Bool { get }
+}
+
+extension CardTokenizer {
+    public var hasCardRanges: Bool { false }
 }
 
 /// A card as the vault gives it back.
@@ -29,6 +37,8 @@ public struct TokenizedCard: Sendable {
     public let sealedCard: [UInt8]
     /// Sixteen characters: the same for the same number of the same merchant and mode.
     public let fingerprint: String
+    public var funding = CardFunding.unknown
+    public var issuance = CardIssuance.unknown
 
     public init(sealedCard: [UInt8], fingerprint: String) {
         self.sealedCard = sealedCard
@@ -38,6 +48,7 @@ public struct TokenizedCard: Sendable {
 
 /// Why a card could not be sealed.
 public enum TokenizationError: Error, Hashable, Sendable {
-    /// The vault or its module cannot be reached now; nothing was sealed.
+    /// The vault or its module cannot be reached now, or a node that starts has not loaded the card
+    /// ranges yet; nothing was sealed.
     case unavailable
 }

@@ -55,7 +55,7 @@ extension JSONWriter {
             writer.null("address_postal_code_check")
             writer.member("cvc_check", card.hasVerificationCode ? "unchecked" : nil)
         }
-        null("country")
+        issuance(of: card)
         member("display_brand", card.brand.name)
         member("exp_month", Int64(card.expiry.month))
         member("exp_year", Int64(card.expiry.year))
@@ -87,6 +87,12 @@ extension JSONWriter {
                 writer.paymentMethod(method, of: payment)
             }
         }
+    }
+
+    /// The issuer's `country`, and where it is known the product as `description`.
+    mutating func issuance(of card: CardFacts) {
+        member("country", card.issuance.country?.code)
+        if let product = card.issuance.product { member("description", product) }
     }
 
     mutating func billingDetails(_ billing: BillingDetails) {

@@ -34,7 +34,7 @@ extension JSONWriter {
         member("address_zip", billing.postalCode)
         null("address_zip_check")
         member("brand", card.brand.title)
-        null("country")
+        issuance(of: card)
         member("cvc_check", card.hasVerificationCode ? "unchecked" : nil)
         null("dynamic_last4")
         member("exp_month", Int64(card.expiry.month))

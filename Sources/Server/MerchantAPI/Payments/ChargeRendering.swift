@@ -179,7 +179,7 @@ extension JSONWriter {
             writer.member("address_postal_code_check", addressChecks?.postalCode)
             writer.member("cvc_check", facts.verificationCodeCheck(card))
         }
-        null("country")
+        issuance(of: card)
         member("exp_month", Int64(card.expiry.month))
         member("exp_year", Int64(card.expiry.year))
         object("extended_authorization") { $0.member("status", "disabled") }

@@ -128,10 +128,12 @@ extension MerchantReader {
 
     /// Asks for the model only if one of the conditions needs it.
     fileprivate func warnings(_ conditions: [Condition]) async -> RuleWarnings {
-        guard conditions.contains(where: \.readsRisk) else { return RuleWarnings(hasModel: nil) }
-        let deadline = min(self.deadline, service.loop.now + Self.modelPatience)
-        return RuleWarnings(
-            hasModel: await service.gateway.hasModel(for: caller.merchant, deadline: deadline))
+        var hasModel: Bool?
+        if conditions.contains(where: \.readsRisk) {
+            let deadline = min(self.deadline, service.loop.now + Self.modelPatience)
+            hasModel = await service.gateway.hasModel(for: caller.merchant, deadline: deadline)
+        }
+        return RuleWarnings(hasModel: hasModel, hasCardRanges: service.tokenizer.hasCardRanges)
     }
 
     /// The present addresses of the payments' customers.

@@ -2,6 +2,7 @@ import Cluster
 import Gateway
 import Links
 import MerchantAPI
+import Packs
 import Payments
 import Primitives
 import Vault
@@ -12,6 +13,7 @@ struct NodeCards: CardTokenizer, CardOpener {
     let cluster: ClusterNode
     let digests: RequestDigests
     let jurisdiction: String
+    let packs: PackCopy
 
     /// The form of the sealed content: the digits of the number.
     private static let contentVersion: UInt32 = 1
@@ -20,6 +22,10 @@ struct NodeCards: CardTokenizer, CardOpener {
         number: CardNumber, expiry: CardExpiry, as id: PaymentMethodID, of merchant: MerchantID,
         isLive: Bool
     ) async throws(TokenizationError) -> TokenizedCard {
+        var pack: PackCopy.Loaded?
+        if isLive {
+            do { pack = try await packs.packToDecide(.cardRanges) } catch { throw .unavailable }
+        }
         guard cluster.maySeal else { throw .unavailable }
         var digits = Secret(number.asciiDigits)
         defer { digits.wipe() }
@@ -27,12 +33,21 @@ struct NodeCards: CardTokenizer, CardOpener {
             let sealed = try keys.seal(digits, for: context(id, merchant))
             let digest = keys.fingerprint(
                 digits, domain: .cardNumber(scope: "\(merchant):\(isLive ? "live" : "test")"))
-            return TokenizedCard(
+            var card = TokenizedCard(
                 sealedCard: sealed.bytes, fingerprint: Self.text(digest.bytes.prefix(16)))
+            if let pack, case .cardRanges(let table) = pack.content {
+                let range = table.facts(of: number)
+                card.funding = range?.funding ?? .unknown
+                card.issuance = CardIssuance(
+                    country: range?.country, product: range?.product, pack: pack.id)
+            }
+            return card
         } catch {
             throw .unavailable
         }
     }
+
+    var hasCardRanges: Bool { packs.pack(.cardRanges) != nil }
 
     func open(_ card: SealedCard) -> Secret<[UInt8]>? {
         try? keys.open(SealedBytes(bytes: card.bytes), for: context(card.method, card.merchant))

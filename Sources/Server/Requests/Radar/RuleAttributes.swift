@@ -30,6 +30,9 @@ public struct RuleAttributes: Vocabulary, Sendable {
             if name == "cvc_check" { return nil }
             if name == "card_brand" { return Attribute(id: id, kind: .word(Self.firstBrands)) }
         }
+        if !version.supports(.cardRanges), ["card_country", "card_product"].contains(name) {
+            return nil
+        }
         return Attribute(id: id, kind: Self.entries[id].kind)
     }
 
@@ -68,6 +71,10 @@ public struct RuleAttributes: Vocabulary, Sendable {
             let funding = $0.method.instrument.card?.funding ?? .unknown
             return funding == .unknown ? .placeholder(funding.name) : .text(funding.name)
         },
+        text("card_country", .word(Country.all.map { $0.code.lowercased() })) {
+            $0.method.instrument.card?.issuance.country?.code
+        },
+        text("card_product") { $0.method.instrument.card?.issuance.product },
         text("cvc_check", .word(VerificationCodeCheck.allCases.map(\.ruleWord))) {
             $0.check?.ruleWord
         },

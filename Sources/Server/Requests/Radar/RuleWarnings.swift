@@ -1,12 +1,18 @@
 public import Rules
 
 /// Tells a rule's author which of its parts cannot work in this cluster. Such a rule is accepted,
-/// as it may work in the other mode, or once a model is installed.
+/// as it may work in the other mode, or once a model or a pack is installed.
 public struct RuleWarnings: Sendable {
     private let hasModel: Bool?
+    private let hasCardRanges: Bool?
 
-    /// - Parameter hasModel: whether a model decides; nil where that is not known.
-    public init(hasModel: Bool?) { self.hasModel = hasModel }
+    /// - Parameters:
+    ///   - hasModel: whether a model decides; nil where that is not known.
+    ///   - hasCardRanges: the same for a pack of card ranges.
+    public init(hasModel: Bool?, hasCardRanges: Bool? = nil) {
+        self.hasModel = hasModel
+        self.hasCardRanges = hasCardRanges
+    }
 
     public func about(_ condition: Condition, requestsChallenge: Bool) -> [String] {
         var warnings: [String] = []
@@ -17,10 +23,14 @@ public struct RuleWarnings: Sendable {
                     + "for card testing and the test cards of risk levels. An operator installs "
                     + "one with sunny risk install.")
         }
-        if condition.reads("card_funding") {
+        if hasCardRanges != true,
+            ["card_country", "card_funding", "card_product"].contains(where: condition.reads)
+        {
             warnings.append(
-                "In live mode :card_funding: matches nothing but = 'unknown': this gateway knows "
-                    + "the funding of test cards only.")
+                (hasCardRanges == nil ? "Without card ranges," : "No card ranges are installed, so")
+                    + " in live mode :card_country: and :card_product: are missing, and "
+                    + ":card_funding: matches nothing but = 'unknown'. An operator installs them "
+                    + "with sunny packs install.")
         }
         if requestsChallenge {
             warnings.append(

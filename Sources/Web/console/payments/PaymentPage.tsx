@@ -168,6 +168,8 @@ function CardDetails({ charge }: { charge: Charge }): JSX.Element {
           ["Number", cardName(card)],
           ["Expires", card && cardExpiry(card)],
           ["Type", card && card.funding !== "unknown" && formatName(card.funding)],
+          ["Product", card?.description],
+          ["Issued in", card?.country],
           ["Cardholder", name],
           ["Email", email],
           ["Address", addressText(address)],

@@ -1,0 +1,228 @@
+package import Cluster
+package import Environment
+import Gateway
+package import Packs
+import Payments
+package import Primitives
+import Vault
+
+// A node's copy of the current packs, in memory, for all its shards. Shelves and pieces come from
+// its replica of the operators' shard, or else from peers. Neither needs a leader.
+//
+//   starting ── the shelves are known, and their packs loaded ──▶ following, once a second
+//
+// A pack replaces the one before only when it is whole. Pieces are checked and the content is read
+// on workers.
+
+/// Keeps the current packs at hand.
+package actor PackCopy: LoopActor {
+    package nonisolated let loop: any NodeLoop
+    package nonisolated var unownedExecutor: UnownedSerialExecutor {
+        loop.asUnownedSerialExecutor()
+    }
+
+    /// A pack in memory.
+    package struct Loaded: Sendable {
+        package let id: PackID
+        package let content: PackContent
+        fileprivate let pieces: [[UInt8]]
+    }
+
+    package enum Failure: Error, Sendable {
+        /// Neither this node nor a peer has a piece that matches the head.
+        case missing(piece: Int)
+        case refused(PackFile.Refusal)
+    }
+
+    private nonisolated let cluster: ClusterNode
+    private let replica: Replica<GatewayMachine>
+    private let reader: any BlockingWorker
+    /// For work that takes longer than a read.
+    private let worker: any BlockingWorker
+    private var shelves: [PackKind: PackShelf] = [:]
+    private var loaded: [PackKind: Loaded] = [:]
+    /// Whether the shelves are those of the leader, or of a peer that follows.
+    private var isInformed = false
+    private var isStarting = true
+    private var isStopped = false
+
+    private static let interval = Duration.seconds(1)
+    /// A round trip to another region.
+    private static let timeout = Duration.seconds(2)
+    /// After so long without an answer a node that starts goes by what it has stored.
+    private static let startPatience = Duration.seconds(10)
+    /// A card's wait for a node that starts.
+    private static let cardPatience = Duration.seconds(5)
+
+    /// - Parameter replicas: of all merchants' shards.
+    init(_ cluster: ClusterNode, _ replicas: [Replica<GatewayMachine>], in parts: NodeEnvironment) {
+        self.cluster = cluster
+        replica = replicas[MerchantID.operators.stem.slot.shard(of: replicas.count)]
+        (reader, worker) = (parts.readWorker, parts.snapshotWorker)
+        loop = cluster.loop
+    }
+
+    package nonisolated func pack(_ kind: PackKind) -> Loaded? { onLoop { $0.loaded[kind] } }
+
+    /// The same for a decision that is stored. It waits for a node that starts, and fails where the
+    /// cluster has a pack that this node lacks then.
+    func packToDecide(_ kind: PackKind) async throws(Failure) -> Loaded? {
+        guard cluster.version.supports(kind.feature) else { return nil }
+        let end = loop.now + Self.cardPatience
+        while isStarting, loaded[kind] == nil, loop.now < end {
+            await loop.sleep(for: .milliseconds(20))
+        }
+        if isStarting, loaded[kind] == nil, shelves[kind]?.current != nil {
+            throw .missing(piece: 0)
+        }
+        return loaded[kind]
+    }
+
+    /// The kinds whose current pack is not the one in memory.
+    var lagCount: Int { PackKind.allCases.count { shelves[$0]?.current?.id != loaded[$0]?.id } }
+
+    /// The date of each current pack.
+    var dates: [PackKind: CivilDay] { shelves.compactMapValues { $0.current?.head.date } }
+
+    func start(_ router: GatewayRouter) async {
+        await cluster.answer(for: ClusterNode.packGroup, by: self)
+        _ = Task { await self.follow(router) }
+    }
+
+    func stop() { isStopped = true }
+
+    // MARK: Following
+
+    private func follow(_ router: GatewayRouter) async {
+        let patienceEnd = loop.now + Self.startPatience
+        var turn = 0
+        while !isStopped {
+            let kinds = PackKind.allCases.filter { cluster.version.supports($0.feature) }
+            var areAnswered = !kinds.isEmpty
+            for kind in kinds {
+                let isAnswered = await findShelf(kind, router, turn: turn)
+                areAnswered = areAnswered && isAnswered
+                await loadCurrent(kind)
+            }
+            isInformed = isInformed || areAnswered || loop.now >= patienceEnd
+            if isInformed, lagCount == 0 { isStarting = false }
+            turn += 1
+            await loop.sleep(for: isInformed ? Self.interval : .milliseconds(100))
+        }
+    }
+
+    /// True when the leader, or a peer that follows, has answered.
+    private func findShelf(_ kind: PackKind, _ router: GatewayRouter, turn: Int) async -> Bool {
+        await readReplica(kind)
+        if !isInformed,
+            case .shelf(let shelf)? = await router.ask(
+                .shelf(kind, after: nil), within: Self.interval)
+        {
+            take(shelf, of: kind)
+            return true
+        }
+        guard !isInformed || !replica.host.isReplica else { return false }
+        let peers = await cluster.connectedPeers.sorted()
+        guard !peers.isEmpty else { return false }
+        return await report(of: peers[turn % peers.count], kind)?.isInformed == true
+    }
+
+    private func readReplica(_ kind: PackKind) async {
+        guard replica.host.isReplica else { return }
+        take(await replica.packShelf(kind, after: shelves[kind]?.version ?? 0), of: kind)
+    }
+
+    func take(_ shelf: PackShelf?, of kind: PackKind) {
+        if let shelf, shelf.version > shelves[kind]?.version ?? 0 { shelves[kind] = shelf }
+    }
+
+    private func loadCurrent(_ kind: PackKind) async {
+        let current = shelves[kind]?.current
+        guard current?.id != loaded[kind]?.id else { return }
+        guard let current else { return use(nil, kind) }
+        if let found = try? await load(current) { use(found, kind) }
+    }
+
+    /// Does nothing where the shelf has changed meanwhile.
+    func use(_ pack: Loaded?, _ kind: PackKind) {
+        guard pack?.id == shelves[kind]?.current?.id else { return }
+        let old = loaded[kind]
+        loaded[kind] = pack
+        // Freed memory is wiped, which takes milliseconds.
+        if let old { worker.submit({ withExtendedLifetime(old) {} }, then: { _ in }) }
+    }
+
+    func load(_ pack: ShelvedPack) async throws(Failure) -> Loaded {
+        let own = cluster.members[cluster.members.own]?.region
+        let peers = cluster.members.peers
+        let connected = await cluster.connectedPeers
+        let near = peers.filter { $0.region == own && connected.contains($0.id) }.map(\.id)
+        // Nil is this node.
+        var sources: [MemberID?] = [nil] + near + connected.sorted().filter { !near.contains($0) }
+        var pieces: [[UInt8]] = []
+        for number in 0..<pack.head.pieceCount {
+            let ask = PeerPackAsk.piece(pack.head.kind, pack.id, slot: pack.slot, number: number)
+            var failedCount = 0
+            while pieces.count == number {
+                guard failedCount < sources.count, !isStopped else { throw .missing(piece: number) }
+                let bytes = await bytes(for: ask, from: sources[0])
+                let isSound = await reader.run(on: loop) {
+                    pack.head.has(bytes, at: number, sha256: sha256Digest)
+                }
+                if isSound {
+                    pieces.append(bytes)
+                } else {
+                    sources.append(sources.removeFirst())
+                    failedCount += 1
+                }
+            }
+        }
+        let content = await worker.run(on: loop) { [pieces] in
+            Result { () throws(PackFile.Refusal) in try PackContent(pack.head.kind, pieces: pieces) }
+        }
+        return Loaded(
+            id: pack.id, content: try content.mapError(Failure.refused).get(), pieces: pieces)
+    }
+
+    // MARK: Peers
+
+    /// Nil when the node does not answer.
+    func report(of member: MemberID, _ kind: PackKind) async -> PackReport? {
+        let ask = PeerPackAsk.report(kind, knownVersion: shelves[kind]?.version ?? 0)
+        let report = try? PackReport(encoded: await bytes(for: ask, from: member))
+        take(report?.shelf, of: kind)
+        return report
+    }
+
+    /// Empty without an answer.
+    private func bytes(for ask: PeerPackAsk, from member: MemberID?) async -> [UInt8] {
+        guard let member, member != cluster.members.own else { return await answer(ask) }
+        let outcome = await cluster.ask(
+            member, of: ClusterNode.packGroup, ask.encoded, deadline: loop.now + Self.timeout)
+        return if case .answer(let bytes) = outcome { bytes } else { [] }
+    }
+
+    private func answer(_ ask: PeerPackAsk) async -> [UInt8] {
+        switch ask {
+        case .report(let kind, let known):
+            await readReplica(kind)
+            let newer = shelves[kind].flatMap { $0.version > known ? $0 : nil }
+            return PackReport(isInformed: isInformed, inUse: loaded[kind]?.id, shelf: newer).encoded
+        case .piece(let kind, let id, let slot, let number):
+            if let pack = loaded[kind], pack.id == id, pack.pieces.indices.contains(number) {
+                return pack.pieces[number]
+            }
+            guard replica.host.isReplica else { return [] }
+            return await replica.packPiece(kind, number, slot: slot) ?? []
+        }
+    }
+}
+
+extension PackCopy: AskHandler {
+    package nonisolated func answer(
+        _ payload: [UInt8], from asker: MemberID, deadline: MonotonicInstant
+    ) async -> AskAnswer {
+        guard let ask = try? PeerPackAsk(encoded: payload) else { return .overloaded }
+        return .answer(await answer(ask))
+    }
+}
