@@ -234,7 +234,8 @@ let server = layer(
             [
                 "AdyenConnector", "Archive", "Clearing", "Cluster", "Connectors", "Environment",
                 "Gateway", "ISO8583Connector", "ISO8583Link", "Journal", "Keyring", "Links",
-                "MerchantAPI", "MerchantConsole", "Packs", "Payments", "Primitives", "Raft", "Resilience",
+                "MerchantAPI", "MerchantConsole", "Packs", "Payments", "Primitives", "Raft",
+                "Resilience",
                 "Risk", "StateStore", "StripeConnector", "Telemetry", "Topology", "Vault",
                 "WebLink", "WebWire",
             ]),
@@ -266,7 +267,8 @@ let server = layer(
             [
                 "Archive", "Clearing", "Cluster", "ConfigText", "Connectors", "Environment",
                 "Gateway", "ISO8583Connector", "Keyring", "Links", "MerchantAPI", "MerchantConsole",
-                "Node", "NodeTLS", "Packs", "Payments", "Primitives", "Renewal", "Resilience", "Risk",
+                "Node", "NodeTLS", "Packs", "Payments", "Primitives", "Renewal", "Resilience",
+                "Risk",
                 "Routing", "Settings", "Telemetry", "Topology", "Vault", "WebWire",
             ]),
     ])
@@ -312,7 +314,8 @@ let simulation = layer(
             [
                 "Acquirer", "AdyenConnector", "Archive", "BackOffice", "Bank", "CSwiftHooks",
                 "Chaos", "Clearing", "Cluster", "Connectors", "Environment", "Gateway", "ISO8583",
-                "Keyring", "Linearizability", "Links", "MAC", "MerchantAPI", "Node", "Packs", "Payments",
+                "Keyring", "Linearizability", "Links", "MAC", "MerchantAPI", "Node", "Packs",
+                "Payments",
                 "Primitives", "ProcessorHost", "Processors", "Resilience", "Routing", "SQLiteDisk",
                 "StateStore", "StripeConnector", "Telemetry", "Topology", "Vault", "WebWire", deque,
                 heap,
@@ -344,7 +347,8 @@ let commandLine = layer(
                 "Clearing",
                 "Cluster", "CommandKit", "ConfigText", "Connectors", "Environment", "FraudLab",
                 "Gateway", "HSM", "ISO8583", "Ingress", "Journal", "Keyring", "Links", "MAC",
-                "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Packs", "Payments", "PostQuantum",
+                "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Packs", "Payments",
+                "PostQuantum",
                 "Primitives", "ProcessorHost", "Processors", "Reconciliation", "Renewal", "Risk",
                 "Routing", "Rules", "Settings", "Signing", "StateStore", "Telemetry", "Topology",
                 "Transport", "Vault", "WebWire", argumentParser, logging,

@@ -33,7 +33,8 @@ import Testing
     @Test("UTF-16 and Latin-1 give the same pack as UTF-8")
     func encodings() throws {
         let text = "bin,country,product\n412345,FR,Carte Privilège\n"
-        let wide: [UInt8] = [0xFF, 0xFE] + text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
+        let wide: [UInt8] =
+            [0xFF, 0xFE] + text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
         for bytes in [wide, text.unicodeScalars.map { UInt8($0.value) }] {
             var reader = RangeReader()
             #expect(try pack(bytes, &reader).head == pack(text).head)

@@ -19,7 +19,9 @@ import Vault
         let table = try pack("low,high,country,product\n" + lines.joined()).table
         for prefix: UInt64 in 39_999_999_998...40_000_000_402 {
             let narrowest = rows.enumerated().filter { $1.contains(prefix) }.min {
-                ($0.element.count, $1.element.lowerBound) < ($1.element.count, $0.element.lowerBound)
+                ($0.element.count, $1.element.lowerBound) < (
+                    $1.element.count, $0.element.lowerBound
+                )
             }
             #expect(try table["\(prefix)"] == narrowest.map { "DE unknown p\($0.offset)" })
         }
@@ -30,8 +32,10 @@ import Vault
         let table = try pack(
             "bin,country\n41234567891,IT\n412345,DE\n41234567,FR\n000000,AT\n999999,BE\n"
         ).table
-        let found = try ["412345", "41234567", "41234567891", "41234567892", "41234568", "0", "9999999"]
-            .map { try table[$0]?.prefix(2) }
+        let found = try [
+            "412345", "41234567", "41234567891", "41234567892", "41234568", "0", "9999999",
+        ]
+        .map { try table[$0]?.prefix(2) }
         #expect(found == ["DE", "FR", "IT", "FR", "DE", "AT", "BE"])
         let all = try #require(RangeTable.prefixes(beginning: "412345".utf8))
         #expect(table.ranges(in: all, countMax: 9).count == 5)
@@ -69,9 +73,11 @@ import Vault
         let number = try CardNumber(beginning: "512345")
         var refusedCount = 0
         for place in content.indices {
-            for piece in [Array(content[..<place])] + [1, 0x80].map({ (mask: UInt8) in
-                content[..<place] + [content[place] ^ mask] + content[(place + 1)...]
-            }).map({ Array($0) }) {
+            for piece in [Array(content[..<place])]
+                + [1, 0x80].map({ (mask: UInt8) in
+                    content[..<place] + [content[place] ^ mask] + content[(place + 1)...]
+                }).map({ Array($0) })
+            {
                 guard case .cardRanges(let table)? = try? PackContent(.cardRanges, pieces: [piece])
                 else {
                     refusedCount += 1

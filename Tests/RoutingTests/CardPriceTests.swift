@@ -41,7 +41,8 @@ struct CardPriceTests {
         let cases: [(RoutingRequest, CardOrigin?, Int64)] = [
             (sale("DE", .debit, at: "DE"), .domestic, 20), (sale("DE", at: "DE"), .domestic, 100),
             (sale("NO", .debit, at: "DE"), .regional, 100), (sale("CA", at: "US"), .regional, 100),
-            (sale("GB", at: "DE"), .international, 300), (sale("CA", at: "DE"), .international, 300),
+            (sale("GB", at: "DE"), .international, 300),
+            (sale("CA", at: "DE"), .international, 300),
             (sale("", .debit, at: "DE"), nil, 150), (sale("DE", .debit, at: ""), nil, 150),
         ]
         for (sale, origin, cost) in cases {

@@ -31,7 +31,9 @@ extension NodeService {
                     else { return nil }
                     return { await lines.next() }
                 },
-                "/admin/attempts": { await RoutedAttempt.lines(of: process.node, file.configuration) },
+                "/admin/attempts": {
+                    await RoutedAttempt.lines(of: process.node, file.configuration)
+                },
                 "/admin/decisions": { await RiskPage.decisions(of: process.node) },
                 "/admin/payouts": { [node = process.node] in
                     guard let lines = await node.payoutLines({ JSON.line(PayoutRecord($0)) }) else {

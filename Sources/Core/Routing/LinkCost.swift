@@ -71,7 +71,8 @@ extension RoutingSettings {
         }
         let origin: CardOrigin =
             card == merchant
-            ? .domestic : hasBoth(.eea) || areas.contains(where: hasBoth) ? .regional : .international
+            ? .domestic
+            : hasBoth(.eea) || areas.contains(where: hasBoth) ? .regional : .international
         return Route.Border(merchant: merchant, origin: origin)
     }
 }

@@ -119,7 +119,8 @@ extension PaymentStory {
                 // A fallback has the screening of the attempt before.
                 if start.isFallback { return step }
             }
-            let details = (step.card.map { [$0.line] } ?? []) + event.riskLines + (step.details ?? [])
+            let details =
+                (step.card.map { [$0.line] } ?? []) + event.riskLines + (step.details ?? [])
             step.details = details.isEmpty ? nil : details
             return step
         }

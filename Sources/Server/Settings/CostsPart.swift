@@ -83,10 +83,13 @@ enum CostsPart {
         for part in try section.sections("areas", keys: ["countries"]) {
             let listed = try part.list(
                 "countries", expecting: "countries of two letters, such as DE, or eea"
-            ) { $0.lowercased() == "eea" ? PriceArea.eea.countries : Country(code: $0).map { [$0] } }
+            ) {
+                $0.lowercased() == "eea" ? PriceArea.eea.countries : Country(code: $0).map { [$0] }
+            }
             let countries = listed.flatMap { $0 }
             guard countries.count > 1 else {
-                throw part.failure("countries", "an area has two countries or more", remedy: "add one")
+                throw part.failure(
+                    "countries", "an area has two countries or more", remedy: "add one")
             }
             areas.append(PriceArea(countries: countries))
         }
@@ -99,7 +102,9 @@ enum CostsPart {
 
     static func tree(_ cost: LinkCost) -> ConfigurationTree {
         let cards: [ConfigurationTree] = cost.cards.map { price in
-            let lists = [("origin", price.origins.map(\.name)), ("funding", price.fundings.map(\.name))]
+            let lists = [
+                ("origin", price.origins.map(\.name)), ("funding", price.fundings.map(\.name)),
+            ]
             let conditions = lists.filter { !$1.isEmpty }.map { key, words in
                 Pair(key: key, value: .list(words.map { .text($0) }))
             }

@@ -145,7 +145,8 @@ struct PacksRollbackCommand: ParsableCommand {
             throw CommandFailure(
                 .usage,
                 found == nil
-                    ? "\(pack) is neither a kind nor a pack in use" : "no \(pack) pack is installed",
+                    ? "\(pack) is neither a kind nor a pack in use"
+                    : "no \(pack) pack is installed",
                 remedy: "sunny packs list shows them")
         }
         let answer = try node.change(

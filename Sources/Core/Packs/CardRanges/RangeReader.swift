@@ -168,7 +168,9 @@ public struct RangeReader {
     private var isNote: Bool {
         let low = field(.low)
         if let first = low.first, first &- 48 < 10 { return false }
-        if RangeColumn.name(low) == headings[.low].map({ RangeColumn.name($0.utf8) }) { return true }
+        if RangeColumn.name(low) == headings[.low].map({ RangeColumn.name($0.utf8) }) {
+            return true
+        }
         return digits(.low) == nil && field(.country).isEmpty && field(.funding).isEmpty
     }
 

@@ -50,7 +50,9 @@ package struct RoutedAttempt: Codable, Sendable {
         return { await lines.next() }
     }
 
-    private init?(_ attempt: Attempt, of payment: Payment, _ node: NodeConfiguration, _ home: Country?) {
+    private init?(
+        _ attempt: Attempt, of payment: Payment, _ node: NodeConfiguration, _ home: Country?
+    ) {
         guard !attempt.start.isFallback else { return nil }
         switch attempt.state {
         case .pending, .accepted, .notSent, .reversing: return nil

@@ -178,7 +178,8 @@ package actor PackCopy: LoopActor {
             }
         }
         let content = await worker.run(on: loop) { [pieces] in
-            Result { () throws(PackFile.Refusal) in try PackContent(pack.head.kind, pieces: pieces) }
+            Result { () throws(PackFile.Refusal) in try PackContent(pack.head.kind, pieces: pieces)
+            }
         }
         return Loaded(
             id: pack.id, content: try content.mapError(Failure.refused).get(), pieces: pieces)

@@ -43,6 +43,7 @@ extension PackReport: BinaryCodable {
     func encode(to writer: inout ByteWriter) { writer.fields(isInformed, inUse, shelf) }
 
     init(from reader: inout ByteReader) throws(DecodingError) {
-        self.init(isInformed: try reader.field(), inUse: try reader.field(), shelf: try reader.field())
+        self.init(
+            isInformed: try reader.field(), inUse: try reader.field(), shelf: try reader.field())
     }
 }
