@@ -280,8 +280,8 @@ let simulation = layer(
         room(
             "Acquirer",
             [
-                "BackOffice", "Clearing", "Environment", "ISO8583", "MAC", "Payments", "Primitives",
-                grdb,
+                "BackOffice", "Clearing", "Dialects", "Environment", "ISO8583", "MAC", "Payments",
+                "Primitives", grdb,
             ]),
         room(
             "Bank",
@@ -313,12 +313,11 @@ let simulation = layer(
             "Simulator",
             [
                 "Acquirer", "AdyenConnector", "Archive", "BackOffice", "Bank", "CSwiftHooks",
-                "Chaos", "Clearing", "Cluster", "Connectors", "Environment", "Gateway", "ISO8583",
-                "Keyring", "Linearizability", "Links", "MAC", "MerchantAPI", "Node", "Packs",
-                "Payments",
-                "Primitives", "ProcessorHost", "Processors", "Resilience", "Routing", "SQLiteDisk",
-                "StateStore", "StripeConnector", "Telemetry", "Topology", "Vault", "WebWire", deque,
-                heap,
+                "Chaos", "Clearing", "Cluster", "Connectors", "Dialects", "Environment", "Gateway",
+                "ISO8583", "ISO8583Connector", "Keyring", "Linearizability", "Links", "MAC",
+                "MerchantAPI", "Node", "Packs", "Payments", "Primitives", "ProcessorHost",
+                "Processors", "Resilience", "Routing", "SQLiteDisk", "StateStore",
+                "StripeConnector", "Telemetry", "Topology", "Vault", "WebWire", deque, heap,
             ]),
     ])
 
@@ -334,7 +333,7 @@ let commandLine = layer(
         room(
             "CommandKit",
             [
-                "AdminPages", "Archive", "CProcess", "Chaos", "Cluster", "ConfigText",
+                "AdminPages", "Archive", "CProcess", "Chaos", "Cluster", "ConfigText", "Dialects",
                 "Environment", "HSM", "HTTPClient", "ISO8583", "Journal", "Keyring", "Links", "MAC",
                 "Node", "NodeTLS", "Payments", "PeerWire", "Primitives", "ProcessorHost",
                 "Processors", "Remote", "Renewal", "Settings", "StateStore", "Telemetry",
@@ -344,14 +343,13 @@ let commandLine = layer(
             "Commands",
             [
                 "Acquirer", "AdminPages", "Archive", "BackOffice", "Bank", "BankFiles", "Boosting",
-                "Clearing",
-                "Cluster", "CommandKit", "ConfigText", "Connectors", "Environment", "FraudLab",
-                "Gateway", "HSM", "ISO8583", "Ingress", "Journal", "Keyring", "Links", "MAC",
-                "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Packs", "Payments",
-                "PostQuantum",
-                "Primitives", "ProcessorHost", "Processors", "Reconciliation", "Renewal", "Risk",
-                "Routing", "Rules", "Settings", "Signing", "StateStore", "Telemetry", "Topology",
-                "Transport", "Vault", "WebWire", argumentParser, logging,
+                "Clearing", "Cluster", "CommandKit", "ConfigText", "Connectors", "Dialects",
+                "Environment", "FraudLab", "Gateway", "HSM", "ISO8583", "Ingress", "Journal",
+                "Keyring", "Links", "MAC", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS",
+                "Packs", "Payments", "PostQuantum", "Primitives", "ProcessorHost", "Processors",
+                "Reconciliation", "Renewal", "Risk", "Routing", "Rules", "Settings", "Signing",
+                "StateStore", "Telemetry", "Topology", "Transport", "Vault", "WebWire",
+                argumentParser, logging,
             ]),
         room(
             "Daemon",
@@ -376,11 +374,11 @@ let commandLine = layer(
             "Laboratory",
             [
                 "AdminPages", "CFaults", "Chaos", "Cluster", "CommandKit", "ConfigText",
-                "CoreSimulator", "Environment", "Gateway", "HSM", "ISO8583", "Ingress", "Journal",
-                "Keyring", "Linearizability", "MerchantAPI", "Node", "NodeTLS", "Payments",
-                "PeerWire", "PostQuantum", "Primitives", "ProcessorHost", "Raft", "Settings",
-                "Simulator", "StateStore", "Topology", "Transport", "Vault", argumentParser, deque,
-                heap, histogram, nio, nioPosix, nioSSL, nioTLS,
+                "CoreSimulator", "Dialects", "Environment", "Gateway", "HSM", "ISO8583", "Ingress",
+                "Journal", "Keyring", "Linearizability", "MerchantAPI", "Node", "NodeTLS",
+                "Payments", "PeerWire", "PostQuantum", "Primitives", "ProcessorHost", "Raft",
+                "Settings", "Simulator", "StateStore", "Topology", "Transport", "Vault",
+                argumentParser, deque, heap, histogram, nio, nioPosix, nioSSL, nioTLS,
             ]),
         program(
             "sunny-lab", ["Commands", "Daemon", "Laboratory", "OperatorConsole", argumentParser]),
@@ -483,12 +481,15 @@ let package = Package(
                 nioEmbedded, nioHTTP1, nioPosix, nioSSL, nioTLS,
             ]),
         tests(of: "Webhooks", ["Environment", "Primitives", nio, nioHTTP1, nioPosix]),
-        tests(of: "Acquirer", ["Environment", "ISO8583", "Primitives", "Transport"]),
+        tests(
+            of: "Acquirer",
+            ["Dialects", "Environment", "ISO8583", "MAC", "Primitives", "Transport"]),
         tests(
             of: "Simulator",
             [
-                "Cluster", "Connectors", "Environment", "Journal", "Linearizability", "Links",
-                "MerchantAPI", "Payments", "PeerWire", "Primitives", "Raft", "StateStore",
+                "Cluster", "Connectors", "Dialects", "Environment", "ISO8583", "Journal",
+                "Linearizability", "Links", "MerchantAPI", "Payments", "PeerWire", "Primitives",
+                "Raft", "StateStore",
             ], optimized: true),
         tests(
             of: "Settings",
