@@ -257,6 +257,11 @@ bench-search: build setup ## Measure lists and searches of a million payments.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_search.py $(ARGS)
 
+.PHONY: bench-card-ranges
+bench-card-ranges: build setup ## Measure a pack of three million card ranges.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  bench_card_ranges.py $(ARGS)
+
 bench-console: build setup browser ## Measure the first view and a live view of a merchant.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_console.py $(ARGS)

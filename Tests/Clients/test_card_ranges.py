@@ -113,8 +113,8 @@ def test_prices_follow_the_border_and_the_explanation_names_the_pack(
         ("512345", "international", 300),
         ("412346", None, 150),
     ]:
-        told = must("payments", "explain", pay(cluster, prefix).id, *cluster.asked)
-        [step] = [step for step in told["payments"][0]["steps"] if "route" in step]
+        [story] = must("payments", "explain", pay(cluster, prefix).id, *cluster.asked)
+        [step] = [step for step in story["steps"] if "route" in step]
         assert (step["card"].get("origin"), step["card"]["pack"]) == (origin, name)
         assert [it["cost"] for it in step["route"]["candidates"]] == [cost, 200]
         assert name in step["details"][0]
@@ -187,13 +187,19 @@ def test_a_pack_outlives_disks_and_a_restore_and_is_rolled_back(site: Site) -> N
     assert original.v1.payment_methods.retrieve(stored.id).card.country == "DE"
     log = json.dumps(must("audit", *original.asked))
     assert f"{second_name} installed" in log and "piece" not in log
-    original.back_up()
 
     must("packs", "rollback", "card-ranges", *original.asked)
     assert [method(it.v1, "412345").card.country for it in original.clients()] == ["DE"] * 3
     assert "nor a pack in use" in refused(64, "packs", "rollback", second_name, *original.asked)
+    third, third_name = make_pack(original, "third", TABLE)
+    must("packs", "install", third, "--force", *original.asked)
+    original.back_up()
     original.kill(*original.names)
 
-    copy = SiteCluster(site, like=original).restore("--backup", backup)
+    copy = SiteCluster(site, like=original)
+    restored = must("backup", "restore", "--backup", backup, *copy.files)
+    [dropped] = restored["dropped"]
+    assert f"the card-ranges pack from {first_name} to {third_name}" in dropped
+    copy.start(until="restored, and closed")
     found = eventually(lambda: must("ranges", "lookup", "52033998", *copy.asked))
     assert found["pack"] == first_name

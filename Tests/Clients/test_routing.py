@@ -296,6 +296,13 @@ def test_a_node_shows_its_policy(shop: Demo) -> None:
         ("{rules: [{name: a, links: [acquirer-1], brand: []}]}", "the list is empty"),
         ("{fallback_codes: [43]}", "the schemes forbid"),
         ("{costs: [{link: acquirer-1}]}", "acquirer-2 has no cost"),
+        ("{costs: [{link: acquirer-1, cards: [{origin: [abroad]}]}]}", "domestic, regional"),
+        ("{costs: [{link: acquirer-1, cards: [{basis_points: 1}]}]}", "has no condition"),
+        (
+            "{costs: [{link: acquirer-1, cards: [{funding: [debit]}, {funding: [debit]}]}]}",
+            "an earlier price takes all these cards",
+        ),
+        ("{areas: [{countries: [eea, UK]}]}", "countries of two letters"),
         ("{experiment: {percent: 100}}", "from 1 to 99"),
         ("{stratgy: best}", "did you mean strategy"),
     ],

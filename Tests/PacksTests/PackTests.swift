@@ -22,7 +22,7 @@ import Vault
     @Test("the bytes of a pack stay as they are")
     func golden() throws {
         let file = try pack("bin,country,funding,product\n412345,DE,debit,Gold\n")
-        #expect("\(file.head.id(sha256: sha256Digest))" == "GOLDEN")
+        #expect("\(file.head.id(sha256: sha256Digest))" == "c3b74290d2a09fb4")
     }
 
     @Test("no truncated or changed file passes as the same pack")

@@ -61,11 +61,10 @@ extension Node {
         found.report(
             "sunny_packs_behind", "Installed packs that this node does not use yet.",
             await packs.lagCount)
-        let today = CivilDay(now).number
-        let ages = await packs.dates.map { ($0.key.name, Int(today - $0.value.number)) }
+        let dates = await packs.dates.map { ($0.key.name, Int($0.value.start.seconds)) }
         found.report(
-            "sunny_pack_age_days", "Days since the date of an installed pack.", by: "kind",
-            Dictionary(uniqueKeysWithValues: ages))
+            "sunny_pack_date_seconds", "The date of an installed pack.", by: "kind",
+            Dictionary(uniqueKeysWithValues: dates))
     }
 
     private func ask(_ ask: PackAsk, _ kind: PackKind) async throws(PackFailure) -> PackAnswer {
