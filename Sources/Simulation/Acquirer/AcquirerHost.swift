@@ -18,6 +18,8 @@ public actor AcquirerHost: LoopActor, ControlledHost {
     public nonisolated let options: Options
     public nonisolated let loop: any NodeLoop
     private let network: any Network
+    private let linkNetwork: any Network
+    private let edge: HostEdge
     private let journal: AcquirerJournal
     private let worker: any BlockingWorker
     private let halt: any NodeHalt
@@ -53,6 +55,7 @@ public actor AcquirerHost: LoopActor, ControlledHost {
     /// A host that is not started yet.
     ///
     /// - Parameters:
+    /// - linkNetwork: Where gateways connect, if not in `network`, as with TLS.
     /// - journal: Opened for this host alone. It outlives the host, which neither opens nor closes
     ///   it, so that a host in memory can be restarted.
     /// - worker: Writes the journal.
@@ -60,12 +63,15 @@ public actor AcquirerHost: LoopActor, ControlledHost {
     /// - office: Nil for a host that never settles.
     public init(
         options: Options, journal: AcquirerJournal, loop: any NodeLoop, network: any Network,
-        worker: any BlockingWorker, halt: any NodeHalt, office: BackOffice.Parts? = nil
+        linkNetwork: (any Network)? = nil, worker: any BlockingWorker, halt: any NodeHalt,
+        office: BackOffice.Parts? = nil
     ) {
         self.options = options
         self.journal = journal
         self.loop = loop
         self.network = network
+        self.linkNetwork = linkNetwork ?? network
+        edge = HostEdge(options.dialect, key: options.macKey)
         self.worker = worker
         self.halt = halt
         self.office = office.map { BackOffice($0, journal: journal.files, loop: loop) }
@@ -116,7 +122,7 @@ public actor AcquirerHost: LoopActor, ControlledHost {
                 controlPort = try ControlPort(host: self, on: address, of: network)
             }
             phase = .running(
-                try network.listen(on: options.address) { [self] stream in
+                try linkNetwork.listen(on: options.address) { [self] stream in
                     onLoop { $0.accepted(stream) }
                 })
             if let office {
@@ -185,7 +191,7 @@ extension AcquirerHost {
         }
         sessionCount += 1
         let session = HostSession(
-            id: SessionID(sessionCount), stream: stream, format: options.frameFormat)
+            id: SessionID(sessionCount), stream: stream, format: options.dialect.frame)
         sessions.append(session)
         stream.start(HostSessionHandler(host: self, id: session.id))
     }
@@ -244,7 +250,7 @@ extension AcquirerHost {
             do throws(FrameError) {
                 guard let frame = try session.decoder.next() else { break }
                 switch frame {
-                case .keepAlive: session.stream.write(try frame.encode(options.frameFormat))
+                case .keepAlive: session.stream.write(try frame.encode(options.dialect.frame))
                 case .message(let bytes): handle(bytes, session)
                 }
             } catch {
@@ -262,16 +268,7 @@ extension AcquirerHost {
 
 extension AcquirerHost {
     private func handle(_ bytes: ArraySlice<UInt8>, _ session: HostSession) {
-        let specification = options.specification
-        let now = loop.wallTime
-        let directives: [Directive]
-        do throws(MessageError) {
-            let message = try Codec.decode(bytes, specification: specification)
-            directives = instance.onMessage(message, from: session.id, at: now)
-        } catch {
-            let readable = MessageSalvage.readable(bytes, error, specification)
-            directives = instance.onMalformed(readable, from: session.id, at: now)
-        }
+        let directives = edge.receive(bytes, from: session.id, at: loop.wallTime, by: &instance)
         var action = Outbox.Action.keepQuiet
         var dueAt = loop.now
         for directive in directives {
@@ -281,10 +278,11 @@ extension AcquirerHost {
             case .end(let other): if let other = self.session(other) { end(other) }
             case .close: action = .close
             case .answer(let message, _, let delivery):
-                guard let answer = encode(message, copyCount: delivery.copyCount) else {
+                guard let frame = edge.frame(message, header: session.decoder.header) else {
                     action = .close
                     continue
                 }
+                let answer = Array(repeatElement(frame, count: delivery.copyCount).joined())
                 if delivery.keepsOrder {
                     action = .write(answer)
                     dueAt = dueAt + .milliseconds(delivery.afterMilliseconds)
@@ -301,14 +299,6 @@ extension AcquirerHost {
         planCommit()
         // Without anything to commit it may leave now.
         if batch.isEmpty { flush(session) }
-    }
-
-    /// Nil when an echoed element does not fit the specification, which a decoded message's do.
-    private func encode(_ message: Message, copyCount: Int) -> [UInt8]? {
-        guard let bytes = try? Codec.encode(message, specification: options.specification),
-            let frame = try? Frame.message(bytes[...]).encode(options.frameFormat)
-        else { return nil }
-        return Array(repeatElement(frame, count: copyCount).joined())
     }
 
     /// Joins the end of the outbox when its time has come, so that it is committed and yet

@@ -1,5 +1,7 @@
+import Dialects
 public import Environment
 public import ISO8583
+public import MAC
 
 extension AcquirerHost {
     /// The settings of a host.
@@ -13,10 +15,9 @@ extension AcquirerHost {
         public var controlAddress: SocketAddress?
         /// Whether a reversal of an unknown original is acknowledged and forgotten.
         public var forgetsUnknownReversals: Bool
-        /// How messages are written.
-        public var specification: MessageSpecification
-        /// How they are framed.
-        public var frameFormat: FrameFormat
+        public var dialect = Dialect.standard
+        /// A dialect with a MAC needs it.
+        public var macKey: SoftwareMACKey?
         /// Connections at a time, of gateways; a further one is closed at once. A cluster needs one
         /// or two for each node and link.
         public var sessionCountMaximum: Int
@@ -36,7 +37,6 @@ extension AcquirerHost {
         public init(
             id: String, address: SocketAddress, controlAddress: SocketAddress? = nil,
             forgetsUnknownReversals: Bool = false,
-            specification: MessageSpecification = .sunny1987, frameFormat: FrameFormat = .link,
             sessionCountMaximum: Int = 64, heldByteCountMaximum: Int = 1 << 20,
             recordCountMaximum: Int = 1_000_000, takesOneSession: Bool = false
         ) {
@@ -44,8 +44,6 @@ extension AcquirerHost {
             self.address = address
             self.controlAddress = controlAddress
             self.forgetsUnknownReversals = forgetsUnknownReversals
-            self.specification = specification
-            self.frameFormat = frameFormat
             self.sessionCountMaximum = sessionCountMaximum
             self.heldByteCountMaximum = heldByteCountMaximum
             self.recordCountMaximum = recordCountMaximum
@@ -54,10 +52,11 @@ extension AcquirerHost {
 
         var ofInstance: AcquirerInstance.Options {
             var options = AcquirerInstance.Options(
-                forgetsUnknownReversals: forgetsUnknownReversals,
+                forgetsUnknownReversals: forgetsUnknownReversals || !dialect.hostRemembersReversals,
                 recordCountMaximum: recordCountMaximum, overcapturePercent: overcapturePercent,
                 takesOneSession: takesOneSession)
             options.assignments = assignments
+            options.referenceDigitCount = dialect.referenceDigitCount
             return options
         }
     }

@@ -29,10 +29,10 @@ struct HostReferences: Sendable {
         return own
     }
 
-    /// Digits that do not show the order of their numbers; at most twelve.
+    /// Digits that do not show the order of their numbers.
     static func text(_ number: UInt64, digitCount: Int) -> String {
-        String(
-            String(1_000_000_000_000 + (number &* stride) % 1_000_000_000_000).suffix(
-                min(digitCount, 12)))
+        let scattered = String(1_000_000_000_000 + (number &* stride) % 1_000_000_000_000)
+        return String(repeating: "7", count: max(0, digitCount - 12))
+            + scattered.suffix(min(digitCount, 12))
     }
 }

@@ -140,7 +140,7 @@ struct TransactionBook: Sendable {
 
     /// The latest with the terminal and the trace number. A message that has a reference of its own
     /// has to name the time too.
-    private func byTrace(
+    func byTrace(
         _ elements: OriginalDataElements?, _ trace: TraceNumber, _ key: TransactionKey
     ) -> AcquirerTransaction? {
         let ids = idsByTrace[TerminalTrace(terminal: key.terminal, trace: trace)] ?? []

@@ -93,6 +93,8 @@ package struct DemoSettings: Codable, Sendable {
         package var host: String?
         /// Nil for an ISO 8583 host.
         package var processor: DemoProcessor?
+        /// Of an ISO 8583 host; nil for the standard one.
+        package var dialect: DemoDialect?
     }
 
     package struct Node: Codable, Sendable {

@@ -41,7 +41,7 @@ package struct DemoLauncher: Sendable {
                 [
                     "--folder", folder.files(of: settings.id), "--bank-folder",
                     folder.files(of: Self.bankID),
-                ]
+                ] + (try settings.dialect?.arguments(in: folder) ?? [])
             }
         let process = try DemoProcess.start(
             settings.id,
@@ -282,13 +282,16 @@ enum DemoConfiguration {
                     id: MemberID(node.number), name: node.id, region: node.region,
                     zone: node.zone ?? "", address: local(node.peerPort, node.host))
             })
+        let links = try demo.acquirers.map { acquirer throws(CommandFailure) in
+            try link(to: acquirer, in: folder)
+        }
         var template = NodeFileTemplate(
             heading: "# Written by sunny demo, and again at each start.",
             clusterName: clusterName, plan: plan, jurisdiction: jurisdiction,
             dataDirectory: node.id, httpAddress: local(node.httpPort, node.host),
             adminAddress: local(node.adminPort, node.host), vaultKeyFile: "vault.key",
             credentialFolder: "\(node.id).tls", signer: demo.signer.map { local($0.port) },
-            links: demo.acquirers.map(link), merchant: demo.keys.section(name: "Demo shop"))
+            links: links, merchant: demo.keys.section(name: "Demo shop"))
         if demo.usesHsm == true { template.vaultFolder = "\(node.id).vault" }
         if let shardCount { template.shardCount = shardCount }
         template.allowsPrivateWebhooks = true
@@ -300,7 +303,9 @@ enum DemoConfiguration {
         return template.text
     }
 
-    private static func link(to acquirer: DemoSettings.Acquirer) -> NodeFileTemplate.Link {
+    private static func link(
+        to acquirer: DemoSettings.Acquirer, in folder: DemoFolder
+    ) throws(CommandFailure) -> NodeFileTemplate.Link {
         let address = local(acquirer.relayPort ?? acquirer.port, acquirer.host)
         var link = NodeFileTemplate.Link(
             name: acquirer.id,
@@ -314,6 +319,7 @@ enum DemoConfiguration {
                 "requests_per_second: 10000",
             ]
         }
+        link.settings += try acquirer.dialect?.settings(in: folder) ?? []
         return link
     }
 

@@ -18,11 +18,13 @@ struct AcquirerCommand: ParsableCommand {
         discussion: """
             EXAMPLE:
               sunny acquirer --journal acquirer.sqlite
+              sunny acquirer --journal acquirer.sqlite --dialect iso1993 --mac-key-file mac.key
               sunny acquirer --kind stripe --journal stripe.sqlite --accounts accounts.json
 
-            Speaks ISO 8583 (1987) behind two bytes of length, and keeps a journal of every \
-            movement of money in SQLite. Lines on its control port delay, lose, repeat or refuse \
-            answers; the line `help` lists them.
+            Speaks ISO 8583 in any dialect, and keeps a journal of every movement of money in \
+            SQLite. Lines on its control port delay, lose, repeat or refuse answers; the line \
+            `help` lists them. Journal and control port have the types and response codes of \
+            1987 in every dialect.
 
             The kinds stripe and adyen serve these processors' APIs over HTTP. The file of their \
             accounts is read again when it changes; only the first three keys are required:
@@ -64,19 +66,13 @@ struct AcquirerCommand: ParsableCommand {
     @Option(help: "The host's name, and that of the link to it.")
     var id = "acquirer"
 
-    @Flag(help: "Acknowledge and forget reversals of unknown originals, as some hosts do.")
-    var forgetUnknownReversals = false
-
-    @Flag(help: "Accept one session at a time from each region, as some hosts do.")
-    var oneSession = false
+    @OptionGroup(title: "ISO 8583") var iso8583: ISO8583HostOptions
 
     @OptionGroup var supervision: SupervisionOptions
 
     func validate() throws {
         if ProcessorKind(rawValue: kind) != nil {
-            guard !forgetUnknownReversals, !oneSession else {
-                throw ValidationError("--forget-unknown-reversals and --one-session need iso8583")
-            }
+            if let flag = iso8583.firstFlag { throw ValidationError("\(flag) needs --kind iso8583") }
         } else if kind != "iso8583" {
             throw ValidationError("--kind takes iso8583, stripe or adyen")
         } else if accounts != nil || recordTraffic {
@@ -183,6 +179,12 @@ private struct AcquirerProcess: HostProcess {
     let journal: AcquirerJournal
 
     init(_ command: AcquirerCommand) throws(CommandFailure) {
+        // Both were read before by `validate`.
+        var options = AcquirerHost.Options(
+            id: command.id, address: SocketAddress(command.listen)!,
+            controlAddress: SocketAddress(command.control)!,
+            recordCountMaximum: Self.recordCountMaximum)
+        try command.iso8583.apply(to: &options)
         do throws(AcquirerJournalError) {
             journal = try AcquirerJournal(path: command.journal)
         } catch {
@@ -193,14 +195,8 @@ private struct AcquirerProcess: HostProcess {
             try loop.start()
             let worker = try WorkerThread(name: "journal", loop: loop)
             let officeWorker = try WorkerThread(name: "office", loop: loop)
-            // Both were read before by `validate`.
             host = AcquirerHost(
-                options: AcquirerHost.Options(
-                    id: command.id, address: SocketAddress(command.listen)!,
-                    controlAddress: SocketAddress(command.control)!,
-                    forgetsUnknownReversals: command.forgetUnknownReversals,
-                    recordCountMaximum: Self.recordCountMaximum, takesOneSession: command.oneSession
-                ),
+                options: options,
                 journal: journal, loop: loop, network: UVNetwork(loop: loop), worker: worker,
                 halt: ProcessHalt(),
                 office: command.folder.map {

@@ -14,6 +14,7 @@ struct DemoStartCommand: ParsableCommand {
               sunny demo --nodes 5 --regions 3
               sunny demo --nodes 1 --acquirers 1
               sunny demo --processors stripe,adyen
+              sunny demo --dialect iso1993
 
             Three regions with a node each and two acquirers, unless it is told otherwise. \
             Ctrl-C ends all of it. Started again with the same folder it has the same keys, ports \
@@ -42,6 +43,12 @@ struct DemoStartCommand: ParsableCommand {
                 makes the account the shop's own, and :traffic journals every message.
                 """, valueName: "kinds"))
     var processors: DemoProcessorList?
+
+    @Option(
+        help: ArgumentHelp(
+            "The dialect of the ISO 8583 acquirers: a shipped one, or a file. [default: sunny]",
+            valueName: "name|file"), completion: .file())
+    var dialect: String?
 
     @Option(
         help: "A file with a part `routing`: the policy that chooses among the acquirers.",
@@ -77,6 +84,9 @@ struct DemoStartCommand: ParsableCommand {
             throw ValidationError("--acquirers takes 1 to 8")
         }
         guard let count = processors?.entries.count else { return }
+        guard dialect == nil || processors?.entries.contains(nil) == true else {
+            throw ValidationError("--dialect needs iso8583 among --processors")
+        }
         guard count <= 8, count == acquirers ?? count else {
             throw ValidationError("--processors takes 1 to 8 kinds, one for each of --acquirers")
         }
@@ -84,10 +94,11 @@ struct DemoStartCommand: ParsableCommand {
 
     func run() throws {
         let signals = Signals(SIGINT, SIGTERM, SIGHUP, SIGCHLD)
+        let dialect = try dialect.map(DemoDialect.init)
         let folder = try makeFolder()
         guard let supervisor = try FileLock(folder.supervisorLock) else { throw running(folder) }
         try refuseRunning(folder)
-        var settings = try settings(folder)
+        var settings = try settings(folder, dialect)
         if let routing { try keep(routing, for: settings, in: folder) }
         settings.passkeyDomain = "localhost"
         let demo: DemoFile
@@ -159,7 +170,9 @@ struct DemoStartCommand: ParsableCommand {
         Files.remove(folder.demoFile)
     }
 
-    private func settings(_ folder: DemoFolder) throws(CommandFailure) -> DemoSettings {
+    private func settings(
+        _ folder: DemoFolder, _ dialect: DemoDialect?
+    ) throws(CommandFailure) -> DemoSettings {
         guard var settings = try folder.readSettings() else {
             var settings = try DemoSettings.make(
                 nodeCount: nodeCount, regionCount: regionCount,
@@ -167,6 +180,10 @@ struct DemoStartCommand: ParsableCommand {
                 isTemporary: dir == nil)
             for (index, processor) in (processors?.entries ?? []).enumerated() {
                 settings.acquirers[index].processor = processor
+            }
+            for index in settings.acquirers.indices where settings.acquirers[index].processor == nil
+            {
+                settings.acquirers[index].dialect = dialect
             }
             settings.nodes[0].httpPort = httpPort
             if softwareVault {
@@ -192,6 +209,11 @@ struct DemoStartCommand: ParsableCommand {
             throw CommandFailure(
                 .usage, "the demo was made with other processors", at: folder.path,
                 remedy: "leave --processors out, or name another folder")
+        }
+        if let dialect, !settings.acquirers.contains(where: { $0.dialect == dialect }) {
+            throw CommandFailure(
+                .usage, "the demo was made with another dialect", at: folder.path,
+                remedy: "leave --dialect out, or name another folder")
         }
         if httpPort != 0 { settings.nodes[0].httpPort = httpPort }
         return settings

@@ -1,0 +1,93 @@
+import Acquirer
+import ArgumentParser
+import CommandKit
+import ConfigText
+import Dialects
+import ISO8583
+import MAC
+
+/// The options of `sunny acquirer` that only an ISO 8583 host has.
+struct ISO8583HostOptions: ParsableArguments {
+    @Option(
+        help: ArgumentHelp(
+            "\(Dialect.shippedNames.joined(separator: ", ")), or a dialect's file. "
+                + "[default: sunny]", valueName: "name|file"), completion: .file())
+    var dialect: String?
+
+    @Option(help: "The key of the dialect's MAC, in hexadecimal.", completion: .file())
+    var macKeyFile: String?
+
+    @Option(
+        name: .customLong("merchant"),
+        help: ArgumentHelp(
+            "A merchant number that the host has assigned; it refuses others. Repeatable.",
+            valueName: "number"))
+    var merchants: [String] = []
+
+    @Option(
+        name: .customLong("terminal"),
+        help: ArgumentHelp(
+            "An assigned terminal; the host refuses others, and a STAN that one has used within "
+                + "a day. Repeatable.", valueName: "id"))
+    var terminals: [String] = []
+
+    @Flag(help: "Acknowledge and forget reversals of unknown originals, as some hosts do.")
+    var forgetUnknownReversals = false
+
+    @Flag(help: "Accept one session at a time from each region, as some hosts do.")
+    var oneSession = false
+
+    /// One of those that were given.
+    var firstFlag: String? {
+        [
+            ("--dialect", dialect != nil), ("--mac-key-file", macKeyFile != nil),
+            ("--merchant", !merchants.isEmpty), ("--terminal", !terminals.isEmpty),
+            ("--forget-unknown-reversals", forgetUnknownReversals), ("--one-session", oneSession),
+        ].first { $0.1 }?.0
+    }
+
+    /// Reads the files.
+    func apply(to options: inout AcquirerHost.Options) throws(CommandFailure) {
+        if let dialect { options.dialect = try Dialect.load(dialect) }
+        options.macKey = try key(of: options.dialect)
+        for (flag, fact, values) in [
+            ("--merchant", Fact.merchantNumber, merchants), ("--terminal", .terminal, terminals),
+        ] {
+            let room = options.dialect.longest(fact) ?? .max
+            guard let wrong = values.first(where: { !(1...room).contains($0.utf8.count) }) else {
+                continue
+            }
+            throw CommandFailure(
+                .usage, "`\(wrong)` does not have 1 to \(room) characters, as the dialect needs",
+                at: flag, remedy: "give one value with each \(flag)")
+        }
+        options.assignments = Assignments(merchants: Set(merchants), terminals: Set(terminals))
+        options.forgetsUnknownReversals = forgetUnknownReversals
+        options.takesOneSession = oneSession
+    }
+
+    private func key(of dialect: Dialect) throws(CommandFailure) -> SoftwareMACKey? {
+        guard let algorithm = dialect.mac?.algorithm else {
+            guard macKeyFile != nil else { return nil }
+            throw CommandFailure(
+                .usage, "the dialect has no MAC", at: dialect.name,
+                remedy: "leave --mac-key-file out, or name another --dialect")
+        }
+        let counts = algorithm.keyByteCounts
+        let remedy = "make one, for the link too: openssl rand -hex \(counts[0]) > mac.key"
+        guard let macKeyFile else {
+            throw CommandFailure(
+                .usage, "the dialect has a MAC, and --mac-key-file is missing", at: dialect.name,
+                remedy: remedy)
+        }
+        guard let bytes = KeyText.bytes(try Files.contents(of: macKeyFile)),
+            let key = SoftwareMACKey(algorithm: algorithm, key: bytes)
+        else {
+            throw CommandFailure(
+                .badConfiguration,
+                "this is no key of \(counts.map { "\(2 * $0)" }.joined(separator: " or ")) "
+                    + "hexadecimal digits", at: macKeyFile, remedy: remedy)
+        }
+        return key
+    }
+}
