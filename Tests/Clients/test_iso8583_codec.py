@@ -16,47 +16,26 @@ import iso8583
 import pytest
 from iso8583.specs import default_ascii
 from support.demo import binary
+from support.iso8583_dialects import (
+    ALPHANUMERIC,
+    BINARY,
+    NUMBERS,
+    NUMERIC,
+    PACKED,
+    SIGNED,
+    TRACK,
+    Message,
+    elements,
+)
 
 COUNT = int(os.environ.get("SUNNY_CODEC_COUNT", "100000"))
 # Messages made, sent and compared at a time: a few megabytes.
 BATCH = 5_000
 
-Message = dict[str, str]
-
-# The classes of ISO 8583:1987. Everything else is text.
-SIGNED = {28, 29, 30, 31, 97}
-TRACK = {35, 36}
-ALPHANUMERIC = {37, 38, 39, 40, 49, 50, 51, 91, 92, 93, 94, 95}
-BINARY = {52, 55, 64, 96, 128}
-TEXT = {34, *range(41, 49), 54, *range(56, 64), 98, *range(101, 128)}
-NUMBERS = [number for number in range(2, 129) if number != 65]
-NUMERIC = set(NUMBERS) - SIGNED - TRACK - ALPHANUMERIC - BINARY - TEXT
-
 # A nibble of a track is the low half of a character (ISO/IEC 7813).
 TRACK_CHARACTERS = str.maketrans("ABCDEF", ":;<=>?")
 TRACK_DIGITS = str.maketrans(":;<=>?", "ABCDEF")
 
-
-def packed(number: int, field: dict[str, object]) -> dict[str, object]:
-    """The element in binary, where it is made of digits or bytes, and its length in BCD."""
-    lengths = {0: 0, 2: 1, 3: 2}
-    field = {**field, "len_enc": "bcd", "len_type": lengths[field["len_type"]]}
-    if number in NUMERIC:
-        return {**field, "data_enc": "b", "len_count": "nibbles", "left_pad": "0"}
-    if number in TRACK:
-        return {**field, "data_enc": "b", "len_count": "nibbles", "right_pad": "F"}
-    if number in BINARY:
-        return {**field, "data_enc": "b", "max_len": field["max_len"] // 2}
-    return field
-
-
-PACKED = {
-    "h": default_ascii["h"],
-    "t": {**default_ascii["t"], "data_enc": "b", "max_len": 2},
-    "p": {**default_ascii["p"], "data_enc": "b", "max_len": 8},
-    "1": {**default_ascii["1"], "data_enc": "b", "max_len": 8},
-    **{str(number): packed(number, default_ascii[str(number)]) for number in NUMBERS},
-}
 SPECIFICATIONS = {"ascii": default_ascii, "packed": PACKED}
 
 
@@ -130,10 +109,6 @@ def ours(form: str, message: Message, encoded: bytes) -> str:
             value = value.translate(TRACK_CHARACTERS)
         words.append(f"{number}={value.encode().hex()}")
     return " ".join([*words, ">", encoded.hex()])
-
-
-def elements(decoded: Message) -> Message:
-    return {key: value for key, value in decoded.items() if key not in ("h", "p", "1")}
 
 
 def compare(form: str, count: int, seed: int) -> int:

@@ -2,40 +2,40 @@
 
 import itertools
 import socket
+import ssl
 import threading
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
 import iso8583
-from iso8583.specs import default_ascii as SPECIFICATION
 
-# Data elements by number, as text; "t" is the message type.
-Message = dict[str, str]
+from support.iso8583_dialects import Dialect, FrameError, Message
 
-# Changes or withholds an answer: gets request and answer, returns the answer or None.
-Twist = Callable[[Message, Message], Message | None]
+# Changes or withholds an answer: gets request and answer, returns the answer, frames, or None.
+Twist = Callable[[Message, Message], Message | bytes | None]
 
 
-def read_exactly(connection: socket.socket, count: int) -> bytes | None:
-    """None at the end of the stream."""
+def read_exactly(connection: socket.socket, count: int) -> bytes:
     content = b""
     while len(content) < count:
         part = connection.recv(count - len(content))
         if not part:
-            return None
+            raise EOFError
         content += part
     return content
 
 
 def encode(message: Message) -> bytes:
-    raw, _ = iso8583.encode(dict(message), SPECIFICATION)
-    return len(raw).to_bytes(2, "big") + bytes(raw)
+    return Dialect().frame(Dialect().encode(message), is_answer=True)
 
 
 @dataclass
 class Host:
     """Answers every message like a host that approves everything, and remembers all of them."""
 
+    dialect: Dialect = field(default_factory=Dialect)
+    # With it only twists may send: a connection's TLS belongs to its thread.
+    tls: ssl.SSLContext | None = None
     received: list[Message] = field(default_factory=list)
     # Messages that could not be decoded, or had a wrong form.
     complaints: list[str] = field(default_factory=list)
@@ -70,6 +70,9 @@ class Host:
                 except OSError:
                     pass
 
+    def frame(self, message: Message) -> bytes:
+        return self.dialect.frame(self.dialect.encode(message), is_answer=True)
+
     def twist(self, message_type: str, twist: Twist) -> None:
         """Does something else with the answer to the next message of a type."""
         with self._lock:
@@ -96,6 +99,10 @@ class Host:
                 connection, _ = self._listener.accept()
             except OSError:
                 return
+            if self.tls:
+                connection = self.tls.wrap_socket(
+                    connection, server_side=True, do_handshake_on_connect=False
+                )
             with self._lock:
                 self._connections.append(connection)
             threading.Thread(target=self._serve, args=[connection], daemon=True).start()
@@ -103,14 +110,13 @@ class Host:
     def _serve(self, connection: socket.socket) -> None:
         try:
             with connection:
-                while prefix := read_exactly(connection, 2):
-                    content = read_exactly(connection, int.from_bytes(prefix, "big"))
-                    if content is None:
-                        return
-                    answer = self._answer(content)
+                while True:
+                    answer = self._answer(lambda count: read_exactly(connection, count))
                     if answer is not None:
-                        connection.sendall(encode(answer))
-        except OSError:
+                        connection.sendall(
+                            answer if isinstance(answer, bytes) else self.frame(answer)
+                        )
+        except (OSError, EOFError):
             # The gateway was killed, or the test has closed the host.
             pass
         finally:
@@ -118,33 +124,22 @@ class Host:
                 if connection in self._connections:
                     self._connections.remove(connection)
 
-    def _answer(self, content: bytes) -> Message | None:
+    def _answer(self, read: Callable[[int], bytes]) -> Message | bytes | None:
         try:
-            decoded, _ = iso8583.decode(content, SPECIFICATION)
-            again, _ = iso8583.encode(dict(decoded), SPECIFICATION)
-        except (iso8583.DecodeError, iso8583.EncodeError) as error:
+            content = self.dialect.read_frame(read, is_answer=False)
+            # The gateway's sign of life.
+            if not content:
+                return None
+            message = self.dialect.decode(content)
+        except (iso8583.DecodeError, iso8583.EncodeError, FrameError) as error:
             self.complaints.append(str(error))
             return None
-        if bytes(again) != content:
-            self.complaints.append(f"{decoded['t']} is written otherwise than it is read")
-        message = {key: value for key, value in decoded.items() if key not in ("h", "p", "1")}
         with self._lock:
             self.received.append(message)
             twist = next((item for item in self._twists if item[0] == message["t"]), None)
             if twist:
                 self._twists.remove(twist)
-        answer = self._approve(message)
+        if message["t"][2] in "13":
+            return None
+        answer = self.dialect.approve(message, next(self._approvals))
         return twist[1](message, answer) if twist else answer
-
-    def _approve(self, message: Message) -> Message:
-        echoed = ("3", "4", "7", "11", "12", "13", "37", "41", "42", "49", "70", "90", "95")
-        answer = {key: message[key] for key in echoed if key in message}
-        # 0421 and 0221 are answered like what they repeat.
-        function = {"0": "1", "2": "3"}[message["t"][2]]
-        answer["t"] = message["t"][:2] + function + "0"
-        answer["39"] = "00"
-        if message["t"] in ("0100", "0200"):
-            answer["38"] = f"{next(self._approvals):06}"
-            if "48" in message:
-                answer["44"] = "M"
-        return answer

@@ -168,10 +168,12 @@ class Gateway:
 
 
 @contextmanager
-def running_gateway(folder: Path, further: str = "", link: str = "") -> Iterator[Gateway]:
+def running_gateway(
+    folder: Path, further: str = "", link: str = "", host: Host | None = None
+) -> Iterator[Gateway]:
     """Runs a node with its files in `folder`, and makes sure that it ends in order and left no card
     number behind."""
-    host = Host()
+    host = host or Host()
     gateway = Gateway(folder, host, further, link)
     try:
         gateway.start()

@@ -34,7 +34,8 @@ package struct DemoDialect: Codable, Hashable, Sendable {
         guard !Files.exists(path) else { return path }
         // Every algorithm takes 16 bytes.
         let random = SystemRandom()
-        try Files.write((0..<32).map { _ in String(random.next() % 16, radix: 16) }.joined(), to: path)
+        try Files.write(
+            (0..<32).map { _ in String(random.next() % 16, radix: 16) }.joined(), to: path)
         return path
     }
 

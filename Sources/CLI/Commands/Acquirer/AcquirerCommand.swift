@@ -72,7 +72,9 @@ struct AcquirerCommand: ParsableCommand {
 
     func validate() throws {
         if ProcessorKind(rawValue: kind) != nil {
-            if let flag = iso8583.firstFlag { throw ValidationError("\(flag) needs --kind iso8583") }
+            if let flag = iso8583.firstFlag {
+                throw ValidationError("\(flag) needs --kind iso8583")
+            }
         } else if kind != "iso8583" {
             throw ValidationError("--kind takes iso8583, stripe or adyen")
         } else if accounts != nil || recordTraffic {

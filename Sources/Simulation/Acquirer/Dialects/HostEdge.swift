@@ -133,14 +133,16 @@ extension CodeTable {
         if code.isApproved { return literal == .approved ? text : approval }
         if literal == .declined(as: text) { return text }
         if let own = first(.declined(as: text)) { return own }
-        if literal != nil, literal != .approved || code.verifiesCard || code == .unableToLocateRecord
+        if literal != nil,
+            literal != .approved || code.verifiesCard || code == .unableToLocateRecord
         {
             return text
         }
         if code == .partialApproval, let own = first(.partial) { return own }
         let unknown = entries.filter { $0.meaning == .unknown }.map(\.code)
         if code.isPassing || code == .duplicateTransmission,
-            let own = unknown.first(where: { approvesRepeat(ArraySlice($0.utf8)) != code.isPassing })
+            let own = unknown.first(where: { approvesRepeat(ArraySlice($0.utf8)) != code.isPassing }
+            )
         {
             return own
         }

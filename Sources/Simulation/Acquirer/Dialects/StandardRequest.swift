@@ -72,7 +72,9 @@ struct StandardRequest {
         ]
         for case (let number, let text?) in texts { message.set(number, text: text) }
         // Only the length of a cryptogram is checked.
-        let converted = facts[.cryptogramHex].map { String(repeating: "A", count: ($0.count + 5) / 6 * 4) }
+        let converted = facts[.cryptogramHex].map {
+            String(repeating: "A", count: ($0.count + 5) / 6 * 4)
+        }
         set(
             .additionalData,
             [
@@ -83,7 +85,8 @@ struct StandardRequest {
         set(.privateData, [CardVerificationElement.number: facts[.cvc]])
     }
 
-    private mutating func set(_ number: FieldNumber, _ subelements: KeyValuePairs<String, String?>) {
+    private mutating func set(_ number: FieldNumber, _ subelements: KeyValuePairs<String, String?>)
+    {
         var text = ""
         for case (let tag, let value?) in subelements {
             text += tag + String(100 + min(value.count, 99)).suffix(2) + value.prefix(99)
