@@ -153,6 +153,10 @@ final class NoticeLog: Sendable {
             logger.warning(
                 "settlement file refused",
                 metadata: ["source": "\(source)", "file": "\(number)", "reason": "\(reason)"])
+        case .foreignFileRefused(let source, let name, let reason):
+            logger.warning(
+                "settlement file refused",
+                metadata: ["source": "\(source)", "file": "\(name)", "reason": "\(reason)"])
         case .fileNotWritten(let source, let reason):
             guard failures.withLock({ $0.admit("folder \(source)", at: loop.now) }) != nil else {
                 return

@@ -74,6 +74,8 @@ public struct ReconciliationReport: Codable, Hashable, Sendable {
         public var currency: String
         public var settledInLedger: Int64 = 0
         public var settledByAcquirers: Int64 = 0
+        /// The fees of ISO 8583 acquirers that pay net.
+        public var keptByAcquirers: Int64 = 0
         public var receivedByBank: Int64 = 0
         public var paidOutInLedger: Int64 = 0
         public var paidOutByBank: Int64 = 0

@@ -232,6 +232,11 @@ package final class Spool {
                     row[0] as String, row[1] as Int, line.currency, line.settledAmount, 0,
                     unit.amount(line.settledAmount),
                 ]
+            if line.kind == .fee {
+                // The acquirers' side is compared gross, and the bank's net.
+                report.add(unit.amount(line.amount), line.currency, to: \.keptByAcquirers)
+                report.add(unit.amount(line.amount), line.currency, to: \.settledByAcquirers)
+            }
             try run("INSERT INTO sums VALUES (?, ?, ?, ?, ?, ?)", values)
         }
         try rows(

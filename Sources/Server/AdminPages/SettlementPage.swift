@@ -20,7 +20,7 @@ package struct SettlementPage: Codable, Sendable {
         package let isCurrent: Bool
     }
 
-    /// An account at a processor, of which a batch was read or refused.
+    /// An account at a processor or at an acquirer with a mapping, of which a batch was read or refused.
     package struct Account: Codable, Sendable {
         /// Sums over all its batches, in the API's units.
         package struct Sums: Codable, Sendable {
@@ -56,6 +56,28 @@ package struct SettlementPage: Codable, Sendable {
         package let applied: Int
         package let broken: Int
         package let isRead: Bool
+
+        // Of a foreign file, whose number is 0.
+
+        package var label: String?
+        package var name: String?
+        /// The name of the file that had its lines first.
+        package var repeats: String?
+        /// The rows and entries that do not concern the gateway.
+        package var ignored: Int?
+
+        package var id: String { "\(source):\(label ?? "\(number)")" }
+    }
+
+    /// Money that an acquirer's file announces.
+    package struct Transfer: Codable, Sendable {
+        package let id: String
+        /// On which the file was read.
+        package let day: String
+        package let amount: Int64
+        package let currency: String
+        /// Whether the bank has booked it.
+        package let isConfirmed: Bool
     }
 
     package struct Break: Codable, Sendable {
@@ -79,6 +101,8 @@ package struct SettlementPage: Codable, Sendable {
     package private(set) var accounts: [Account]?
     /// With `files=COUNT`: each source's newest, up to `through=NUMBER`.
     package private(set) var files: [File] = []
+    /// With `files`: the newest of each acquirer whose transfers the bank shows.
+    package private(set) var transfers: [Transfer]?
     /// The oldest first; refused files always, and others with `breaks=open` or `breaks=all`.
     package private(set) var breaks: [Break] = []
 
@@ -109,6 +133,9 @@ package struct SettlementPage: Codable, Sendable {
                 for source in read + (accounts ?? []).map({ ($0.name, $0.readThrough) }) {
                     try await addFiles(of: source, Int(count), through: max(0, Int(through)), node)
                 }
+                for source in await node.sourcesWithInboxes {
+                    add(try await InboxListing(source, count: Int(count), node), of: source)
+                }
             }
             for areOpen in ["open": [true], "all": [true, false]][parameters["breaks"] ?? ""] ?? []
             {
@@ -116,6 +143,9 @@ package struct SettlementPage: Codable, Sendable {
                     for one in found { add(one, now, node.linksWithBooks) }
                 }
             }
+            // Each shard refuses a foreign file by itself.
+            var ids: Set<String> = []
+            breaks.removeAll { $0.kind == ClearingBreak.Kind.file.rawValue && !ids.insert($0.id).inserted }
             breaks.sort { ($1.ageSeconds, $0.id) < ($0.ageSeconds, $1.id) }
         } catch {
             guard case .tooOld = error else { return nil }
@@ -139,7 +169,8 @@ package struct SettlementPage: Codable, Sendable {
                 name: name, isBank: source.isBank, isLive: source.isLive,
                 readThrough: last.next.file - 1, closedDay: last.closing?.day.description,
                 isCurrent: last.isCurrent(on: CivilDay(now))))
-        add(obstacleOf: last, subject: source.folder.file(last.next.file), now)
+        let subject = source.makeReader == nil ? source.folder.file(last.next.file) : source.folder.incoming
+        add(obstacleOf: last, subject: subject, now)
     }
 
     /// - Parameter parts: of the shards that have begun.
@@ -149,7 +180,17 @@ package struct SettlementPage: Codable, Sendable {
         guard let last = parts.min(by: { $0.cursor.next < $1.cursor.next }) else { return }
         let name = last.cursor.source
         let haveAllBegun = parts.count == shardCount || BookSource(name)?.merchant != nil
-        let sums = Set(parts.flatMap(\.books.keys)).sorted().map { currency in
+        let account = Account(
+            name: name, isLive: isLive, readThrough: haveAllBegun ? last.cursor.next.file - 1 : 0,
+            lastBatch: haveAllBegun ? last.last : nil, sums: Self.sums(of: parts))
+        accounts = (accounts ?? []) + [account]
+        add(
+            obstacleOf: last.cursor, subject: last.last.map { "after \($0)" } ?? "the first batch",
+            time(real, isLive: isLive))
+    }
+
+    private static func sums(of parts: [BookAccount]) -> [Account.Sums] {
+        Set(parts.flatMap(\.books.keys)).sorted().map { currency in
             func sum(_ accounts: LedgerAccount...) -> Int64 {
                 let all = parts.flatMap { part in accounts.map { part.books[currency]?[$0] ?? 0 } }
                 return Int64(clamping: all.reduce(0) { $0 + Int128($1) })
@@ -160,13 +201,18 @@ package struct SettlementPage: Codable, Sendable {
                 fees: sum(.processorFees), reserve: sum(.processorReserve), carried: sum(.carried),
                 converted: sum(.conversion), unexplained: 0 &- sum(.suspense), paidOut: sum(.bank))
         }
+    }
+
+    private mutating func add(_ inbox: InboxListing, of source: ClearingSource) {
+        files += inbox.files
+        if !inbox.transfers.isEmpty { transfers = (transfers ?? []) + inbox.transfers }
+        guard !inbox.books.isEmpty else { return }
         let account = Account(
-            name: name, isLive: isLive, readThrough: haveAllBegun ? last.cursor.next.file - 1 : 0,
-            lastBatch: haveAllBegun ? last.last : nil, sums: sums)
+            name: source.name, isLive: source.isLive,
+            readThrough: sources.first { $0.name == source.name }?.readThrough ?? 0,
+            lastBatch: inbox.files.last { $0.isRead && $0.repeats == nil }?.name,
+            sums: Self.sums(of: inbox.books))
         accounts = (accounts ?? []) + [account]
-        add(
-            obstacleOf: last.cursor, subject: last.last.map { "after \($0)" } ?? "the first batch",
-            time(real, isLive: isLive))
     }
 
     private mutating func add(obstacleOf last: ClearingCursor, subject: String, _ now: Timestamp) {

@@ -12,6 +12,7 @@ public enum GatewayNotice: Hashable, Sendable {
     case endpointDisabled(EndpointID, of: MerchantID)
     /// A file of an acquirer or a bank is not read, nor are those behind it.
     case fileRefused(source: String, number: Int, reason: String)
+    case foreignFileRefused(source: String, name: String, reason: String)
     /// A payout order or evidence could not be written; it is retried.
     case fileNotWritten(source: String, reason: String)
     case archiveFailed(reason: String)

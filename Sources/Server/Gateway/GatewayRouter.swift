@@ -29,6 +29,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     package nonisolated let identities: [String: LinkIdentities]
     private let exchange: ExchangeParts?
     private let readers: [FolderReader]
+    private let inboxReaders: [InboxReader]
     private let bookReaders: [BookReader]
 
     /// The time beyond the caller's deadline for an answer from within, with the state committed by
@@ -89,9 +90,17 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
                 $0, directory, shards: box.shards,
                 served: { node.version.supports(.processors) ? served() : [] }, onNotice: onNotice)
         }
-        readers = options.sources.compactMap { source in
+        readers = options.sources.filter { $0.makeReader == nil }.compactMap { source in
             exchange.map {
                 FolderReader(
+                    source, $0, shards: box.shards,
+                    isConfirmed: source.isConfirmed(among: options.sources), loop: loop,
+                    served: served, onNotice: onNotice)
+            }
+        }
+        inboxReaders = options.sources.compactMap { source in
+            exchange.flatMap {
+                InboxReader(
                     source, $0, shards: box.shards, loop: loop, served: served, onNotice: onNotice)
             }
         }
@@ -101,6 +110,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     public func start() async {
         for shard in shards { await shard.start() }
         for reader in readers { await reader.start() }
+        for reader in inboxReaders { await reader.start() }
         for reader in bookReaders { await reader.start() }
     }
 
@@ -108,6 +118,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     public func stop() async {
 
         for reader in readers { await reader.stop() }
+        for reader in inboxReaders { await reader.stop() }
         for reader in bookReaders { await reader.stop() }
         await links.stop()
     }

@@ -15,7 +15,7 @@ struct SettlementCommand: ParsableCommand {
         subcommands: [
             SettlementListCommand.self, SettlementShowCommand.self, SettlementBreaksCommand.self,
             SettlementResolveCommand.self, SettlementCorrectCommand.self,
-            SettlementResendCommand.self, SettlementSkipCommand.self,
+            SettlementResendCommand.self, SettlementSkipCommand.self, SettlementInspectCommand.self,
         ])
 
 }
@@ -40,7 +40,8 @@ struct SettlementListCommand: ParsableCommand {
             "No link or bank has a folder: see links[].folder and banks in the configuration."
         let tables =
             [SettlementText.text(page.files, page.breaks, of: page)]
-            + [page.accounts.map(SettlementText.text)].compactMap { $0 }
+            + [page.accounts.map(SettlementText.text), page.transfers.map(SettlementText.text)]
+            .compactMap { $0 }
         let isEmpty = page.sources.isEmpty && page.linksWithBooks == nil
         output.tell(page, isEmpty ? none : tables.joined(separator: "\n\n"))
     }
@@ -67,16 +68,18 @@ struct SettlementShowCommand: ParsableCommand {
     }
 
     func run() throws {
-        let number = file.split(separator: ":").last.flatMap { Int32($0) } ?? 0
-        let page: SettlementPage = try node.page("settlement?files=1&through=\(number)&breaks=all")
-        let files = page.files.filter { "\($0.source):\($0.number)" == file }
+        let last = file.split(separator: ":").last ?? ""
+        // The label of a foreign file is longer than any number.
+        let range = last.count > 10 ? "files=1000&through=0" : "files=1&through=\(Int32(last) ?? 0)"
+        let page: SettlementPage = try node.page("settlement?\(range)&breaks=all")
+        let files = page.files.filter { $0.id == file }
         let breaks = page.breaks.filter { $0.id == file || $0.id.hasPrefix(file + ":") }
         guard !files.isEmpty || !breaks.isEmpty else {
             throw CommandFailure(
                 .usage, "no such file was read", remedy: "sunny settlement list shows them")
         }
         output.tell(
-            Report(file: files.first, breaks: breaks), SettlementText.text(files, breaks, of: page))
+            Report(file: files.first { $0.repeats == nil } ?? files.first, breaks: breaks), SettlementText.text(files, breaks, of: page))
     }
 }
 
@@ -205,17 +208,32 @@ enum SettlementText {
         return table.text
     }
 
+    static func text(_ transfers: [SettlementPage.Transfer]) -> String {
+        var table = TextTable("TRANSFER", "DAY", "AMOUNT", "STATE")
+        for one in transfers {
+            table.add(
+                one.id, one.day, "\(one.amount) \(one.currency)",
+                one.isConfirmed ? "confirmed" : "awaited")
+        }
+        return table.text
+    }
+
     static func text(
         _ files: [SettlementPage.File], _ breaks: [SettlementPage.Break], of page: SettlementPage
     ) -> String {
         let accounts = Set((page.accounts ?? []).map(\.name))
-        var read = TextTable("FILE", "DAY", "KIND", "LINES", "APPLIED", "BREAKS", "STATE")
+        let hasNames = files.contains { $0.name != nil }
+        var read = TextTable(
+            row: ["FILE", "DAY", "KIND", "LINES", "APPLIED", "BREAKS", "STATE"]
+                + (hasNames ? ["IGNORED", "NAME"] : []))
         for file in files {
-            read.add(
-                "\(file.source):\(file.number)", file.day,
-                accounts.contains(file.source) ? "batch" : file.closesDay ? "closing" : "notices",
-                "\(file.lines)", "\(file.applied)", "\(file.broken)",
-                file.isRead ? "read" : "reading")
+            let kind =
+                accounts.contains(file.source) ? "batch" : file.closesDay ? "closing" : "notices"
+            let state = file.repeats != nil ? "repeat" : file.isRead ? "read" : "reading"
+            let name = (file.name ?? "-") + (file.repeats.map { ", the same as \($0)" } ?? "")
+            let counts = [file.lines, file.applied, file.broken].map { "\($0)" }
+            let foreign = hasNames ? [file.ignored.map { "\($0)" } ?? "-", name] : []
+            read.add(row: [file.id, file.day, kind] + counts + [state] + foreign)
         }
         var broken = TextTable("BREAK", "KIND", "AGE", "OWNER", "SUBJECT", "WHAT")
         for one in breaks {

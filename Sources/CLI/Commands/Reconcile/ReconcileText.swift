@@ -87,6 +87,9 @@ enum ReconcileText {
                 flow.currency, "ledger", "\(flow.settledInLedger)",
                 hasBank ? "\(flow.paidOutInLedger)" : "-")
             table.add(flow.currency, "acquirers", "\(flow.settledByAcquirers)", "-")
+            if flow.keptByAcquirers != 0 {
+                table.add(flow.currency, "their fees", "\(-flow.keptByAcquirers)", "-")
+            }
             if hasBank {
                 table.add(flow.currency, "bank", "\(flow.receivedByBank)", "\(flow.paidOutByBank)")
             }

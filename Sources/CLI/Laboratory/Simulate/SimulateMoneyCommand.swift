@@ -14,7 +14,15 @@ struct SimulateMoneyCommand: ParsableCommand {
             and bank. Exit code 0 when every promise was kept, 1 when one was not.
             """)
 
+    @Flag(help: "The acquirer pays net, and writes its own CSV, which is read by a mapping.")
+    var mapped = false
+
     @OptionGroup var player: SeedPlayer
 
-    func run() throws { try player.run(SeededWorld(name: "money", run: MoneyScenario.run)) }
+    func run() throws {
+        try player.run(
+            SeededWorld(name: mapped ? "money --mapped" : "money") { [mapped] in
+                try MoneyScenario.run(seed: $0, isMapped: mapped, onTraceLine: $1)
+            })
+    }
 }

@@ -11,6 +11,8 @@ public struct ClearingSource: Hashable, Sendable {
     public let folder: ClearingFolder
     /// The gateway's account at a bank that speaks ISO 20022; nil for every other source.
     public let profile: BankProfile?
+    /// Of an acquirer that writes its own CSV; nil for every other source.
+    public var mapping: SettlementMapping?
 
     public init(
         name: String, isBank: Bool, isLive: Bool, folder: ClearingFolder,

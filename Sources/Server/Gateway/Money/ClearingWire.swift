@@ -20,6 +20,7 @@ package enum ClearingAsk: Hashable, Sendable {
     case books(BooksAsk)
     /// From version 11 on.
     case resend(id: String, note: String)
+    case inbox(source: String, InboxAsk)
     /// Which of these lines are about the shard's payments. From version 11 on.
     case find(source: String, [ClearingLine])
 }
@@ -35,6 +36,7 @@ package enum ClearingAnswer: Hashable, Sendable {
     case accounts([BookAccount])
     case submissions([DueSubmission])
     case resent(Resending)
+    case inbox(InboxAnswer)
     /// For each line the start of its attempt; nil where the shard has none.
     case found([Timestamp?])
 }
@@ -64,6 +66,7 @@ extension ClearingAsk: BinaryCodable {
         case .correct(let id, let note): writer.fields(8, id, note)
         case .books(let ask): writer.fields(9, ask)
         case .resend(let id, let note): writer.fields(10, id, note)
+        case .inbox(let source, let ask): writer.fields(20, source, ask)
         case .find(let source, let lines): writer.fields(30, source, lines)
         }
     }
@@ -86,6 +89,7 @@ extension ClearingAsk: BinaryCodable {
         case 8: self = .correct(try reader.field(), note: try reader.field())
         case 9: self = .books(try reader.field())
         case 10: self = .resend(id: try reader.field(), note: try reader.field())
+        case 20: self = .inbox(source: try reader.field(), try reader.field())
         case 30: self = .find(source: try reader.field(), try reader.field())
         default: throw .invalid(what: "ask about clearing", offset: start)
         }
@@ -103,6 +107,7 @@ extension ClearingAnswer: BinaryCodable {
         case .accounts(let accounts): writer.fields(5, accounts)
         case .submissions(let due): writer.fields(6, due)
         case .resent(let outcome): writer.fields(7, outcome)
+        case .inbox(let answer): writer.fields(20, answer)
         case .found(let times): writer.fields(30, times)
         }
     }
@@ -118,6 +123,7 @@ extension ClearingAnswer: BinaryCodable {
         case 5: self = .accounts(try reader.field())
         case 6: self = .submissions(try reader.field())
         case 7: self = .resent(try reader.field())
+        case 20: self = .inbox(try reader.field())
         case 30: self = .found(try reader.field())
         default: throw .invalid(what: "answer about clearing", offset: start)
         }

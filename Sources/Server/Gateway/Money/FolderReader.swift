@@ -1,6 +1,8 @@
 import Clearing
 import Cluster
+import Connectors
 import Environment
+import Payments
 import Primitives
 
 // Reads the files of one source for the shards whose links this node owns.
@@ -23,6 +25,10 @@ actor FolderReader: LoopActor {
     /// The verdicts on files that shards wait for, which hold until a file changes.
     private var verdicts:
         [Int: (revision: [Int64], result: Result<ClearingSummary, ClearingError>)] = [:]
+    /// The sums of those files by currency, which the acquirer transfers.
+    private var sums: [Int: [String: Int128]] = [:]
+    /// Whether the bank's files confirm these transfers.
+    private let isConfirmed: Bool
     /// The last look at the folder, and its time.
     private var listing: (files: FolderListing, at: MonotonicInstant)?
     private var pace: ClearingPace
@@ -35,12 +41,13 @@ actor FolderReader: LoopActor {
 
     init(
         _ source: ClearingSource, _ exchange: ExchangeParts, shards: [MerchantShard],
-        loop: any NodeLoop, served: @escaping @Sendable () -> [Int],
+        isConfirmed: Bool, loop: any NodeLoop, served: @escaping @Sendable () -> [Int],
         onNotice: @escaping @Sendable (GatewayNotice) -> Void
     ) {
         self.source = source
         self.exchange = exchange
         self.shards = shards
+        self.isConfirmed = isConfirmed
         self.loop = loop
         self.served = served
         self.onNotice = onNotice
@@ -72,11 +79,13 @@ actor FolderReader: LoopActor {
         }
         let numbers = Set(cursors.values.map { $0.next.file })
         verdicts = verdicts.filter { numbers.contains($0.key) }
+        sums = sums.filter { numbers.contains($0.key) }
         var hasRead = false
         for number in numbers.sorted() {
             let waiting = places.filter { cursors[$0]?.next.file == number }
             do throws(ClearingError) {
                 guard let (file, start) = try await verify(number) else { continue }
+                if waiting.contains(0), await !announce(file) { continue }
                 try await feed(file, from: start, to: waiting)
                 hasRead = hasRead || waiting.contains { cursors[$0]?.next.file ?? 0 > number }
             } catch {
@@ -129,7 +138,13 @@ actor FolderReader: LoopActor {
         if verdicts[number]?.revision != revision {
             var portions = start
             do throws(ClearingError) {
-                while !portions.hasEnded, !isStopped { _ = try await portions.next(exchange) }
+                sums[number] = [:]
+                while !portions.hasEnded, !isStopped {
+                    for line in try await portions.next(exchange)
+                    where isConfirmed && Currency(code: line.currency) != nil {
+                        sums[number]?[line.currency, default: 0] += Int128(line.settledAmount)
+                    }
+                }
                 verdicts[number] = (revision, .success(try portions.parser.summary()))
             } catch {
                 // A disk may recover; a text stays as it is.
@@ -145,6 +160,18 @@ actor FolderReader: LoopActor {
             throw ClearingError("it is a copy of file \(file.header.number), of \(file.header.day)")
         }
         return (file, start)
+    }
+
+    /// Tells the first shard the file's transfers, before its lines; false when it does not answer.
+    private func announce(_ file: ClearingSummary) async -> Bool {
+        let number = file.header.number
+        let amounts = sums[number, default: [:]].filter { $0.value != 0 }.sorted { $0.key < $1.key }
+            .map { BookAmount(Int64(clamping: $0.value), $0.key) }
+        guard !amounts.isEmpty, shards[0].host.clusterVersion.supports(.foreignFiles) else {
+            return true
+        }
+        let ask = ClearingAsk.inbox(source: source.name, .announce(file: number, amounts))
+        return await shards[0].ask(ask, deadline: loop.now + Self.patience) != nil
     }
 
     private func feed(_ file: ClearingSummary, from start: FilePortions, to places: [Int])

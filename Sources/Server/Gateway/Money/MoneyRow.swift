@@ -22,6 +22,7 @@ public enum MoneyRow: Hashable, Sendable {
     /// From version 11 on.
     case terminal(TerminalUse)
     case order(PayoutDelivery)
+    case inbox(InboxRow)
 }
 
 public struct TransactionLine: Hashable, Sendable {
@@ -96,6 +97,7 @@ extension MoneyRow {
         case .break(let found): key(.clearingBreak, found.id)
         case .piece(let file, let number, _): .piece(number, of: file, in: group)
         case .submission(let one): key(.submission, "\(one.payment):\(one.dispute):\(one.number)")
+        case .inbox(let row): key(.progress, row.id)
         case .order(let delivery): key(.submission, "\(delivery.payout)")
         }
     }
@@ -106,6 +108,7 @@ extension MoneyRow {
         case .transaction(let line), .share(let line):
             (line.list, line.created.milliseconds, line.awaitedLink != nil)
         case .purse(let purse): (purse.isUntold ? Purse.untoldList : "", 0, purse.hasFunds)
+        case .inbox(let row): row.columns
         case .cursor, .terminal, .order: ("", 0, false)
         case .account: (Self.accountList, 0, false)
         case .progress(let done): (done.file.header.source, Int64(done.file.header.number), false)
@@ -133,6 +136,7 @@ extension MoneyRow: BinaryCodable {
         case .piece(let file, let number, let bytes): writer.fields(6, file, number, bytes)
         case .submission(let submission): writer.fields(7, submission)
         case .account(let account): writer.fields(8, account)
+        case .inbox(let row): writer.fields(9, row)
         case .order(let delivery): writer.fields(12, delivery)
         case .terminal(let use): writer.fields(30, use)
         }
@@ -150,6 +154,7 @@ extension MoneyRow: BinaryCodable {
         case 6: self = .piece(try reader.field(), try reader.field(), try reader.field())
         case 7: self = .submission(try reader.field())
         case 8: self = .account(try reader.field())
+        case 9: self = .inbox(try reader.field())
         case 12: self = .order(try reader.field())
         case 30: self = .terminal(try reader.field())
         default: throw .invalid(what: "row about money", offset: start)

@@ -8,9 +8,10 @@ import Primitives
 import StateStore
 
 /// The effects of a batch's lines, before they are committed together.
-private struct Intake {
+struct Intake {
     let source: ClearingSource
-    let header: ClearingHeader
+    /// The file's number or name.
+    let file: String
     let now: Timestamp
     /// Their mailboxes are held.
     var payments: [(actor: TransactionActor, clearing: PaymentClearing)] = []
@@ -79,7 +80,7 @@ extension Treasury {
         var cursor = await replica.cursor(of: source.name)
         guard let entries = cursor.rest(of: batch) else { return }
         var intake = Intake(
-            source: source, header: batch.file.header, now: shard.clock.now(isLive: source.isLive))
+            source: source, file: "\(batch.file.header.number)", now: shard.clock.now(isLive: source.isLive))
         var (end, appliedCount) = (batch.end, 0)
         var breaks: [MoneyRow] = []
         for entry in entries {
@@ -98,7 +99,7 @@ extension Treasury {
                     break
                 }
                 // An editor counts the header as line 1.
-                let id = "\(source.name):\(intake.header.number):\(entry.place + 2)"
+                let id = "\(source.name):\(intake.file):\(entry.place + 2)"
                 breaks.append(
                     .break(
                         ClearingBreak(
@@ -109,15 +110,16 @@ extension Treasury {
         let before = cursor
         cursor.advance(in: batch.file, to: end, applied: appliedCount, broken: breaks.count)
         if cursor != before, let progress = cursor.progress {
-            var facts = intake.facts + intake.payments.compactMap { $0.clearing.fact }
-            facts.append(
-                .stored(
-                    await lateArrivals(in: intake) + breaks + [
-                        .cursor(cursor), .progress(progress),
-                    ]))
-            if await shard.propose(facts), progress.isDone { wake() }
+            let rows = breaks + [.cursor(cursor), .progress(progress)]
+            if await propose(intake, with: rows), progress.isDone { wake() }
         }
         for (actor, _) in intake.payments { await actor.release() }
+    }
+
+    /// The effects of lines, in one entry with the place behind them.
+    func propose(_ intake: Intake, with rows: [MoneyRow]) async -> Bool {
+        let facts = intake.facts + intake.payments.compactMap { $0.clearing.fact }
+        return await shard.propose(facts + [.stored(await lateArrivals(in: intake) + rows)])
     }
 
     private func take(ofAcquirer line: ClearingLine, _ intake: inout Intake) async throws(LineFault)
@@ -143,9 +145,13 @@ extension Treasury {
         try intake.payments[index].clearing.take(line, attempt: place.number)
     }
 
-    private func take(ofBank line: ClearingLine, _ intake: inout Intake) async throws(LineFault) {
-        // Acquirers' transfers are booked by their own files; `sunny reconcile` compares the two.
-        guard line.kind != .transfer else { return }
+    func take(ofBank line: ClearingLine, _ intake: inout Intake) async throws(LineFault) {
+        // Acquirers' transfers are booked by their own files, and only confirmed here.
+        guard line.kind != .transfer else {
+            let rows = await TransferWatch(treasury: self).rows(booking: line, at: intake.source)
+            if !rows.isEmpty { intake.facts.append(.stored(rows)) }
+            return
+        }
         guard let id = PayoutID(line.reference), let payout = await replica.payout(id),
             payout.terms.bank == intake.source.name
         else {
@@ -199,7 +205,7 @@ extension Treasury {
             guard var found = await replica.clearingBreak(id), found.resolution == nil else {
                 continue
             }
-            (found.kind, found.resolution) = (.late, "it came in file \(intake.header.number)")
+            (found.kind, found.resolution) = (.late, "it came in file \(intake.file)")
             rows.append(.break(found))
         }
         return rows
@@ -217,7 +223,7 @@ extension Treasury {
     /// transactions.
     func sweep(_ source: ClearingSource) async {
         let cursor = await replica.cursor(of: source.name)
-        guard let closing = cursor.closing, let cutOver = closing.cutOver,
+        guard source.mapping == nil, let closing = cursor.closing, let cutOver = closing.cutOver,
             swept[source.name] != closing, cursor.next.place == 0
         else { return }
         swept[source.name] = closing

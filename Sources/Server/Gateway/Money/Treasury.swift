@@ -35,7 +35,7 @@ actor Treasury: LoopActor {
     var waitingDays: [String: (day: CivilDay, since: MonotonicInstant)] = [:]
     /// The last orders of payouts that are unknown.
     var ordered: [PayoutID: MonotonicInstant] = [:]
-    /// The last day on which captures and refunds at each processor's link were looked at.
+    /// The last day on which captures and refunds at each link with batches were looked at.
     var confirmationsChecked: [String: CivilDay] = [:]
 
     init(_ shard: ShardGateway, exchange: ExchangeParts?, expiry: ExpirySweep?) {
@@ -101,6 +101,9 @@ actor Treasury: LoopActor {
             return await inLane { await PayoutCourier(treasury: $0).resend(id, note: note) }.map {
                 .resent($0)
             }
+        case .inbox(let name, let ask):
+            guard let source = sources.first(where: { $0.name == name }) else { return nil }
+            return await Inbox(treasury: self, source: source).answer(ask).map { .inbox($0) }
         case .books(let ask): return await Bookkeeper(treasury: self).answer(ask)
         case .find(let source, let lines):
             await prefetch(lines, at: source)
@@ -184,13 +187,16 @@ actor Treasury: LoopActor {
         await sendEvidence()
         await auditDisputes()
         for source in sources where !source.isBank { await sweep(source) }
+        await sweepInbox()
         await tellBalances()
         for bank in sources where bank.isBank { await schedulePayouts(by: bank) }
         await sendPayouts()
         let accounts = hasBooks ? await Bookkeeper(treasury: self).accounts() : []
         let cursors = await standing().cursors + accounts.map(\.cursor)
-        let obstacleCount = cursors.count { $0.obstacle != nil }
-        let breakCount = await replica.breaks(areOpen: true).count
+        let breaks = await replica.breaks(areOpen: true)
+        let fileCount = breaks.count { $0.kind == .file }
+        let obstacleCount = cursors.count { $0.obstacle != nil } + fileCount
+        let breakCount = breaks.count - fileCount
         guard !shard.hasEnded else { return }
         shard.metrics.clearing(of: group, breakCount: breakCount, obstacleCount: obstacleCount)
     }
