@@ -16,6 +16,17 @@ import Testing
             ]))
     }
 
+    @Test("so do they, and the fees, when an acquirer's own files come late, cut and twice")
+    func mappedFiles() throws {
+        var seen: Set<String> = []
+        for seed in 1...3 as ClosedRange<UInt64> {
+            let verdict = try MoneyScenario.run(seed: seed, isMapped: true)
+            #expect(verdict.violations == [], "seed \(seed)")
+            seen.formUnion(verdict.counts.filter { $0.value > 0 }.keys)
+        }
+        #expect(seen.isSuperset(of: ["fee", "repeat", "chargeback"]))
+    }
+
     @Test("a seed goes the same way twice") func replay() throws {
         #expect(try MoneyScenario.run(seed: 1).traceHash == MoneyScenario.run(seed: 1).traceHash)
     }

@@ -15,13 +15,15 @@ struct InboxListing {
 
     /// - Parameter count: of the newest files, and of the newest transfers.
     init(_ source: ClearingSource, count: Int, _ node: Node) async throws(MoneyObstacle) {
-        let answers = try await node.ask(.inbox(source: source.name, .rows(count: count + Self.margin)))
+        let answers = try await node.ask(
+            .inbox(source: source.name, .rows(count: count + Self.margin)))
         var parts: [[String]: [Arrival]] = [:]
         for case .inbox(.rows(let rows)) in answers {
             for row in rows {
                 switch row {
                 case .arrival(let file):
-                    parts[[file.label, file.original == nil ? "" : file.key], default: []].append(file)
+                    parts[[file.label, file.original == nil ? "" : file.key], default: []].append(
+                        file)
                 case .books(let account): books.append(account)
                 case .transfer(let one):
                     transfers.append(

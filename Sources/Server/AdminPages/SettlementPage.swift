@@ -20,7 +20,7 @@ package struct SettlementPage: Codable, Sendable {
         package let isCurrent: Bool
     }
 
-    /// An account at a processor or at an acquirer with a mapping, of which a batch was read or refused.
+    /// An account at a processor or a mapped acquirer, of which a batch was read or refused.
     package struct Account: Codable, Sendable {
         /// Sums over all its batches, in the API's units.
         package struct Sums: Codable, Sendable {
@@ -145,7 +145,9 @@ package struct SettlementPage: Codable, Sendable {
             }
             // Each shard refuses a foreign file by itself.
             var ids: Set<String> = []
-            breaks.removeAll { $0.kind == ClearingBreak.Kind.file.rawValue && !ids.insert($0.id).inserted }
+            breaks.removeAll {
+                $0.kind == ClearingBreak.Kind.file.rawValue && !ids.insert($0.id).inserted
+            }
             breaks.sort { ($1.ageSeconds, $0.id) < ($0.ageSeconds, $1.id) }
         } catch {
             guard case .tooOld = error else { return nil }
@@ -169,7 +171,8 @@ package struct SettlementPage: Codable, Sendable {
                 name: name, isBank: source.isBank, isLive: source.isLive,
                 readThrough: last.next.file - 1, closedDay: last.closing?.day.description,
                 isCurrent: last.isCurrent(on: CivilDay(now))))
-        let subject = source.makeReader == nil ? source.folder.file(last.next.file) : source.folder.incoming
+        let subject =
+            source.makeReader == nil ? source.folder.file(last.next.file) : source.folder.incoming
         add(obstacleOf: last, subject: subject, now)
     }
 

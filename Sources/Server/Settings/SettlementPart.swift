@@ -75,7 +75,8 @@ package enum SettlementPart {
         if section.has("overdue_days") {
             mapping.overdueDayCount = try section.integer("overdue_days", in: 1...365)
         }
-        mapping.columns = try columns(section.section("columns", keys: Role.allCases.map(\.rawValue)))
+        mapping.columns = try columns(
+            section.section("columns", keys: Role.allCases.map(\.rawValue)))
         if section.has("kinds") || mapping.columns[.kind] != nil {
             mapping.kinds = try kinds(section.section("kinds", keys: RowKind.allCases.map(\.name)))
         }
@@ -87,10 +88,14 @@ package enum SettlementPart {
     private static func texts(_ key: String, in section: ConfigurationSection, _ what: String)
         throws(CommandFailure) -> [String]
     {
-        func read(_ text: String) -> String? { SettlementMapping.compared(text).isEmpty ? nil : text }
+        func read(_ text: String) -> String? {
+            SettlementMapping.compared(text).isEmpty ? nil : text
+        }
         if let one = try? section.value(key, expecting: what, read) { return [one] }
         let all = try section.list(key, expecting: what, read)
-        guard !all.isEmpty else { throw section.failure(key, "the list is empty", remedy: "remove it") }
+        guard !all.isEmpty else {
+            throw section.failure(key, "the list is empty", remedy: "remove it")
+        }
         return all
     }
 
@@ -99,7 +104,8 @@ package enum SettlementPart {
     {
         var columns: [Role: [String]] = [:]
         for role in Role.allCases where section.has(role.rawValue) || role == .reference {
-            let names = try texts(role.rawValue, in: section, "a column's name, in quotes if it has [ or :")
+            let names = try texts(
+                role.rawValue, in: section, "a column's name, in quotes if it has [ or :")
             guard names.count == 1 || role.takesSeveral else {
                 throw section.failure(role.rawValue, "it has one column", remedy: "name only one")
             }
@@ -141,7 +147,8 @@ package enum SettlementPart {
                 remedy: "name the column currency, or set currency beside columns")
         }
         let hasLines = mapping.kinds.keys.contains { $0 != .total && $0 != .ignored }
-        guard columns[.kind] != nil || !hasLines && (mapping.isSigned || columns[.side] != nil) else {
+        guard columns[.kind] != nil || !hasLines && (mapping.isSigned || columns[.side] != nil)
+        else {
             throw section.failure(
                 "columns", "nothing tells the kind of a row", remedy: "name the column kind")
         }
@@ -157,12 +164,14 @@ package enum SettlementPart {
         func lists(_ pairs: [(String, [String]?)]) -> ConfigurationTree {
             .mapping(
                 pairs.compactMap { key, texts in
-                    texts.map { ConfigurationTree.Pair(key: key, value: .list($0.map { .text($0) })) }
+                    texts.map {
+                        ConfigurationTree.Pair(key: key, value: .list($0.map { .text($0) }))
+                    }
                 })
         }
         let minutes = abs(mapping.minutesAhead)
-        let zone =
-            "\(mapping.minutesAhead < 0 ? "-" : "+")\(minutes / 60):\(minutes % 60 / 10)\(minutes % 10)"
+        let sign = mapping.minutesAhead < 0 ? "-" : "+"
+        let zone = "\(sign)\(minutes / 60):\(minutes % 60 / 10)\(minutes % 10)"
         let tree = ConfigurationTree.texts(
             [
                 ("files", mapping.files), ("currency", mapping.currency?.code),

@@ -139,7 +139,9 @@ struct InspectionReport {
         summary.lineCount += 1
         guard summary.lineCount <= limit else { return }
         for path in [\Line.reference, \.item, \.note] {
-            line[keyPath: path] = line[keyPath: path].flatMap { $0.isEmpty ? nil : ForeignText.shown($0) }
+            line[keyPath: path] = line[keyPath: path].flatMap {
+                $0.isEmpty ? nil : ForeignText.shown($0)
+            }
         }
         waiting.append(line)
         if waiting.count == Self.portion { flush() }
@@ -225,8 +227,12 @@ struct SurveyReport: Encodable {
     private let columns: [Column]
 
     init(_ survey: CSVSurvey) {
-        (headerLine, delimiter, rowCount) = (survey.headerLine, "\(survey.delimiter)", survey.rowCount)
-        columns = survey.columns.map { Column(name: $0.name, values: $0.values, hasMore: $0.hasMore) }
+        (headerLine, delimiter, rowCount) = (
+            survey.headerLine, "\(survey.delimiter)", survey.rowCount
+        )
+        columns = survey.columns.map {
+            Column(name: $0.name, values: $0.values, hasMore: $0.hasMore)
+        }
     }
 
     var text: String {

@@ -79,7 +79,8 @@ struct SettlementShowCommand: ParsableCommand {
                 .usage, "no such file was read", remedy: "sunny settlement list shows them")
         }
         output.tell(
-            Report(file: files.first { $0.repeats == nil } ?? files.first, breaks: breaks), SettlementText.text(files, breaks, of: page))
+            Report(file: files.first { $0.repeats == nil } ?? files.first, breaks: breaks),
+            SettlementText.text(files, breaks, of: page))
     }
 }
 

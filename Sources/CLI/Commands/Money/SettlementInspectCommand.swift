@@ -41,7 +41,9 @@ struct SettlementInspectCommand: ParsableCommand {
         guard mapping == nil || config == nil else {
             throw ValidationError("name either --mapping or --config")
         }
-        guard source == nil || config != nil else { throw ValidationError("--source needs --config") }
+        guard source == nil || config != nil else {
+            throw ValidationError("--source needs --config")
+        }
     }
 
     func run() throws {

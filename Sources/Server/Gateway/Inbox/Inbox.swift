@@ -84,14 +84,18 @@ struct Inbox {
     private func admit(_ file: ForeignFile) async -> FileVerdict? {
         let admission = Admission(
             file, of: source.name, copy: await arrival(marked: Admission.marks(ofCopies: file)),
-            namesake: await arrival(marked: [Admission.mark(ofID: file)].compactMap { $0 }), at: now)
-        var rows: [InboxRow] = admission.verdict == .known ? [.seen(source: source.name, file.version)] : []
+            namesake: await arrival(marked: [Admission.mark(ofID: file)].compactMap { $0 }), at: now
+        )
+        var rows: [InboxRow] =
+            admission.verdict == .known ? [.seen(source: source.name, file.version)] : []
         var transfers: [MoneyRow] = []
         if let arrival = admission.arrival {
             // A repeat keeps the time at which it was first seen.
             let isListed = await replica.inboxRow(InboxRow.arrival(arrival).id) != nil
             if arrival.original == nil || !isListed { rows.append(.arrival(arrival)) }
-            rows += admission.marks.map { .mark(source: source.name, key: $0, label: arrival.label) }
+            rows += admission.marks.map {
+                .mark(source: source.name, key: $0, label: arrival.label)
+            }
             if arrival.original == nil {
                 transfers = await TransferWatch(treasury: treasury).rows(
                     announcing: file.transfers, file: arrival.label, of: source)
@@ -102,7 +106,8 @@ struct Inbox {
 
     /// Opens a break for each refused file, and resolves those of files that are refused no more.
     private func note(_ refusals: [FileRefusal]) async -> Bool {
-        let before = if case .refused(_, let ids)? = await row("refused") { ids } else { [String]() }
+        let before =
+            if case .refused(_, let ids)? = await row("refused") { ids } else { [String]() }
         var (ids, rows) = ([String](), [MoneyRow]())
         for refusal in refusals {
             let id = "\(source.name):\(refusal.key.prefix(12))"
@@ -175,7 +180,8 @@ struct Inbox {
         }
         if end > file.place || file.lines.count == 0 {
             var cursor = await replica.cursor(of: source.name)
-            file.advance(to: end, applied: appliedCount, broken: rows.count, at: intake.now, &cursor)
+            file.advance(
+                to: end, applied: appliedCount, broken: rows.count, at: intake.now, &cursor)
             rows += [.cursor(cursor), .inbox(.arrival(file))]
             if !source.isBank { rows.append(.inbox(.books(books))) }
             if file.isDone {
@@ -187,7 +193,9 @@ struct Inbox {
         for (actor, _) in intake.payments { await actor.release() }
     }
 
-    private func take(_ content: ForeignLine.Content, _ intake: inout Intake, _ books: inout BookAccount)
+    private func take(
+        _ content: ForeignLine.Content, _ intake: inout Intake, _ books: inout BookAccount
+    )
         async throws(LineFault)
     {
         switch content {
@@ -218,10 +226,12 @@ struct Inbox {
         -> LedgerAccount
     {
         if let account = line.account { return account }
-        guard let lookup = line.lookup, let place = await treasury.attempt(of: lookup, at: source.name)
+        guard let lookup = line.lookup,
+            let place = await treasury.attempt(of: lookup, at: source.name)
         else {
             for other in treasury.sources where !other.isBank {
-                guard let lookup = line.lookup, await treasury.attempt(of: lookup, at: other.name) != nil
+                guard let lookup = line.lookup,
+                    await treasury.attempt(of: lookup, at: other.name) != nil
                 else { continue }
                 throw .broken(.otherAcquirer, "it was sent to \(other.name)")
             }

@@ -37,7 +37,9 @@ struct InboxFolder: Sendable {
     /// Returns the names that have changed or gone, and those that have come to rest. Blocks.
     ///
     /// - Parameter watched: names that are checked at every look.
-    mutating func look(in exchange: any FileExchange, watched: Set<String>, at now: MonotonicInstant)
+    mutating func look(
+        in exchange: any FileExchange, watched: Set<String>, at now: MonotonicInstant
+    )
         throws -> (changed: [String], quiet: [String])
     {
         let names = try exchange.list(source.folder.incoming)
@@ -123,7 +125,9 @@ struct InboxPass: Sendable {
         offset += bytes.count
         hasEnded = bytes.isEmpty
         do {
-            return try scan.feed(bytes).filter { if case .ignored = $0.content { false } else { true } }
+            return try scan.feed(bytes).filter {
+                if case .ignored = $0.content { false } else { true }
+            }
         } catch {
             throw .malformed("\(error)")
         }

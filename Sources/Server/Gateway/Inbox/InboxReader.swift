@@ -107,7 +107,9 @@ actor InboxReader: LoopActor {
         for place in places {
             let deadline = loop.now + Self.patience
             let answer = await shards[place].ask(.cursor(source: source.name), deadline: deadline)
-            guard case .cursor(let cursor)? = answer, cursor.obstacle?.text != reason else { continue }
+            guard case .cursor(let cursor)? = answer, cursor.obstacle?.text != reason else {
+                continue
+            }
             _ = await shards[place].ask(
                 .obstruct(source: source.name, file: cursor.next.file, reason: reason),
                 deadline: deadline)
@@ -160,10 +162,13 @@ actor InboxReader: LoopActor {
         while !rest.isEmpty {
             let names = Array(rest.prefix(Self.nameCountMax))
             let versions = names.map { folder.files[$0]!.version }
-            guard case .unseen(let unseen)? = await ask(.unseen(versions), of: place) else { return }
+            guard case .unseen(let unseen)? = await ask(.unseen(versions), of: place) else {
+                return
+            }
             rest = rest.dropFirst(names.count)
             backlogs[place]?.unasked.subtract(names)
-            backlogs[place]?.wanted.formUnion(unseen.filter(names.indices.contains).map { names[$0] })
+            backlogs[place]?.wanted.formUnion(
+                unseen.filter(names.indices.contains).map { names[$0] })
         }
     }
 
@@ -176,7 +181,8 @@ actor InboxReader: LoopActor {
             if scans[name] == nil { scans[name] = await scan(name) }
             switch scans[name] {
             case .success(let file)?: files.append((name, file))
-            case .failure(.folder)?: for place in backlogs.keys { backlogs[place]?.wanted.remove(name) }
+            case .failure(.folder)?:
+                for place in backlogs.keys { backlogs[place]?.wanted.remove(name) }
             case .failure?, nil: break
             }
         }
@@ -200,7 +206,9 @@ actor InboxReader: LoopActor {
         do {
             while !pass.hasEnded, !isStopped { _ = try await pass.next(exchange) }
         } catch {
-            if case .changed = error { return .failure(.unreadable("it changed while it was read")) }
+            if case .changed = error {
+                return .failure(.unreadable("it changed while it was read"))
+            }
             return .failure(error)
         }
         guard pass.hasEnded else { return .failure(.changed) }
@@ -229,7 +237,8 @@ actor InboxReader: LoopActor {
             }
             switch answer {
             case .verdict(.known)?: backlogs[place]?.wanted.remove(name)
-            case .verdict(.wanted(let label, let start))?: feeds[place] = Feed(label: label, start: start)
+            case .verdict(.wanted(let label, let start))?:
+                feeds[place] = Feed(label: label, start: start)
             case .verdict(.refused(let reason))?: backlogs[place]?.refused[name] = reason
             default: break
             }
@@ -247,7 +256,9 @@ actor InboxReader: LoopActor {
                 count += 1
                 guard let start = feeds[place]?.start, start < count else { continue }
                 feeds[place]?.entries.append(InboxPortion.Entry(place: count - 1, line: line))
-                guard let feed = feeds[place], feed.entries.count >= pace.batchSize else { continue }
+                guard let feed = feeds[place], feed.entries.count >= pace.batchSize else {
+                    continue
+                }
                 feeds[place] = await give(feed, upTo: count, of: file, named: name, to: place)
             }
             let own = Set(served())
@@ -258,7 +269,7 @@ actor InboxReader: LoopActor {
         }
     }
 
-    /// Lines that name no payment or payout are the first shard's. Nil when a shard does not answer.
+    /// The first shard has the lines without a payment or payout. Nil when a shard is silent.
     private func places(of lines: [ForeignLine]) async -> [Int]? {
         let named: [ClearingLine?] = lines.map {
             switch $0.content {
@@ -268,7 +279,9 @@ actor InboxReader: LoopActor {
             }
         }
         let locator = LineLocator(source, shards: shards, loop: loop)
-        guard var found = await locator.places(of: named.compactMap { $0 })?[...] else { return nil }
+        guard var found = await locator.places(of: named.compactMap { $0 })?[...] else {
+            return nil
+        }
         return named.map { $0 == nil ? 0 : found.removeFirst() }
     }
 

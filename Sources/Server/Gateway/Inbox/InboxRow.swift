@@ -22,7 +22,8 @@ public enum InboxRow: Hashable, Sendable {
     var id: String {
         switch self {
         case .arrival(let file):
-            Self.id(file.original == nil ? file.label : "\(file.label):\(file.key)", of: file.source)
+            Self.id(
+                file.original == nil ? file.label : "\(file.label):\(file.key)", of: file.source)
         case .mark(let source, let key, _): Self.id(key, of: source)
         case .seen(let source, let version): Self.id("name:\(version.key)", of: source)
         case .refused(let source, _): Self.id("refused", of: source)

@@ -28,11 +28,15 @@ struct TransferWatch {
     func rows(announcing amounts: [BookAmount], file: String, of link: ClearingSource) async
         -> [MoneyRow]
     {
-        guard treasury.group.rawValue == 0, link.isConfirmed(among: treasury.sources) else { return [] }
+        guard treasury.group.rawValue == 0, link.isConfirmed(among: treasury.sources) else {
+            return []
+        }
         var rows: [MoneyRow] = []
         for (place, amount) in amounts.enumerated() {
-            let new = Transfer(amount, number: place + 1, of: link.name, file: file, on: today(of: link))
-            if case .transfer(let old)? = await treasury.replica.inboxRow(InboxRow.transfer(new).id),
+            let new = Transfer(
+                amount, number: place + 1, of: link.name, file: file, on: today(of: link))
+            let id = InboxRow.transfer(new).id
+            if case .transfer(let old)? = await treasury.replica.inboxRow(id),
                 !old.isOpen || old.amount == amount
             {
                 continue
@@ -86,7 +90,8 @@ struct TransferWatch {
             var rows: [MoneyRow] = []
             for one in transfers {
                 let row = InboxRow.transfer(one)
-                guard case .transfer(let old)? = await treasury.replica.inboxRow(row.id), old.isOpen,
+                guard case .transfer(let old)? = await treasury.replica.inboxRow(row.id),
+                    old.isOpen,
                     old.amount == one.amount
                 else { return }
                 rows.append(.inbox(row))

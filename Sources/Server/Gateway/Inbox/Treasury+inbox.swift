@@ -42,8 +42,8 @@ extension Treasury {
             "it was begun, and not read to its end; put it back into the folder")
     }
 
-    /// Batches follow the acquirer's settlement and not the day of the sale, so only time shows that
-    /// a charge or refund is missing. Looks once a day.
+    /// Batches follow the acquirer's settlement and not the day of the sale, so only time shows
+    /// that a charge or refund is missing. Looks once a day.
     private func reportUnsettled(by source: ClearingSource) async {
         let today = CivilDay(shard.clock.now(isLive: source.isLive))
         guard let dayCount = source.mapping?.overdueDayCount,
@@ -54,7 +54,9 @@ extension Treasury {
                 CivilDay(line.created).advanced(by: Int64(dayCount)) < today
             else { return }
             await treasury.inLane { treasury in
-                guard await treasury.replica.transaction(line.id)?.availableSince == nil else { return }
+                guard await treasury.replica.transaction(line.id)?.availableSince == nil else {
+                    return
+                }
                 await treasury.report(
                     "\(line.id)", .missingWithThem, source,
                     subject: "\(PaymentID(stem: line.id.stem))",

@@ -80,7 +80,8 @@ extension Treasury {
         var cursor = await replica.cursor(of: source.name)
         guard let entries = cursor.rest(of: batch) else { return }
         var intake = Intake(
-            source: source, file: "\(batch.file.header.number)", now: shard.clock.now(isLive: source.isLive))
+            source: source, file: "\(batch.file.header.number)",
+            now: shard.clock.now(isLive: source.isLive))
         var (end, appliedCount) = (batch.end, 0)
         var breaks: [MoneyRow] = []
         for entry in entries {

@@ -1,5 +1,6 @@
 import Acquirer
 import Clearing
+import Gateway
 import Payments
 
 /// Compares what a merchant sees with the journals of acquirer and bank, once every case is closed
@@ -28,6 +29,23 @@ struct MoneyChecks {
             try shop.client.get("/v1/balance"), try shop.client.list("/v1/balance_transactions")
         )
         return found + ["eur", "usd"].compactMap { fault(in: $0, balance, transactions) }
+    }
+
+    /// No line of a payment shows that a fee was booked twice, or not at all.
+    static func violations(in inbox: [InboxRow], acquirer: [ClearingLine]) -> [String] {
+        var (fees, found) = (Int64(0), [String]())
+        for row in inbox {
+            switch row {
+            case .books(let account):
+                fees += account.books.values.reduce(0) { $0 + $1[.processorFees] }
+            case .transfer(let one) where one.match == nil:
+                found.append("P2 the bank has not confirmed \(one.id)")
+            default: break
+            }
+        }
+        let kept = acquirer.sum(.fee)
+        return found
+            + (fees == kept ? [] : ["P6 fees of \(fees) are booked, and \(kept) were kept"])
     }
 
     private func fault(of payment: Payment) -> String? {
@@ -94,7 +112,7 @@ struct MoneyChecks {
         ).reduce(0) { $0 + $1.loss }
         let lastLines = Dictionary(banked.map { ($0.reference, $0) }) { $1 }
         let expected =
-            banked.sum(.transfer) - chargeFees - disputeFees + losses
+            banked.sum(.transfer) + settled.sum(.fee) - chargeFees - disputeFees + losses
             - lastLines.values.sum(.payoutPaid)
         let found = [
             sum(balance["available"]?.elements, "amount"), sum(transactions, "net"),

@@ -19,13 +19,16 @@ public enum MoneyScenario {
         public let violations: [String]
     }
 
-    public static func run(seed: UInt64, onTraceLine: (@Sendable (String) -> Void)? = nil) throws
-        -> Verdict
-    {
+    /// - Parameter isMapped: whether the acquirer pays net, and writes its own CSV.
+    public static func run(
+        seed: UInt64, isMapped: Bool = false, onTraceLine: (@Sendable (String) -> Void)? = nil
+    ) throws -> Verdict {
         var parameters = WorldParameters()
         parameters.escapes = .failRun
         parameters.onTraceLine = onTraceLine
-        return try World.simulate(seed: seed, parameters: parameters) { try MoneyRun($0).play() }
+        return try World.simulate(seed: seed, parameters: parameters) {
+            try MoneyRun($0, isMapped: isMapped).play()
+        }
     }
 }
 
@@ -45,11 +48,11 @@ private final class MoneyRun: @unchecked Sendable {
 
     private static let faultMilliseconds: Int64 = 14_000
 
-    init(_ world: World) throws {
+    init(_ world: World, isMapped: Bool) throws {
         self.world = world
         // A host that forgets reversals settles sales that have failed here: a break, by design.
         gateway = try GatewayWorld(world, nodeCount: 3, grows: false, hostForgets: false)
-        folders = SimulatedFolders(world)
+        folders = SimulatedFolders(world, isMapped: isMapped)
         gateway.folders = folders
         bank = world.addProcess("bank")
         bankJournal = try FileJournal(path: nil)
@@ -85,6 +88,8 @@ private final class MoneyRun: @unchecked Sendable {
                 "P2 a break of kind \($0.kind) at \($0.id): \($0.subject): \($0.detail)"
             }
         }
+        let inbox = try inboxRows()
+        found += MoneyChecks.violations(in: inbox, acquirer: theirs)
         found += try folders.archive.holes(seenBy: gateway.nodes[0])
         try backUp()
         found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
@@ -93,12 +98,27 @@ private final class MoneyRun: @unchecked Sendable {
         let restored = try folders.archive.check(against: gateway.nodes[0])
         found += restored.violations
         counts["restored_from_first_backup"] = restored.isFirst ? 1 : 0
+        if !inbox.isEmpty {
+            counts["repeat"] = inbox.count {
+                if case .arrival(let file) = $0 { file.original != nil } else { false }
+            }
+        }
         counts["killed_amid_lines"] = aimedCount
         counts["fault"] = faults.counts.values.reduce(folders.faultCount, +)
         counts["sale_decided_by_file"] = books.payments.count {
             $0.effects.contains { if case .withdrawn = $0.state { true } else { false } }
         }
         return MoneyScenario.Verdict(traceHash: world.traceHash, counts: counts, violations: found)
+    }
+
+    private func inboxRows() throws -> [InboxRow] {
+        guard folders.sources[0].mapping != nil else { return [] }
+        let ask = ClearingAsk.inbox(source: "acquirer", .rows(count: 500))
+        var all: [InboxRow] = []
+        for case .inbox(.rows(let rows)) in try desk.operate({ try await $0.ask(ask) }) {
+            all += rows
+        }
+        return all
     }
 
     /// The shop's life under faults.

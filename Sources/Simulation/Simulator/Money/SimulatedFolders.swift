@@ -1,3 +1,4 @@
+import Acquirer
 import BackOffice
 import Clearing
 import Environment
@@ -7,11 +8,7 @@ import Primitives
 /// The folders of a world's acquirer and bank, behind a transfer program that is not reliable.
 // Proof: a world and all its loops run on one thread.
 final class SimulatedFolders: FileExchange, @unchecked Sendable {
-    let sources = ["acquirer", "bank"].map {
-        ClearingSource(
-            name: $0, isBank: $0 == "bank", isLive: false, folder: ClearingFolder("/\($0)"))
-    }
-
+    let sources: [ClearingSource]
     private unowned let world: World
     private var random: SeededRandom
     private var folders: [Substring: [Substring: (revision: Int64, bytes: [UInt8])]] = [:]
@@ -22,7 +19,14 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
     private(set) var saleReadCount = 0
     private(set) var faultCount = 0
 
-    init(_ world: World) {
+    /// - Parameter isMapped: whether the acquirer writes its own CSV.
+    init(_ world: World, isMapped: Bool) {
+        sources = ["acquirer", "bank"].map {
+            var source = ClearingSource(
+                name: $0, isBank: $0 == "bank", isLive: false, folder: ClearingFolder("/\($0)"))
+            if isMapped, !source.isBank { source.mapping = NetReport.mapping }
+            return source
+        }
         archive = SimulatedArchive(world)
 
         self.world = world
@@ -31,9 +35,11 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
 
     func office(of incarnation: Incarnation, isBank: Bool) -> BackOffice.Parts {
         let (acquirer, bank) = (sources[0].folder, sources[1].folder)
-        return BackOffice.Parts(
+        var parts = BackOffice.Parts(
             folder: isBank ? bank : acquirer, bank: isBank ? nil : bank, exchange: self,
             worker: incarnation.makeWorker(), halt: incarnation.halt)
+        if !isBank, sources[0].mapping != nil { parts.format = NetReport() }
+        return parts
     }
 
     private subscript(path: String) -> (revision: Int64, bytes: [UInt8])? {
@@ -50,7 +56,8 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
     func revision(of path: String) -> [Int64]? { self[path].map { [$0.revision] } }
 
     func read(_ path: String, at offset: Int, count: Int) -> [UInt8] {
-        if path.contains("/in/"), self[path]?.bytes.firstRange(of: "\nsale,".utf8) != nil {
+        let sale = sources[0].mapping == nil ? "\nsale," : ",Sale,"
+        if path.contains("/in/"), self[path]?.bytes.firstRange(of: sale.utf8) != nil {
             saleReadCount += 1
         }
         return Array((self[path]?.bytes ?? []).dropFirst(offset).prefix(count))
@@ -74,7 +81,8 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
         case 1: put(Array(bytes.prefix(Int.random(in: 0..<bytes.count, using: &random))), path)
         case 2: put(bytes + bytes, path)
         case 3: put([0xEF, 0xBB, 0xBF] + bytes.flatMap { $0 == 0x0A ? [0x0D, 0x0A] : [$0] }, path)
-        default: put(bytes, path)
+        // A copy under another name.
+        default: put(bytes, path.contains("/settlement_") ? path + ".again" : path)
         }
         world.schedule(after: .milliseconds(Int64.random(in: 100...3000, using: &random))) {
             [self] in put(bytes, path)

@@ -1,0 +1,188 @@
+"""An acquirer's own settlement CSV: `sunny settlement inspect`, and a cluster that reads it."""
+
+import json
+import subprocess
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+from support.demo import Demo, binary, run
+from support.money import Merchant, advance, breaks, operate
+from support.waiting import eventually
+
+SAMPLES = Path(__file__).parent / "settlement"
+CARD = "4242424242424242"
+
+
+def inspect(path: Path, *options: object, status: int = 0) -> dict[str, Any]:
+    done = run("settlement", "inspect", path, *options, "--output", "json")
+    assert done.returncode == status, f"{done.stdout}\n{done.stderr}"
+    assert CARD not in done.stdout + done.stderr
+    return json.loads(done.stdout)
+
+
+@pytest.mark.parametrize(
+    ("name", "lines", "transfers"),
+    [
+        (
+            "adyen",
+            (
+                "carried -420 0, sale 125000 1063, sale 10000 229, refund -1999 0, "
+                "funds_withdrawn -4500 750, fee -1230 0, reserve -10000 0, payout -113959 0"
+            ),
+            [113959],
+        ),
+        (
+            "paypal",
+            "sale 125000 3655, sale 5000 220, refund -1999 -58, payout -100000 0",
+            [100000],
+        ),
+        (
+            "stripe",
+            (
+                "sale 125000 3655, refund -1999 0, funds_withdrawn -4500 1500, "
+                "funds_reinstated 4500 0, fee -200 0"
+            ),
+            [113346, 4300],
+        ),
+    ],
+)
+def test_the_layouts_of_real_acquirers(name: str, lines: str, transfers: list[int]) -> None:
+    report = inspect(SAMPLES / f"{name}.csv", "--mapping", SAMPLES / f"{name}.yaml")
+    read = [it for it in report["lines"] if it["kind"] != "ignored"]
+    assert ", ".join(f"{it['kind']} {it['amount']} {it['fee']}" for it in read) == lines
+    assert [it["amount"] for it in report["transfers"]] == transfers
+    assert report["day"] in ("2026-12-01", "2026-12-02")
+
+
+def test_inspect_names_a_refusal_and_the_columns(tmp_path: Path) -> None:
+    rows = (SAMPLES / "adyen.csv").read_text().replace("00000000001A", CARD).splitlines()
+    path = tmp_path / "cut.csv"
+    path.write_text("\n".join(rows[:-1]))
+    report = inspect(path, "--mapping", SAMPLES / "adyen.yaml", status=1)
+    assert "add up to 113959" in report["refusal"]
+    columns = {it["name"]: it["values"] for it in inspect(path)["columns"]}
+    assert columns["Type"][:3] == ["Balancetransfer", "Settled", "Refunded"]
+    assert inspect(SAMPLES / "paypal.csv")["header_line"] == 4
+
+    own = "header,1,east,7,2026-12-24,\nsale,1E,1-2,1099,usd\ntrailer,1,1099\n"
+    command = [binary(), "settlement", "inspect", "-"]
+    done = subprocess.run(command, input=own, capture_output=True, text=True, check=True)
+    assert "1099 usd" in done.stdout and "east:7" in done.stdout
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "words"),
+    [
+        ("  reference: Merchant Reference\n", "", "columns.reference is missing"),
+        ("refund: Refunded", "refund: settled", "listed under sale already"),
+        ("  payout: MerchantPayout\n", "", "only a file with its payout"),
+        ("+01:00", "Europe/Paris", "an offset such as +01:00"),
+        ("  fees:", "  fee:", "did you mean fees"),
+    ],
+)
+def test_a_wrong_mapping_is_refused(tmp_path: Path, old: str, new: str, words: str) -> None:
+    path = tmp_path / "mapping.yaml"
+    path.write_text((SAMPLES / "adyen.yaml").read_text().replace(old, new))
+    done = run("settlement", "inspect", SAMPLES / "adyen.csv", "--mapping", path)
+    assert done.returncode == 78 and words in done.stderr and "mapping.yaml:" in done.stderr
+
+
+@pytest.fixture(scope="module")
+def demo(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Demo]:
+    demo = Demo(tmp_path_factory.mktemp("foreign") / "demo")
+    demo.shape += ["--settlement", "csv"]
+    yield demo.start()
+    demo.stop()
+
+
+def listing(demo: Demo) -> dict[str, Any]:
+    return operate(demo, "settlement", "list", "--limit", 100)
+
+
+def sums(demo: Demo, currency: str) -> dict[str, int]:
+    return next(it for it in listing(demo)["accounts"][0]["sums"] if it["currency"] == currency)
+
+
+def test_days_settle_net_of_fees_and_the_bank_confirms_them(demo: Demo) -> None:
+    shop = Merchant(demo, "manual")
+    sale = shop.pay(10_000)
+    held = shop.pay(4000, capture_method="manual")
+    shop.v1.payment_intents.capture(held.id, {"amount_to_capture": 2000})
+    for _ in range(2):
+        shop.v1.refunds.create({"payment_intent": sale.id, "amount": 500})
+    shop.pay(6000, "createDispute")
+    eventually(lambda: all(it.status == "succeeded" for it in shop.v1.refunds.list().data))
+    advance(demo, 1)
+    assert shop.balance() == (0, 18_000 - 90 - 1000 - 6000 - 1500)
+    shop.v1.disputes.close(shop.v1.disputes.list().data[0].id)
+    advance(demo, 17)
+    found = sums(demo, "usd")
+    assert (found["payments"], found["fees"], found["paid_out"]) == (11_000, 270, 10_730)
+    eventually(lambda: all(it["is_confirmed"] for it in listing(demo)["transfers"]))
+    assert [it["amount"] for it in listing(demo)["transfers"]] == [16_730, -6000]
+    demo.assert_reconciled()
+
+
+def test_each_statement_acts_once_however_it_arrives(demo: Demo) -> None:
+    """Writes the files in the place of the acquirer, which has been killed."""
+    shop = Merchant(demo, "manual")
+    sales = [shop.pay(1030, currency="eur").id for _ in range(4)]
+    demo.kill_acquirer()
+    records = {it["id"]: it for it in map(json.loads, demo.page("/admin/payments")[2].splitlines())}
+    references = [records[sale]["attempts"][0]["trace"]["reference"] for sale in sales]
+    folder = demo.folder / "acquirer-1.files/in"
+    (folder / "archive").mkdir()
+    day = time.strftime("%F", time.gmtime())
+
+    def text(batch: int, *references: str) -> str:
+        rows = [f"1000,30,1030,EUR,Sale,{it},{batch},{day},,," for it in references]
+        header = "Net,Fee,Gross,Currency,Type,RRN,Batch,Date,Case,Reason,Reply By"
+        return "\n".join([header, *rows, "End\n"])
+
+    def deliver(name: str, content: str, encoding: str = "utf-8", lines: int = 1) -> dict[str, Any]:
+        (folder / name).write_text(content, encoding=encoding)
+        return eventually(
+            lambda: [
+                it
+                for it in listing(demo)["files"]
+                if (it.get("name"), it["is_read"], it["lines"]) == (name, True, lines)
+            ]
+        )[0]
+
+    (folder / "z.csv").write_text(text(902, references[0])[:-4])
+    (refused,) = eventually(lambda: breaks(demo))
+    assert (refused["kind"], refused["subject"]) == ("file", "z.csv")
+    assert "cut off" in refused["detail"]
+    assert deliver("a.csv", text(901, references[1]))["applied"] == 1
+    assert deliver("z.csv", text(902, references[0]))["applied"] == 1
+    eventually(lambda: not breaks(demo))
+
+    demo.kill_node()
+    demo.restart_node()
+    copy = deliver("copy.txt", text(901, references[1]).replace(",", "\t"), "utf-16")
+    assert (copy["repeats"], copy["applied"]) == ("a.csv", 0)
+    grown = deliver("a.csv", text(901, references[1], references[2], CARD), lines=3)
+    assert (grown["applied"], grown["broken"]) == (2, 1)
+    (unknown,) = operate(demo, "settlement", "show", f"acquirer-1:{grown['label']}")["breaks"]
+    assert unknown["kind"] == "missing_with_us" and "line 4 of a.csv" in unknown["detail"]
+    (folder / "a.csv").unlink()
+
+    (folder / "other.csv").write_text(text(902, references[3]))
+    (other,) = eventually(lambda: [it for it in breaks(demo) if it["kind"] == "file"])
+    assert "z.csv" in other["detail"]
+    for found in (other, unknown):
+        operate(demo, "settlement", "resolve", found["id"], "--note", "asked")
+    assert (shop.balance("eur"), breaks(demo)) == ((1000, 3000), [])
+    found = sums(demo, "eur")
+    assert (found["payments"], found["unexplained"], found["fees"]) == (3090, 1030, 120)
+
+    # The fourth sale is in no file, and no transfer of these has come.
+    operate(demo, "clock", "advance", "8d", "--wait", 0)
+    eventually(lambda: len(breaks(demo)) == 3)
+    missing = {(it["kind"], it["subject"]) for it in breaks(demo)}
+    assert missing == {("missing_with_them", sales[3]), ("missing_with_them", "transfer")}
+    deliver("late.csv", text(903, references[3]))
+    assert {it["subject"] for it in breaks(demo)} == {"transfer"}
