@@ -51,7 +51,7 @@ def while_paying(cluster: SiteCluster, what: str, work: Callable[[], object]) ->
     times.sort()
     median, slowest = (1000 * times[place] for place in (len(times) // 2, -1))
     print(f"  {len(times)} payments: median {median:.0f} ms, slowest {slowest:.0f} ms")
-    sizes = [f"{megabytes(it.pid)}" for it in cluster.processes.values()]
+    sizes = [f"{megabytes([it.pid])}" for it in cluster.processes.values()]
     print(f"  memory of the nodes: {', '.join(sizes)} MB")
 
 
