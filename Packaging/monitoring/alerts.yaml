@@ -204,6 +204,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A rotation of keys does not end. Run sunny vault status."
+      - alert: SunnyTerminalsLow
+        expr: sunny_terminals_used_percent >= 80
+        labels: {severity: warning}
+        annotations:
+          summary: "Terminals run out of STANs. Add some with sunny merchants assign."
       - alert: SunnyBreaks
         expr: |
           sunny_settlement_breaks + sunny_settlement_files_refused > 0

@@ -43,6 +43,7 @@ SERIES_ALERTS = {
     "RotationStuck": ("sunny_vault_rotating", "0+0", "1+0"),
     "ProcessorRefusing": ('sunny_link_troubles_total{trouble="key_refused"}', "1+0", "0+1"),
     "NotificationsRefused": ('sunny_link_notifications_total{outcome="forged"}', "1+0", "0+1"),
+    "TerminalsLow": ('sunny_terminals_used_percent{link="acquirer"}', "79+0", "80+0"),
     "Breaks": ("sunny_reconcile_breaks", "0+0", "1+0"),
     "ReconciliationOld": ("sunny_reconcile_completed_seconds", "0+15", "-9000+0"),
 }

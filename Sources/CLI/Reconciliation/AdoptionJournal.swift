@@ -37,22 +37,53 @@ package struct AdoptionJournal {
         }
     }
 
+    /// The STANs that an acquirer has received since `time`, by the shard that sends them. Small
+    /// gaps are filled, as a reservation or a message that was not sent leaves them.
+    package func stans(since time: Timestamp, shardCount: Int) throws -> [Int: [SentSTANs]] {
+        var found: [Int: [SentSTANs]] = [:]
+        try queue.inDatabase { database in
+            try Row.fetchCursor(
+                database,
+                sql: """
+                    SELECT DISTINCT terminal, CAST(stan AS INTEGER) AS number FROM journal.messages
+                    WHERE direction = 'in' AND at >= ? AND terminal NOTNULL AND number > 0
+                        AND mti NOT LIKE '_8%'
+                    ORDER BY 1, 2
+                    """, arguments: [time.milliseconds]
+            ).forEach { row in
+                let (terminal, stan): (String, UInt32) = (row[0], row[1])
+                let shard = TerminalBook.shard(ofSTAN: stan, of: shardCount)
+                var first = stan
+                if let last = found[shard]?.last, last.terminal == terminal,
+                    stan - last.stans.upperBound <= 2 * shardCount + Int(stan) / 256
+                {
+                    first = found[shard]!.removeLast().stans.lowerBound
+                }
+                found[shard, default: []].append(SentSTANs(terminal: terminal, stans: first...stan))
+            }
+        }
+        return found
+    }
+
     /// Each reference with a message since `time`, in their order.
-    package func forEachRecord(since time: Timestamp, _ body: (AcquirerRecord) throws -> Void)
-        throws
-    {
+    ///
+    /// - Parameter hasTerminals: whether the acquirer assigns terminals.
+    package func forEachRecord(
+        since time: Timestamp, hasTerminals: Bool, _ body: (HostRecord) throws -> Void
+    ) throws {
         try queue.inDatabase { database in
             try database.execute(
                 sql: """
                     CREATE TABLE heard AS
-                        SELECT rrn, terminal, stan, merchant, amount, transmitted
+                        SELECT sequence, rrn, terminal, stan, merchant, amount, transmitted
                         FROM journal.messages LEFT JOIN journal.particulars USING (sequence)
-                        WHERE direction = 'in' AND at >= ? AND rrn NOTNULL;
+                        WHERE direction = 'in' AND at >= ? AND rrn NOTNULL AND rrn != '';
                     CREATE INDEX heard_by_reference ON heard (rrn);
                     CREATE TABLE answered AS
                         SELECT * FROM journal.advices WHERE rrn IN (SELECT rrn FROM heard);
                     CREATE INDEX answered_by_reference ON answered (rrn);
                     """, arguments: [time.milliseconds])
+            let hasReferences = try database.tableExists("host_references", in: "journal")
             try String.fetchCursor(database, sql: "SELECT DISTINCT rrn FROM heard ORDER BY rrn")
                 .forEach { reference in
                     func rows(_ table: String) throws -> [Row] {
@@ -60,48 +91,82 @@ package struct AdoptionJournal {
                             database.cachedStatement(sql: "SELECT * FROM \(table) WHERE rrn = ?"),
                             arguments: [reference])
                     }
-                    try record(
-                        reference, rows("journal.transactions"), rows("answered"), rows("heard")
-                    ).map(body)
+                    let host = hasReferences ? try rows("journal.host_references").first : nil
+                    try JournalEntry(
+                        link: name, reference: reference, hostReference: host?["host_reference"],
+                        transactions: rows("journal.transactions"), advices: rows("answered"),
+                        heard: rows("heard")
+                    ).record(hasTerminals: hasTerminals).map(body)
                 }
         }
     }
+}
+
+/// The rows of an acquirer's journal under one reference.
+private struct JournalEntry {
+    let link: String
+    let reference: String
+    let hostReference: String?
+    let transactions: [Row]
+    let advices: [Row]
+    let heard: [Row]
+
+    private func name(_ row: Row) -> MessageName {
+        MessageName(terminal: row["terminal"] ?? "", stan: UInt32(row["stan"] ?? "" as String) ?? 0)
+    }
+
+    private func message(_ row: Row?) -> Row? {
+        row.flatMap { row in heard.first { name($0) == name(row) } }
+    }
+
+    /// Only the reversal of such a request has arrived, and names its amount.
+    private func reversal(ofTombstone row: Row) -> Row? {
+        row["state"] as String? == "tombstone"
+            ? advices.first { $0["transaction_id"] == row["id"] as Int64? } : nil
+    }
 
     /// Nil where no money can have moved, as for the verification of a card.
-    private func record(
-        _ reference: String, _ transactions: [Row], _ advices: [Row], _ heard: [Row]
-    ) -> AcquirerRecord? {
-        func sequence(_ row: Row) -> UInt64 {
-            AcquirerTrace.sequence(
-                terminal: row["terminal"] ?? "", stan: UInt32(row["stan"] ?? "" as String) ?? 0)
-                ?? 0
-        }
-        func message(_ row: Row?) -> Row? {
-            row.flatMap { row in heard.first { sequence($0) == sequence(row) } }
-        }
+    func record(hasTerminals: Bool) -> HostRecord? {
         let requests = transactions.filter { $0["kind"] != "refund" }
         guard let first = requests.first else { return nil }
-        let movements = (requests + advices).compactMap { row -> AcquirerRecord.Movement? in
+        let madeUp = name(first).ownReference
+        let isAssigned = hasTerminals && madeUp != reference
+        func arrival(_ row: Row) -> Int64 {
+            name(row) == name(first)
+                ? -1 : message(reversal(ofTombstone: row) ?? row)?["sequence"] ?? 0
+        }
+        var rows = (requests + advices).filter {
+            AcquirerRecord.Movement.Kind(rawValue: $0["kind"]) != nil
+        }
+        if isAssigned { rows.sort { arrival($0) < arrival($1) } }
+        let names = rows.map(name)
+        func sequence(_ row: Row) -> UInt64 {
+            let own = name(row)
+            return isAssigned
+                ? UInt64(names.firstIndex(of: own) ?? 0)
+                : AcquirerTrace.sequence(terminal: own.terminal, stan: own.stan) ?? 0
+        }
+        let movements = rows.compactMap { row -> AcquirerRecord.Movement? in
             guard let kind = AcquirerRecord.Movement.Kind(rawValue: row["kind"]) else { return nil }
-            // Only the reversal of such a request has arrived, and names its amount.
-            let reversal =
-                row["state"] as String? == "tombstone"
-                ? advices.first { $0["transaction_id"] == row["id"] as Int64? } : nil
             let original =
                 kind == .reversal
                 ? requests.first { $0["id"] == row["transaction_id"] as Int64? } : nil
             return AcquirerRecord.Movement(
                 kind: kind, sequence: sequence(row),
-                amount: message(reversal)?["amount"] ?? row["amount"],
+                amount: message(reversal(ofTombstone: row))?["amount"] ?? row["amount"],
                 responseCode: row["response_code"], approvalCode: row["approval_code"] ?? "",
                 transmitted: row["transmitted"] ?? message(row)?["transmitted"] ?? "",
                 original: original.map(sequence))
         }
-        return AcquirerRecord(
-            link: name, reference: reference,
+        let record = AcquirerRecord(
+            link: link,
+            reference: !isAssigned && hostReference == reference ? madeUp ?? "" : reference,
             merchant: heard.lazy.compactMap { $0["merchant"] }.first ?? "",
             maskedNumber: first["pan_masked"] ?? "",
             currency: Int(UInt16(first["currency"] as String) ?? 0),
-            movements: movements.sorted { $0.sequence < $1.sequence })
+            movements: isAssigned ? movements : movements.sorted { $0.sequence < $1.sequence })
+        return HostRecord(
+            record, names: isAssigned ? names : [],
+            facts: hostReference.flatMap { ProcessorFacts(id: $0) })
     }
 }

@@ -146,7 +146,12 @@ extension PaymentStory.Card {
 }
 
 extension AcquirerTrace {
-    fileprivate var words: String { "to \(link) as STAN \(stan), reference \(reference)" }
+    fileprivate var words: String {
+        guard let assigned else { return "to \(link) as STAN \(stan), reference \(reference)" }
+        let wait = assigned.notBefore.map { ", which is free from \(CivilText.text($0))" } ?? ""
+        return "to \(link) for merchant \(assigned.merchantNumber), terminal \(terminal), "
+            + "as STAN \(stan)\(wait), reference \(reference)"
+    }
 }
 
 extension AcquirerRequest {
@@ -273,7 +278,8 @@ extension PaymentEvent {
         case .captureFailed: return "canceled: the acquirer refused every capture"
         case .challengePassed: return "the cardholder authenticated: the merchant has to confirm"
         case .processor(.identified(let attempt, let facts)):
-            return "the processor calls attempt \(attempt) \(facts.id)"
+            let party = payment.attempts[attempt].arrangement == nil ? "host" : "processor"
+            return "the \(party) calls attempt \(attempt) \(facts.id)"
         case .processor(.accepted(let attempt, let acceptance)):
             return "attempt \(attempt) waits for "
                 + (acceptance.action == nil ? "a notice" : "the customer")

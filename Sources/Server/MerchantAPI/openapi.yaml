@@ -4213,6 +4213,14 @@ components:
             name: {type: [string, "null"]}
             url: {type: "null"}
         charges_enabled: {type: boolean}
+        company:
+          type: object
+          additionalProperties: false
+          required: [address, tax_id_provided]
+          properties:
+            address: {$ref: "#/components/schemas/Address"}
+            tax_id_provided: {type: boolean}
+        country: {type: string}
         created:
           description: Null for an account of a configuration file.
           type: [integer, "null"]
@@ -4475,6 +4483,7 @@ components:
           regulated_status, three_d_secure, wallet
         ]
       properties:
+        acquirer_reference: {description: The host's own., type: string}
         amount_authorized: {type: [integer, "null"]}
         authorization_code: {type: [string, "null"]}
         brand: {$ref: "#/components/schemas/CardBrand"}

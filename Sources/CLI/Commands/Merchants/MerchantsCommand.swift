@@ -18,7 +18,7 @@ struct MerchantsCommand: ParsableCommand {
             """,
         subcommands: [
             MerchantsCreateCommand.self, MerchantsListCommand.self, MerchantsShowCommand.self,
-            MerchantsUpdateCommand.self,
+            MerchantsUpdateCommand.self, MerchantsAssignCommand.self,
         ])
 }
 
@@ -48,8 +48,10 @@ struct MerchantSettingsOptions: ParsableArguments {
     @Option(help: "Requests with one key within a second, at each node; or usual.")
     var keyRequests: String?
 
+    @OptionGroup var profile: MerchantProfileOptions
+
     var parameters: [(String, String?)] {
-        [
+        profile.parameters + [
             ("card_declines", cardDeclines), ("address_declines", addressDeclines),
             ("key_requests", keyRequests),
             ("basis_points", basisPoints.map { "\($0)" }),
@@ -163,7 +165,7 @@ struct MerchantsShowCommand: ParsableCommand {
 
 struct MerchantsUpdateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "update", abstract: "Change a merchant's name, fees and limits.",
+        commandName: "update", abstract: "Change a merchant's name, address, fees and limits.",
         discussion: """
             EXAMPLE:
               sunny merchants update acct_1a0… --basis-points 250 --dir /tmp/shop
@@ -217,14 +219,32 @@ enum MerchantText {
                 key.access.joined(separator: " "), key.created, validity(key))
         }
         return """
-            \(merchant.id)  \(merchant.name)\(statementNote(merchant.name))
+            \(merchant.id)  \(merchant.name)\(statementNote(merchant.name))\(profile(merchant))
             fee \(fee(merchant)), for a dispute \(merchant.disputeMinorUnits)
             balance limit: test \(merchant.testBalanceLimit), live \(merchant.liveBalanceLimit)
             declines an hour: of a card \(text(merchant.cardDeclines)), of an address \
             \(text(merchant.addressDeclines)); requests a second: \(text(merchant.keyRequests))
 
-            \(table.text)
+            \(table.text)\(identities(merchant.identities ?? []))
             """
+    }
+
+    private static func profile(_ merchant: MerchantsPage.Merchant) -> String {
+        let place = [merchant.address?.text, merchant.country].compactMap { $0 }
+        return (place.isEmpty ? "" : "\n" + place.joined(separator: ", "))
+            + (merchant.taxId.map { "\ntax id \($0)" } ?? "")
+    }
+
+    private static func identities(_ identities: [MerchantsPage.Identity]) -> String {
+        guard !identities.isEmpty else { return "" }
+        var table = TextTable("LINK", "MERCHANT NUMBER", "CATEGORY", "FROM", "IN USE", "TERMINALS")
+        for one in identities {
+            table.add(
+                one.link, one.merchantNumber ?? "-", one.category ?? "-",
+                one.isEntered ? "an operator" : "the files", one.isInUse ? "yes" : "no",
+                one.terminals ?? "-")
+        }
+        return "\n\n" + table.text
     }
 
     /// A further line, where statements do not show the name as it is.

@@ -126,27 +126,46 @@ struct Adoption {
     }
 
     private mutating func adoptPayments(of journal: AdoptionJournal) throws {
-        var (batch, byteCount, shard) = ([AcquirerRecord](), 0, 0)
-        func flush() throws {
-            if !batch.isEmpty {
-                report.payments += try send("payments", .adopt(batch, payouts: []), to: shard)
-            }
-            (batch, byteCount) = ([], 0)
+        let since = restoredTo.advanced(byMilliseconds: -Self.marginMilliseconds)
+        let hasTerminals = page.linksWithTerminals?.contains(journal.name) == true
+        // First, as an adopted payment may need a STAN for a message that was never sent.
+        if hasTerminals { try keepSTANs(of: journal, since: since) }
+        var batches: [Int: (records: [HostRecord], byteCount: Int)] = [:]
+        func flush(_ shard: Int) throws {
+            let records = batches.removeValue(forKey: shard)?.records ?? []
+            let ask: BackupAsk =
+                records.allSatisfy(\.isPlain)
+                ? .adopt(records.map(\.record), payouts: []) : .adoptNamed(records)
+            report.payments += try send("payments", ask, to: shard)
             Console.progress("\(journal.name): \(report.payments) payments adopted")
         }
-        try journal.forEachRecord(
-            since: restoredTo.advanced(byMilliseconds: -Self.marginMilliseconds)
-        ) { record in
+        try journal.forEachRecord(since: since, hasTerminals: hasTerminals) { found in
+            let own =
+                found.names.first.map { TerminalBook.shard(ofSTAN: $0.stan, of: shardCount) }
+                ?? AcquirerTrace.shard(ofReference: found.record.reference).map(Int.init)
             // The comparison names foreign references.
-            guard let own = AcquirerTrace.shard(ofReference: record.reference).map(Int.init),
-                page.closedShards.contains(own)
-            else { return }
-            if own != shard || byteCount >= Self.batchByteCount { try flush() }
-            shard = own
-            batch.append(record)
-            byteCount += record.encoded.count
+            guard let own, page.closedShards.contains(own) else { return }
+            batches[own, default: ([], 0)].records.append(found)
+            batches[own]?.byteCount += found.encoded.count
+            if batches[own]?.byteCount ?? 0 >= Self.batchByteCount { try flush(own) }
         }
-        try flush()
+        for shard in batches.keys.sorted() { try flush(shard) }
+    }
+
+    /// Tells the shards which STANs of assigned terminals the original has used lately.
+    private mutating func keepSTANs(of journal: AdoptionJournal, since: Timestamp) throws {
+        let window = Int64(TerminalBook.windowHours) * 3_600_000
+        let start = max(since, CivilClock.now.advanced(byMilliseconds: -window))
+        let sent = try journal.stans(since: start, shardCount: shardCount)
+        for shard in page.closedShards {
+            var rest = sent[shard, default: []][...]
+            while !rest.isEmpty {
+                // Each may change the row of a terminal, and all go into one entry.
+                let batch = Array(rest.prefix(200))
+                rest = rest.dropFirst(batch.count)
+                _ = try send("terminals", .keepSTANs(link: journal.name, batch), to: shard)
+            }
+        }
     }
 
     /// By account, the captures and refunds with a reference since the restored moment.

@@ -194,6 +194,9 @@ extension JSONWriter {
         member("network", card.brand.name)
         object("network_token") { $0.member("used", false) }
         member("network_transaction_id", attempt.processor?.networkTransactionID)
+        if attempt.acquirerReference != attempt.trace.reference {
+            member("acquirer_reference", attempt.acquirerReference)
+        }
         object("overcapture") { writer in
             let maximum = facts.hold?.captureLimit ?? attempt.amount
             writer.member("maximum_amount_capturable", maximum)

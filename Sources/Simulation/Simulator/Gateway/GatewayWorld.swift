@@ -42,6 +42,8 @@ final class GatewayWorld {
     /// Set before the start, in a world with other processors than the acquirer.
     var otherLinks: [LinkOptions]?
     var routing: RoutingSettings?
+    /// Set before the start, where the acquirer assigns merchant numbers and terminals.
+    var identities: [String: LinkIdentities] = [:]
     var connectors = ConnectorRegistry.builtIn
     let acquirerJournal: AcquirerJournal
     private(set) var host: AcquirerHost?
@@ -179,7 +181,8 @@ final class GatewayWorld {
 
     private var settings: SimulatedNode.Settings {
         SimulatedNode.Settings(
-            linkOptions: otherLinks ?? [link()], routing: routing, connectors: connectors,
+            linkOptions: otherLinks ?? [link()], routing: routing, identities: identities,
+            connectors: connectors,
             merchant: merchant,
             secretKey: secretKey, otherMerchants: otherMerchants, holdSeconds: holdSeconds,
             balanceLimit: balanceLimit, links: links, keepsLogFor: keepsLogFor, hooks: hooks,

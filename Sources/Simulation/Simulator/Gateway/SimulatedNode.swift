@@ -22,6 +22,7 @@ final class SimulatedNode: @unchecked Sendable {
     struct Settings {
         let linkOptions: [LinkOptions]
         let routing: RoutingSettings?
+        let identities: [String: LinkIdentities]
         let connectors: ConnectorRegistry
         let merchant: MerchantID
         let secretKey: String
@@ -286,6 +287,7 @@ final class SimulatedNode: @unchecked Sendable {
             }, segmentByteCount: 512 << 10)
         configuration.connectors = settings.connectors
         configuration.gateway.routing = settings.routing
+        configuration.gateway.identities = settings.identities
         configuration.gateway.testHoldSeconds = settings.holdSeconds
         configuration.gateway.balanceLimits[settings.merchant, isLive: false] =
             settings.balanceLimit

@@ -176,6 +176,7 @@ function CardDetails({ charge }: { charge: Charge }): JSX.Element {
           ["CVC check", check && formatName(check)],
           ["3-D Secure", authentication && formatName(authentication)],
           ["Processor's id", processor_page?.reference],
+          ["Acquirer's reference", card?.acquirer_reference],
           ["Approval code", charge.authorization_code],
           ["Decline code", charge.outcome.network_decline_code],
         ]}
