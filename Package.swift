@@ -104,7 +104,7 @@ let core = layer(
         room("WebWire"),
         room("Connectors", ["Payments", "Primitives", "WebWire"]),
         room("ISO8583", ["Primitives"]),
-        room("ISO8583Connector", ["Connectors", "ISO8583", "Payments", "Primitives"]),
+        room("ISO8583Connector", ["Connectors", "ISO8583", "Payments", "Primitives", "WebWire"]),
         room("Clearing", ["Connectors", "ISO8583Connector", "Payments", "Primitives", crypto]),
         room("ISO20022", ["Clearing", "Payments", "Primitives"]),
         room("Raft", ["Primitives"]),
@@ -232,12 +232,11 @@ let server = layer(
         room(
             "Node",
             [
-                "AdyenConnector", "Archive", "Clearing", "Cluster", "Connectors", "Environment",
-                "Gateway", "ISO8583Connector", "ISO8583Link", "Journal", "Keyring", "Links",
-                "MerchantAPI", "MerchantConsole", "Packs", "Payments", "Primitives", "Raft",
-                "Resilience",
-                "Risk", "StateStore", "StripeConnector", "Telemetry", "Topology", "Vault",
-                "WebLink", "WebWire",
+                "AdyenConnector", "Archive", "Clearing", "Cluster", "Connectors", "Dialects",
+                "Environment", "Gateway", "ISO8583", "ISO8583Connector", "ISO8583Link", "Journal",
+                "Keyring", "Links", "MerchantAPI", "MerchantConsole", "Packs", "Payments",
+                "Primitives", "Raft", "Resilience", "Risk", "StateStore", "StripeConnector",
+                "Telemetry", "Topology", "Vault", "WebLink", "WebWire",
             ]),
         room("Signing", ["Environment", "NodeTLS", "PeerWire", "Primitives", "Renewal"]),
         room(
@@ -251,10 +250,10 @@ let server = layer(
         room(
             "Settings",
             [
-                "Clearing", "Cluster", "ConfigText", "Connectors", "Environment", "Gateway",
-                "ISO8583", "ISO8583Connector", "Keyring", "Links", "MAC", "MerchantAPI", "Node",
-                "NodeTLS", "Payments", "Primitives", "Renewal", "Routing", "Telemetry", "Topology",
-                "Vault", "WebWire",
+                "Clearing", "Cluster", "ConfigText", "Connectors", "Dialects", "Environment",
+                "Gateway", "ISO8583", "ISO8583Connector", "ISO8583Link", "Keyring", "Links", "MAC",
+                "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives", "Renewal", "Routing",
+                "Telemetry", "Topology", "Vault", "WebWire",
             ]),
         room(
             "Remote",
@@ -374,11 +373,12 @@ let commandLine = layer(
             "Laboratory",
             [
                 "AdminPages", "CFaults", "Chaos", "Cluster", "CommandKit", "ConfigText",
-                "CoreSimulator", "Dialects", "Environment", "Gateway", "HSM", "ISO8583", "Ingress",
-                "Journal", "Keyring", "Linearizability", "MerchantAPI", "Node", "NodeTLS",
-                "Payments", "PeerWire", "PostQuantum", "Primitives", "ProcessorHost", "Raft",
-                "Settings", "Simulator", "StateStore", "Topology", "Transport", "Vault",
-                argumentParser, deque, heap, histogram, nio, nioPosix, nioSSL, nioTLS,
+                "Connectors", "CoreSimulator", "Dialects", "Environment", "Gateway", "HSM",
+                "ISO8583", "ISO8583Connector", "Ingress", "Journal", "Keyring", "Linearizability",
+                "MerchantAPI", "Node", "NodeTLS", "Payments", "PeerWire", "PostQuantum",
+                "Primitives", "ProcessorHost", "Raft", "Settings", "Simulator", "StateStore",
+                "Topology", "Transport", "Vault", argumentParser, deque, heap, histogram, nio,
+                nioPosix, nioSSL, nioTLS,
             ]),
         program(
             "sunny-lab", ["Commands", "Daemon", "Laboratory", "OperatorConsole", argumentParser]),
@@ -448,9 +448,9 @@ let package = Package(
         tests(of: "Risk", ["Boosting", "CAllocations", "FraudLab", "Primitives"], optimized: true),
         tests(of: "Rules", ["Primitives"]),
         tests(of: "Packs", ["CAllocations", "Payments", "Primitives", "Vault"]),
-        tests(of: "ISO8583", ["Primitives", "ScriptKit"], optimized: true),
+        tests(of: "ISO8583", ["Dialects", "Primitives", "ScriptKit"], optimized: true),
         .executableTarget(
-            name: "CodecPipe", dependencies: ["ISO8583"], path: "Tests/CodecPipe",
+            name: "CodecPipe", dependencies: ["Dialects", "ISO8583"], path: "Tests/CodecPipe",
             swiftSettings: strict),
         tests(of: "PeerWire", ["Primitives", "ScriptKit"]),
         tests(of: "Transport", ["Environment", "Primitives"]),
@@ -469,9 +469,9 @@ let package = Package(
         tests(
             of: "Gateway",
             [
-                "CAllocations", "Cluster", "Connectors", "Environment", "ISO8583", "Links", "Node",
-                "Payments", "Primitives", "Requests", "Resilience", "Risk", "Rules", "Simulator",
-                "StateStore", "Vault",
+                "CAllocations", "Cluster", "Connectors", "Dialects", "Environment", "ISO8583",
+                "Links", "Node", "Payments", "Primitives", "Requests", "Resilience", "Risk",
+                "Rules", "Simulator", "StateStore", "Vault",
             ]),
         tests(of: "MerchantAPI", ["Environment", "Payments", "Primitives", "Requests", "WebWire"]),
         tests(
@@ -483,7 +483,9 @@ let package = Package(
         tests(of: "Webhooks", ["Environment", "Primitives", nio, nioHTTP1, nioPosix]),
         tests(
             of: "Acquirer",
-            ["Dialects", "Environment", "ISO8583", "MAC", "Primitives", "Transport"]),
+            [
+                "Dialects", "Environment", "ISO8583", "MAC", "Primitives", "Transport",
+            ]),
         tests(
             of: "Simulator",
             [
@@ -504,7 +506,12 @@ let package = Package(
         tests(
             of: "HTTPClient",
             ["Environment", "NodeTLS", "Primitives", "WebWire", nio, nioPosix, nioSSL]),
-        tests(of: "ISO8583Connector", ["Connectors", "Payments", "Primitives"]),
+        tests(
+            of: "ISO8583Connector",
+            [
+                "Connectors", "Dialects", "ISO8583", "Payments", "Primitives",
+            ]),
+        tests(of: "Dialects", ["ConfigText", "ISO8583", "Primitives"]),
         tests(of: "WebWire", ["Primitives"]),
         tests(of: "ProcessorHost", ["Acquirer", "Processors"]),
         tests(

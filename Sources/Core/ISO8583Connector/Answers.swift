@@ -1,85 +1,76 @@
-public import Connectors
-public import ISO8583
+import Connectors
+import ISO8583
 import Payments
 
-// The meaning of each answer.
+// The meaning of each answer, by the meaning of its code in the dialect.
+//
+//   code               authorize, sale, increment   verify     capture, refund   reverse, release
+//   -----------------  ---------------------------  ---------  ----------------  ----------------
+//   approved           approved if it is confirmed  approved   acknowledged      acknowledged
+//   declined           declined                     declined   declined          unknown
+//   any other, none    unknown                      unknown    unknown           unknown
 
 extension Reading {
-    /// Codes that neither approve the whole amount nor rule out a charge: a partial approval (10),
-    /// a late answer (68), and a duplicate of a message that is sent once (94).
-    private static let inconclusive: Set<ResponseCode> = [
-        .partialApproval, .responseReceivedTooLate, .duplicateTransmission,
-    ]
-
-    /// Reads an answer whose type, terminal and STAN are those of the operation's message.
-    init(_ answer: Message, to operation: LinkOperation) {
-        guard let code = answer.responseCode else {
+    /// Reads an answer whose type and matching fields are those of the operation's message.
+    init(_ answer: Message, to name: Dialect.Operation, _ facts: OperationFacts) {
+        let (dialect, operation) = (facts.dialect, facts.operation)
+        guard let code = dialect.code(of: answer), let codes = dialect[name]?.codes else {
             self = .unknown
             return
         }
         // A host that calls a repetition a duplicate has the first message.
-        let isDone = code.isApproved || operation.isRepeat && code == .duplicateTransmission
-        switch operation.kind {
-        case .authorize where isDone, .increment where isDone:
-            self = .approval(answer, of: operation)
-        case .authorize, .increment:
-            self = Self.inconclusive.contains(code) ? .unknown : .decline(code, of: operation)
-        case .verify:
-            self = code.verifiesCard ? .approved() : .decline(code, of: operation)
-        case .capture where isDone, .refund where isDone:
-            self = .acknowledgement(answer)
-        case .capture, .refund:
-            self = code.isPassing ? .unknown : .decline(code, of: operation)
-        case .reverse, .release:
-            self = isDone || code == .unableToLocateRecord ? .acknowledgement(answer) : .unknown
-        case .prepare, .lookUp, .resume:
+        let isRepeated = operation.isRepeat && codes.approvesRepeat(code)
+        switch (isRepeated ? .approved : codes.meaning(of: code), name) {
+        case (.approved, .authorize), (.approved, .sale), (.approved, .increment):
+            self =
+                dialect.confirms(answer, name, facts)
+                ? .approval(answer, to: name, facts) : .unknown
+        case (.approved, .verify): self = .approved(Self.processorFacts(answer, facts))
+        case (.approved, _):
+            let isPending = dialect.answers.pending.map {
+                dialect.text(at: $0.place, in: answer) == $0.text
+            }
+            self = isPending == true ? .deferred : .approved()
+        case (.declined, .reverse), (.declined, .release), (.partial, _), (.unknown, _), (nil, _):
             self = .unknown
+        case (.declined(let code), _):
+            self = .declined(
+                Decline(
+                    iso8583: code, brand: operation.method.instrument.brand,
+                    presence: operation.presence))
         }
     }
 
-    private static func approval(_ answer: Message, of operation: LinkOperation) -> Reading {
-        guard answer.number(.amount) == UInt64(operation.amount),
-            answer.number(.currency) == operation.currencyNumber,
-            answer.trimmedText(.retrievalReferenceNumber) == operation.authorization.reference
-        else { return .unknown }
-        let check: VerificationCodeCheck =
-            switch answer.trimmedText(.additionalResponseData)?.first {
-            case "M": .pass
-            case "N": .fail
-            default: .unchecked
-            }
-        return .approved(code: answer.trimmedText(.approvalCode) ?? "", check: check)
+    private static func approval(
+        _ answer: Message, to name: Dialect.Operation, _ facts: OperationFacts
+    ) -> Reading {
+        let (dialect, rules) = (facts.dialect, facts.dialect.answers)
+        var check = VerificationCodeCheck.unchecked
+        if let rule = rules.verification, let result = dialect.value(at: rule.place, in: answer) {
+            if result.starts(with: rule.pass.utf8) { check = .pass }
+            if result.starts(with: rule.fail.utf8) { check = .fail }
+        }
+        let code = rules.approvalCode.flatMap { dialect.text(at: $0, in: answer) } ?? ""
+        // An increment keeps the names of its authorization.
+        guard name != .increment else { return .approved(code: code, check: check) }
+        let told = processorFacts(answer, facts)
+        // Without the host's reference, nothing could capture, refund or settle it.
+        guard told != nil || rules.hostReference == nil else { return .unknown }
+        return .approved(code: code, check: check, told)
     }
 
-    private static func acknowledgement(_ answer: Message) -> Reading {
-        answer.trimmedText(.additionalResponseData) == "PENDING" ? .deferred : .approved()
-    }
-
-    private static func decline(_ code: ResponseCode, of operation: LinkOperation) -> Reading {
-        .declined(
-            Decline(
-                iso8583: code.description, brand: operation.method.instrument.brand,
-                presence: operation.presence))
-    }
-}
-
-extension Message {
-    /// Whether an answer that came too late has to be reversed.
-    public var mayHoldMoney: Bool {
-        responseCode.map { $0.isApproved || $0 == .partialApproval } ?? true
-    }
-}
-
-extension UnmatchedApproval {
-    /// Nil for a message that approves no attempt of this gateway.
-    public init?(_ answer: Message, link: String) {
-        guard answer.mayHoldMoney,
-            answer.type == .authorizationResponse || answer.type == .financialResponse,
-            let reference = answer.trimmedText(.retrievalReferenceNumber),
-            let terminal = answer.trimmedText(.terminal), let trace = answer.trace
-        else { return nil }
-        self.init(
-            link: link, reference: reference, isCharge: answer.type == .financialResponse,
-            series: terminal, number: trace.rawValue)
+    /// Nil when the answer has neither a reference of the host nor the scheme's id, or lacks a
+    /// reference that it should have.
+    private static func processorFacts(_ answer: Message, _ facts: OperationFacts)
+        -> ProcessorFacts?
+    {
+        let (dialect, rules) = (facts.dialect, facts.dialect.answers)
+        let schemeID = rules.networkTransactionID.flatMap { dialect.text(at: $0, in: answer) }
+        var id = rules.hostReference.flatMap { dialect.text(at: $0, in: answer) }
+        if id == nil, schemeID != nil, rules.hostReference == nil || facts.operation.kind == .verify
+        {
+            id = facts.operation.authorization.reference
+        }
+        return id.flatMap { ProcessorFacts(id: $0, networkTransactionID: schemeID) }
     }
 }

@@ -23,10 +23,15 @@ package struct ConnectorRegistry: Sendable {
         over transport: @escaping @Sendable (Value, TransportParts) -> any LinkTransport
     ) {
         precondition(!entries.contains { $0.name == name }, "two connectors are called \(name)")
-        entries.append(Entry(name: name, connector: connector) { transport(connector, $0) })
+        entries.append(
+            Entry(name: name, connector: connector) {
+                transport($0.options.ownConnector as? Value ?? connector, $0)
+            })
     }
 
-    package func connector(of link: LinkOptions) -> any Connector { self[link.connector].connector }
+    package func connector(of link: LinkOptions) -> any Connector {
+        link.ownConnector ?? self[link.connector].connector
+    }
 
     subscript(name: String?) -> Entry {
         guard let entry = entries.first(where: { name == nil || $0.name == name }) else {

@@ -1,3 +1,4 @@
+package import Connectors
 public import Environment
 public import Payments
 
@@ -9,6 +10,8 @@ public struct LinkOptions: Sendable {
     public let isLive: Bool
     /// The name under which its connector is registered; nil for the first one.
     public var connector: String?
+    /// One of the registered connector's type that is set up for this link, as with a dialect.
+    package var ownConnector: (any Connector)?
     /// The time for an answer.
     public var answerTimeout: Duration = .seconds(10)
     /// The time after a connection's end in which its messages may still reach the processor.

@@ -44,6 +44,6 @@ package struct LinkParts: Sendable {
 
     /// A link that only its owner's file names has the first connector.
     func connector(of link: String) -> any Connector {
-        connectors[options.first { $0.name == link }?.connector].connector
+        options.first { $0.name == link }.map(connectors.connector) ?? connectors[nil].connector
     }
 }

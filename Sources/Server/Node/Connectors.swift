@@ -1,4 +1,6 @@
 import AdyenConnector
+import Dialects
+import ISO8583
 import ISO8583Connector
 import ISO8583Link
 package import Links
@@ -9,7 +11,7 @@ extension ConnectorRegistry {
     /// The connectors of this program: one line for each.
     package static var builtIn: ConnectorRegistry {
         var connectors = ConnectorRegistry()
-        connectors.register("iso8583", ISO8583Connector(), over: ISO8583Transport.init)
+        connectors.register("iso8583", ISO8583Connector(.standard), over: ISO8583Transport.init)
         connectors.register("stripe", StripeConnector(), over: WebTransport.init)
         connectors.register("adyen", AdyenConnector(), over: WebTransport.init)
         return connectors

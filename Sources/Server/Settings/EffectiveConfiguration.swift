@@ -4,6 +4,8 @@ import ConfigText
 import Connectors
 public import Environment
 import Gateway
+import ISO8583
+import ISO8583Link
 import Links
 import MerchantAPI
 import Node
@@ -386,6 +388,9 @@ extension NodeFile {
             ]
         if let source = sources.first(where: { $0.name == link.name }) {
             pairs.append(ConfigurationTree.Pair(key: "folder", value: .text(source.folder.path)))
+        }
+        if let dialect = link.dialect {
+            pairs.append(ConfigurationTree.Pair(key: "dialect", value: .text(dialect.name)))
         }
         if let id = link.acquirerID {
             pairs.append(ConfigurationTree.Pair(key: "acquirer_id", value: .text("\(id)")))

@@ -1,8 +1,11 @@
 import Clearing
 import ConfigText
 import Connectors
+import Dialects
 import Environment
 import Gateway
+import ISO8583
+import ISO8583Link
 import Links
 import Node
 import Payments
@@ -15,7 +18,11 @@ enum LinkPart {
             "name", "address", "mode", "answer_timeout", "quiet_period", "connect_timeout",
             "echo_interval", "currency_exponents", "folder", "kind",
         ] + isoKeys + WebLinkPart.keys
-    private static let isoKeys = ["acquirer_id", "card_in_advices"]
+    private static let isoKeys = ["acquirer_id", "card_in_advices", "dialect"]
+
+    /// Such a host has to be done with a request before its reversal comes: as long again as the
+    /// usual wait for an answer.
+    private static let quietPeriodOfForgetfulHosts = Duration.seconds(10)
 
     /// The links with a `folder`, and the part `banks`.
     static func sources(_ root: ConfigurationSection, folder: String) throws(CommandFailure)
@@ -74,6 +81,13 @@ enum LinkPart {
                 ) { text in
                     UInt64(text).flatMap { $0 <= LinkOptions.acquirerIDMaximum ? $0 : nil }
                 }
+                if let room = link.dialect?.longest(.acquirerID),
+                    "\(link.acquirerID ?? 0)".count > room
+                {
+                    throw section.failure(
+                        "acquirer_id", "the link's dialect has room for \(room) digits",
+                        remedy: "correct the number, or the format of its field")
+                }
             }
             link.wantsCardInAdvices = try section.flag(
                 "card_in_advices", else: link.wantsCardInAdvices)
@@ -104,9 +118,22 @@ enum LinkPart {
                 key, "a link of kind \(kind) has no such setting", remedy: "remove it, or set kind")
         }
         if let connector { return try WebLinkPart.read(section, kind, connector, folder: folder) }
-        return LinkOptions(
+        var link = LinkOptions(
             name: try section.name("name"), address: try section.addressWithPort("address"),
             isLive: try section.choice("mode") == NodeFile.Mode.live)
+        guard section.has("dialect") else { return link }
+        let name = try section.value("dialect", expecting: "a dialect's name, or a path") { $0 }
+        // `path` refuses what a shell would have replaced.
+        if !Dialect.shippedNames.contains(name) { _ = try section.path("dialect", from: folder) }
+        let dialect = try Dialect.load(name, from: folder)
+        link.dialect = dialect
+        if !dialect.hostRemembersReversals { link.quietPeriod = quietPeriodOfForgetfulHosts }
+        link.wantsCardInAdvices =
+            !dialect.isStandard
+            && [.capture, .refund, .reverse, .release].contains {
+                dialect[$0]?.uses(.cardNumber) == true
+            }
+        return link
     }
 
     /// `currency_exponents`: such as `isk: 2`, for an acquirer that counts in hundredths.

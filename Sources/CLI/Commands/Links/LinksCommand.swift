@@ -17,6 +17,7 @@ struct LinksCommand: ParsableCommand {
         subcommands: [
             LinksListCommand.self, LinksDrainCommand.self, LinksUndrainCommand.self,
             LinkCredentialsCommand.self, LinksCheckCommand.self,
+            LinksDecodeCommand.self, LinksDialectCommand.self,
         ])
 }
 

@@ -1,4 +1,5 @@
 package import Primitives
+import WebWire
 
 /// Reads what people type, paste and autofill. `Sources/Web/checkout/card.ts` reads alike.
 package enum TypedText {
@@ -85,17 +86,6 @@ package enum TypedText {
 }
 
 extension Unicode.Scalar {
-    /// Nil for anything but a decimal digit of some script.
-    var asciiDigit: UInt8? {
-        guard properties.generalCategory == .decimalNumber else { return nil }
-        return properties.numericValue.map { UInt8(ascii: "0") + UInt8($0) }
-    }
-
-    /// The character of ASCII for its fullwidth form; any other as it is.
-    var narrow: Unicode.Scalar {
-        (0xFF01...0xFF5E).contains(value) ? Unicode.Scalar(UInt8(value - 0xFEE0)) : self
-    }
-
     /// Marks of direction, spaces without width and the like, which come along with copied text.
     fileprivate var isInvisible: Bool { properties.generalCategory == .format }
 }
