@@ -251,6 +251,9 @@ extension AccountSettings: BinaryCodable {
         liveBalanceLimit = try reader.field()
         limits = try reader.field()
         profile = flags & 2 != 0 ? try reader.field() : MerchantProfile()
+        guard profile.isEmpty == (flags & 2 == 0) else {
+            throw .invalid(what: "account's settings", offset: start)
+        }
     }
 }
 
@@ -307,6 +310,9 @@ extension Account: BinaryCodable {
         guard flags < 4 else { throw .invalid(what: "account", offset: start) }
         followsFiles = flags & 1 != 0
         if flags & 2 != 0 { identities = try reader.field() }
+        guard identities.isEmpty == (flags & 2 == 0) else {
+            throw .invalid(what: "account", offset: start)
+        }
     }
 }
 

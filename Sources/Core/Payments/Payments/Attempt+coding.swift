@@ -292,7 +292,8 @@ extension Attempt: BinaryCodable {
             arranged = (try reader.field(), try reader.field(), try reader.field())
         }
         var facts = arranged?.facts
-        if flags & Self.hostFlag != 0, arranged == nil {
+        if flags & Self.hostFlag != 0 {
+            guard arranged == nil else { throw .invalid(what: "enumeration", offset: captureStart) }
             facts = try reader.field(ProcessorFacts.self)
         }
         let presence: ConfirmationContext = try reader.field()
