@@ -87,11 +87,6 @@ public struct LinkOperation: Sendable {
     /// DE 18; nil unless the acquirer has assigned one.
     public var merchantCategory: String? { authorization.assigned?.category }
 
-    /// DE 37: the host's own reference once it has told one, or else ours.
-    public var acquirerReference: String {
-        (arrangement == nil ? processor?.id : nil) ?? authorization.reference
-    }
-
     /// Our name of this message.
     public var reference: ProcessorReference {
         ProcessorReference(trace, of: authorization, stem: stem)

@@ -112,7 +112,7 @@ struct AttemptFinder: Sendable {
     func request(of approval: UnmatchedApproval) async -> (PaymentID, AcquirerRequest)? {
         let name = MessageName(terminal: approval.series, stan: approval.number)
         let found = await first(reference: approval.reference, name: name) { attempt, _ in
-            name.request(of: attempt) != nil && approval.isCharge == (attempt.capture != .manual)
+            name.request(of: attempt) != nil
         }
         guard let found, let request = name.request(of: found.attempt) else { return nil }
         return (found.place.payment, request)
