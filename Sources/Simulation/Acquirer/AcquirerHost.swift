@@ -127,6 +127,7 @@ public actor AcquirerHost: LoopActor, ControlledHost {
                 })
             if let office {
                 instance.desk = SettlementDesk(name: options.id, after: records.files)
+                instance.desk?.paysNet = office.format is NetReport
                 _ = Task { await self.settle(in: office) }
             }
             return .success(())

@@ -95,6 +95,7 @@ package struct DemoSettings: Codable, Sendable {
         package var processor: DemoProcessor?
         /// Of an ISO 8583 host; nil for the standard one.
         package var dialect: DemoDialect?
+        package var settlement: SimulatedSettlement?
     }
 
     package struct Node: Codable, Sendable {

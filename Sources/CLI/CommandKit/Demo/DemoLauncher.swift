@@ -42,6 +42,7 @@ package struct DemoLauncher: Sendable {
                     "--folder", folder.files(of: settings.id), "--bank-folder",
                     folder.files(of: Self.bankID),
                 ] + (try settings.dialect?.arguments(in: folder) ?? [])
+                    + (settings.settlement.map { ["--settlement", $0.rawValue] } ?? [])
             }
         let process = try DemoProcess.start(
             settings.id,
@@ -320,6 +321,7 @@ enum DemoConfiguration {
             ]
         }
         link.settings += try acquirer.dialect?.settings(in: folder) ?? []
+        link.settings += acquirer.settlement?.settings ?? []
         return link
     }
 

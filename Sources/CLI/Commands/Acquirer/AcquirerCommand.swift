@@ -63,6 +63,9 @@ struct AcquirerCommand: ParsableCommand {
     @Option(help: "The folder of the bank that gets the settled money.", completion: .directory)
     var bankFolder: String?
 
+    @Option(help: SimulatedSettlement.help)
+    var settlement: SimulatedSettlement?
+
     @Option(help: "The host's name, and that of the link to it.")
     var id = "acquirer"
 
@@ -82,6 +85,9 @@ struct AcquirerCommand: ParsableCommand {
         }
         guard folder != nil || bankFolder == nil else {
             throw ValidationError("--bank-folder needs --folder")
+        }
+        guard settlement == nil || folder != nil && kind == "iso8583" else {
+            throw ValidationError("--settlement needs --folder and iso8583")
         }
         guard folder == nil || id.isToken else {
             throw ValidationError("--id takes letters, digits, - and _")
@@ -202,10 +208,12 @@ private struct AcquirerProcess: HostProcess {
                 journal: journal, loop: loop, network: UVNetwork(loop: loop), worker: worker,
                 halt: ProcessHalt(),
                 office: command.folder.map {
-                    BackOffice.Parts(
+                    var parts = BackOffice.Parts(
                         folder: ClearingFolder($0),
                         bank: command.bankFolder.map(ClearingFolder.init),
                         exchange: PosixExchange(), worker: officeWorker, halt: ProcessHalt())
+                    if command.settlement == .csv { parts.format = NetReport() }
+                    return parts
                 })
         } catch {
             throw .noThread(error)

@@ -50,6 +50,9 @@ struct DemoStartCommand: ParsableCommand {
             valueName: "name|file"), completion: .file())
     var dialect: String?
 
+    @Option(help: SimulatedSettlement.help)
+    var settlement: SimulatedSettlement?
+
     @Option(
         help: "A file with a part `routing`: the policy that chooses among the acquirers.",
         completion: .file())
@@ -184,6 +187,7 @@ struct DemoStartCommand: ParsableCommand {
             for index in settings.acquirers.indices where settings.acquirers[index].processor == nil
             {
                 settings.acquirers[index].dialect = dialect
+                settings.acquirers[index].settlement = settlement
             }
             settings.nodes[0].httpPort = httpPort
             if softwareVault {
@@ -214,6 +218,13 @@ struct DemoStartCommand: ParsableCommand {
             throw CommandFailure(
                 .usage, "the demo was made with another dialect", at: folder.path,
                 remedy: "leave --dialect out, or name another folder")
+        }
+        if let settlement,
+            !settings.acquirers.contains(where: { $0.settlement ?? .sunny == settlement })
+        {
+            throw CommandFailure(
+                .usage, "the demo was made with other settlement files", at: folder.path,
+                remedy: "leave --settlement out, or name another folder")
         }
         if httpPort != 0 { settings.nodes[0].httpPort = httpPort }
         return settings
