@@ -149,7 +149,7 @@ let system = layer(
         room("MAC", ["CCipher", "ISO8583", "Primitives"], settings: strictMemory),
         .systemLibrary(name: "CPKCS11", providers: [.apt(["libsofthsm2-dev"])]),
         room(
-            "HSM", ["CPKCS11", "Environment", "ISO8583", "MAC", "Primitives", "Vault"],
+            "HSM", ["CPKCS11", "Environment", "ISO8583", "Keyring", "MAC", "Primitives", "Vault"],
             settings: strictMemory),
         room("PostQuantum", ["Environment", "NodeTLS", "Primitives", "Vault", crypto]),
         room("Telemetry", ["Primitives"]),

@@ -13,25 +13,20 @@ from support import cards
 from support.demo import read_page, run
 from support.formats import METHOD_KIND, Keyring, token
 from support.node import write_configuration
-from support.vault import HardwareGateway, edit, hardware_gateway, initialized, must, use_hsm
+from support.vault import (
+    HardwareGateway,
+    edit,
+    hardware_gateway,
+    initialized,
+    must,
+    refusal,
+    setting,
+    use_hsm,
+)
 from support.waiting import eventually
 
 MERCHANT = "acct_00000000000shop01"
 DAY = 86_400
-
-
-def refusal(*arguments: object, code: int = 78) -> str:
-    done = run(*arguments)
-    assert done.returncode == code, done.stdout + done.stderr
-    return done.stderr
-
-
-def store_card(gateway: HardwareGateway) -> str:
-    return gateway.client.v1.payment_methods.create({"type": "card", "card": cards.card()}).id
-
-
-def charged_number(gateway: HardwareGateway, method: str) -> str:
-    return gateway.host.of_amount(gateway.pay(payment_method=method).amount)[0]["2"]
 
 
 # Setup
@@ -45,8 +40,12 @@ def take_token_of_twin(file: Path) -> None:
     shutil.copy(other / "pin", file.parent / "vault")
 
 
-def setting(line: str) -> Callable[[Path], None]:
-    return lambda file: edit(file, "  pkcs11:\n", f"  pkcs11:\n    {line}\n")
+def take_keyring_of_twin(file: Path) -> None:
+    shutil.copy(initialized(file.parent / "twin").parent / "vault/keyring", file.parent / "vault")
+
+
+def with_setting(line: str) -> Callable[[Path], None]:
+    return lambda file: setting(file, line)
 
 
 MISTAKES: list[tuple[Callable[[Path], object], str]] = [
@@ -54,11 +53,16 @@ MISTAKES: list[tuple[Callable[[Path], object], str]] = [
     (lambda file: (file.parent / "vault/pin").write_text("\n"), "expected one line"),
     (lambda file: edit(file, "name: clients", "name: other"), 'jurisdiction: "clients/eu"'),
     (lambda file: edit(file, "jurisdiction: eu", "jurisdiction: us"), "another cluster"),
-    (take_token_of_twin, "of different clusters"),
-    (setting("module: node.yaml"), "no PKCS#11 library"),
-    (setting(f"module: {next(Path('/usr/lib').glob('*/libuv.so.1'))}"), "C_GetFunctionList"),
-    (setting("pin_variable: NO_SUCH_PIN"), "$NO_SUCH_PIN: it is not set"),
-    (setting("pin: 1234"), "unknown key vault.pkcs11.pin"),
+    (take_token_of_twin, "the token has no key sunny-"),
+    (take_keyring_of_twin, "of different clusters"),
+    (lambda file: (file.parent / "vault/protected-keys").unlink(), "no key-encryption key"),
+    (lambda file: (file.parent / "vault/protected-keys").write_bytes(b""), "remove the file"),
+    (with_setting("probe_interval: 1ms"), "100ms to 60s"),
+    (with_setting("key: sunny-eu-2-0123456789ab"), "not that of a node's own key"),
+    (with_setting("module: node.yaml"), "no PKCS#11 library"),
+    (with_setting(f"module: {next(Path('/usr/lib').glob('*/libuv.so.1'))}"), "C_GetFunctionList"),
+    (with_setting("pin_variable: NO_SUCH_PIN"), "$NO_SUCH_PIN: it is not set"),
+    (with_setting("pin: 1234"), "unknown key vault.pkcs11.pin"),
     (lambda file: edit(file, "vault:\n", "vault:\n  software: {key_file: k}\n"), "--key-file"),
     (lambda file: (file.parent / "vault/keyring").unlink(), "from another node"),
     (lambda file: (file.parent / "vault/keyring").write_bytes(b"sunnykr1"), "damaged"),
@@ -84,9 +88,11 @@ def test_keys_are_made_before_the_start_and_once(tmp_path: Path) -> None:
 def test_five_wrong_pins_lock_the_vault_over_restarts(tmp_path: Path) -> None:
     file, pin = initialized(tmp_path), tmp_path / "vault/pin"
     right = pin.read_text()
-    pin.write_text("a wrong one")
     for left in (4, 3, 2, 1, 0):
+        pin.write_text(f"a wrong one, {left}")
         assert f"lock-out: {left}" in refusal("node", "--config", file)
+        if left == 4:
+            assert "lock-out: 4" in refusal("node", "--config", file), "a restart tries no more"
     # As an editor of Windows saves it.
     pin.write_text(right, encoding="utf-8-sig", newline="\r\n")
     assert "sunny vault unlock" in refusal("node", "--config", file)
@@ -98,7 +104,7 @@ def test_the_pin_may_come_from_the_environment(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     file = use_hsm(write_configuration(tmp_path))
-    setting("pin_variable: TOKEN_PIN")(file)
+    setting(file, "pin_variable: TOKEN_PIN")
     monkeypatch.setenv("TOKEN_PIN", "of the environment")
     must("vault", "init", "--config", file)
     assert not (tmp_path / "vault/pin").exists()
@@ -108,7 +114,7 @@ def test_the_pin_may_come_from_the_environment(
 
 def test_three_custodians_bring_the_key_to_a_new_hsm(tmp_path: Path) -> None:
     with hardware_gateway(tmp_path) as gateway:
-        method, file = store_card(gateway), gateway.configuration
+        method, file = gateway.store_card(), gateway.configuration
         gateway.stop()
         for folder in ("a", "b"):
             must("vault", "custodians", tmp_path / folder, "--config", file)
@@ -127,7 +133,7 @@ def test_three_custodians_bring_the_key_to_a_new_hsm(tmp_path: Path) -> None:
         typed.write_text(typed.read_text().upper(), encoding="utf-16", newline="\r\n")
         must(*enroll("a5", "a2", "a4"))
         gateway.start()
-        assert charged_number(gateway, method) == cards.VISA
+        assert gateway.charged_number(method) == cards.VISA
 
 
 # Formats, and the life of a key
@@ -135,11 +141,13 @@ def test_three_custodians_bring_the_key_to_a_new_hsm(tmp_path: Path) -> None:
 
 def test_python_pkcs11_opens_our_cards_and_we_open_its(tmp_path: Path) -> None:
     with hardware_gateway(tmp_path) as gateway:
-        method, other = store_card(gateway), store_card(gateway)
+        method, other = gateway.store_card(), gateway.store_card()
         gateway.stop()
         with token(gateway.vault) as hsm:
             with pytest.raises(pkcs11.AttributeSensitive):
-                hsm.key[pkcs11.Attribute.VALUE]
+                hsm.hsm_key[pkcs11.Attribute.VALUE]
+            assert hsm.hsm_key[pkcs11.Attribute.NEVER_EXTRACTABLE]
+            assert hsm.hsm_key[pkcs11.Attribute.LOCAL]
             old, new, context = hsm.data_keys()[1], os.urandom(32), (MERCHANT, method, "eu")
             rows = {f"pm_{r.id}": r for r in hsm.rows(gateway.data) if r.kind == METHOD_KIND}
             assert hsm.open_card(hsm.card_in(rows[method], old), old, context) == cards.VISA
@@ -149,7 +157,7 @@ def test_python_pkcs11_opens_our_cards_and_we_open_its(tmp_path: Path) -> None:
                 row.plain = row.plain.replace(hsm.card_in(row, old), card)
                 hsm.store(gateway.data, row, new)
         gateway.start()
-        assert charged_number(gateway, method) == cards.MASTERCARD
+        assert gateway.charged_number(method) == cards.MASTERCARD
         # The same bytes in another row reach no acquirer.
         assert gateway.decline(payment_method=other, amount=777).code == "processing_error"
         assert gateway.host.of_amount(777) == []
@@ -157,7 +165,7 @@ def test_python_pkcs11_opens_our_cards_and_we_open_its(tmp_path: Path) -> None:
 
 def test_a_key_is_replaced_after_30_days_and_destroyed_with_its_backups(tmp_path: Path) -> None:
     with hardware_gateway(tmp_path) as gateway:
-        method = store_card(gateway)
+        method = gateway.store_card()
         gateway.stop()
         shutil.copytree(gateway.data, tmp_path / "backup")
         wrapped = Keyring(gateway.vault).versions[1][0]
@@ -180,7 +188,7 @@ def test_a_key_is_replaced_after_30_days_and_destroyed_with_its_backups(tmp_path
         gateway.start()
         eventually(lambda: "key destroyed version=1" in gateway.log)
         gateway.restart()
-        assert charged_number(gateway, method) == cards.VISA
+        assert gateway.charged_number(method) == cards.VISA
         gateway.stop()
         with token(gateway.vault) as hsm:
             assert {row.version for row in hsm.rows(tmp_path / "backup")} == {0}
@@ -217,14 +225,14 @@ def break_hsm(vault: Path, fault: str) -> Callable[[], object]:
         ("is unplugged", "C_Initialize"),
         ("crashes", "crashed"),
         ("hangs", "does not answer"),
-        ("fails", "C_WrapKey returned 0x30"),
+        ("fails", "C_DecryptInit returned 0x30"),
         ("has another PIN", "lock-out: 4"),
     ],
 )
 def test_cards_fail_closed_and_the_rest_goes_on(
     gateway: HardwareGateway, fault: str, reason: str
 ) -> None:
-    method, held = store_card(gateway), gateway.pay(capture_method="manual")
+    method, held = gateway.store_card(), gateway.pay(capture_method="manual")
     mend = break_hsm(gateway.vault, fault)
     try:
         eventually(lambda: reason in read_page(gateway.admin + "/readyz")[2])
@@ -251,12 +259,12 @@ def test_cards_fail_closed_and_the_rest_goes_on(
         assert gateway.send("POST", path, form, idempotency_key=fault + path).status == 200
 
 
-def test_probes_make_no_keys(gateway: HardwareGateway) -> None:
+def test_a_probe_is_one_decryption(gateway: HardwareGateway) -> None:
     calls = gateway.vault / "calls"
     calls.touch()
     try:
-        eventually(lambda: calls.read_text().count("wrap") >= 5)
-        assert calls.read_text().count("create") <= 1, "a session's first probe makes one"
+        eventually(lambda: calls.read_text().count("C_DecryptInit") >= 5)
+        assert set(calls.read_text().split()) == {"C_DecryptInit"}
     finally:
         calls.unlink()
 

@@ -83,6 +83,16 @@ final class NoticeLog: Sendable {
         case .keyringNotStored(let reason):
             guard stalls.withLock({ $0.admit("keyring", at: loop.now) }) != nil else { return }
             logger.error("keyring not stored", metadata: ["reason": "\(reason)"])
+        case .encryptionKeyExported(let name):
+            logger.warning("key-encryption key exported", metadata: ["to": "\(name)"])
+        case .encryptionKeyReplaced(let version):
+            tell("key-encryption key replaced", UInt32(version))
+        case .hsmKeyReplaced(let label, let mechanism):
+            logger.info(
+                "HSM key replaced",
+                metadata: ["label": "\(label)", "mechanism": "\(mechanism)"])
+        case .keyNotReplaced(let reason):
+            logger.error("key not replaced", metadata: ["reason": "\(reason)"])
         case .enrolled(let node, nil):
             logger.warning("key-encryption key exported", metadata: ["to": "\(node)"])
         case .enrolled(let node, let reason?):

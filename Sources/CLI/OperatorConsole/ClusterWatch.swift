@@ -42,6 +42,7 @@ final class ClusterWatch: Sendable {
         let load: NodeLoad?
         let release: String?
         let commit: String?
+        let vault: VaultVitals?
     }
 
     private struct State {
@@ -222,6 +223,7 @@ final class ClusterWatch: Sendable {
     private func readVitals(_ sources: [Source]) -> [NodeVitals] {
         let names =
             NodeLoad.metrics + RecentOutcomes.metrics + [ApprovalRates.metric, "sunny_build_info"]
+            + VaultVitals.metrics
         let found = Self.each(sources) { source -> (String, Vitals, ContinuousClock.Instant)? in
             let name = source.page.node
             let path = source.isDirect ? "/metrics" : Self.peerPath("metrics", of: name)
@@ -251,7 +253,7 @@ final class ClusterWatch: Sendable {
                 load: before.map {
                     NodeLoad(now, since: $0.value, seconds: max(0.001, (at - $0.at) / .seconds(1)))
                 }, release: now.label("version", of: "sunny_build_info"),
-                commit: now.label("commit", of: "sunny_build_info"))
+                commit: now.label("commit", of: "sunny_build_info"), vault: VaultVitals(now))
         }
     }
 

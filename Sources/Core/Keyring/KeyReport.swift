@@ -37,8 +37,11 @@ public struct KeyReport: Hashable, Sendable {
     public let isConfirmed: Bool
     /// Nil while there is nothing to count, or the first count runs.
     public let count: Count?
+    /// Sent only with `.residentKeys`.
+    public var custody: KeyCustody?
 
-    public init(keyring: Keyring, isConfirmed: Bool, count: Count?) {
+    public init(keyring: Keyring, isConfirmed: Bool, count: Count?, custody: KeyCustody? = nil) {
+        self.custody = custody
         self.keyring = keyring
         self.isConfirmed = isConfirmed
         self.count = count
@@ -55,12 +58,14 @@ public struct KeyReport: Hashable, Sendable {
 extension KeyReport: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(keyring, isConfirmed, count)
+        if let custody { writer.fields(custody) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         keyring = try reader.field()
         isConfirmed = try reader.field()
         count = try reader.field()
+        if reader.remainingCount > 0 { custody = try reader.field(KeyCustody.self) }
     }
 }
 

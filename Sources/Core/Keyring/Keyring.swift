@@ -8,6 +8,10 @@ public import Primitives
 // Every version opens; the newest active one seals. Each node keeps the keyring in a file, outside
 // journal and state, so that no copy of those has a destroyed key. Nodes merge each other's
 // keyrings: every step leads one way, so they agree without consensus.
+//
+// The key-encryption key is replaced node by node: a node that sees a keyring which supersedes its
+// own fetches that key, and wraps its own keyring again. Keyrings under different keys do not
+// merge, so that no data key takes a step meanwhile.
 
 /// The wrapped keys of a jurisdiction.
 public struct Keyring: Hashable, Sendable {
@@ -27,6 +31,10 @@ public struct Keyring: Hashable, Sendable {
 
     /// Identifies the key-encryption key: a key of zeros, wrapped.
     public private(set) var check: [UInt8]
+    /// The version of the key-encryption key, from 1.
+    public private(set) var wrappingVersion = 1
+    /// The beginning of its use, unless it is the first.
+    public private(set) var rewrappedAt: Timestamp?
     /// Identifies the first version, also once it is destroyed or wrapped by another vault.
     public let lineage: UInt64
     /// It never changes: fingerprints have to stay comparable.
@@ -51,6 +59,7 @@ public struct Keyring: Hashable, Sendable {
         versions = [Version(number: 1, wrappedKey: wrappedKey, created: created, stage: .active)]
     }
 
+    public var wrappingCreated: Timestamp { rewrappedAt ?? created }
     public var oldest: Version { versions[0] }
     public var newest: Version { versions[versions.count - 1] }
     /// The version for new data.
@@ -75,6 +84,21 @@ public struct Keyring: Hashable, Sendable {
     /// Whether the two have their keys from one origin, under one key-encryption key.
     public func isKin(of other: Keyring) -> Bool {
         check == other.check && lineage == other.lineage
+    }
+
+    /// Whether the other's key-encryption key has to give way to this one's. Of two rotations that
+    /// began at the same time, the lesser key stays.
+    public func supersedes(_ other: Keyring) -> Bool {
+        guard lineage == other.lineage, wrappingVersion > 1 else { return false }
+        return wrappingVersion == other.wrappingVersion
+            ? check.lexicographicallyPrecedes(other.check) : wrappingVersion > other.wrappingVersion
+    }
+
+    /// After `rewrapped`, for a rotation of the key-encryption key. It needs `.residentKeys`.
+    public func marked(wrappingVersion version: Int, at time: Timestamp) -> Keyring {
+        var next = self
+        (next.wrappingVersion, next.rewrappedAt) = (version, time)
+        return next
     }
 
     /// With one more version; nil during a rotation, and when the keyring is full.
@@ -151,7 +175,10 @@ extension Keyring: BinaryCodable {
         writer.writeRaw(check)
         writer.writeFixed(lineage)
         writer.writeRaw(wrappedFingerprintKey)
-        writer.fields(created, versions)
+        writer.fields(created)
+        // No keyring is without versions, so a count of none announces these two fields.
+        if let rewrappedAt { writer.fields(0, wrappingVersion, rewrappedAt) }
+        writer.fields(versions)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -161,6 +188,11 @@ extension Keyring: BinaryCodable {
         wrappedFingerprintKey = Array(try reader.readRaw(Self.wrappedByteCount))
         created = try reader.readDate()
         versions = try reader.field()
+        if versions.isEmpty {
+            wrappingVersion = try reader.readCounter()
+            rewrappedAt = try reader.readDate()
+            versions = try reader.field()
+        }
         guard isSound else { throw .invalid(what: "keyring", offset: start) }
     }
 }
@@ -192,8 +224,16 @@ extension Keyring.Version: BinaryCodable {
 }
 
 extension ByteReader {
+    /// Of rotations by hand; so far below the bound of a field that the next one fits.
+    mutating func readCounter() throws(DecodingError) -> Int {
+        let start = offset
+        let count: Int = try field()
+        guard count < 1 << 30 else { throw .invalid(what: "count of rotations", offset: start) }
+        return count
+    }
+
     /// Within some thousand years of 1970, so that no sum overflows.
-    fileprivate mutating func readDate() throws(DecodingError) -> Timestamp {
+    mutating func readDate() throws(DecodingError) -> Timestamp {
         let start = offset
         let date: Timestamp = try field()
         guard date.milliseconds.magnitude < 1 << 47 else {

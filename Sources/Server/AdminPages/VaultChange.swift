@@ -25,14 +25,26 @@ package struct ErasureAnswer: Codable, Sendable {
     package var backupsUnreadableFrom: String?
 }
 
+/// The answer to an order for new HSM keys or a new key-encryption key: the state to wait for.
+package struct KeyOrder: Codable, Sendable {
+    package var round = 0
+    package var encryptionKey: VaultPage.KeyName?
+}
+
 /// The request of a POST below `/admin/vault`.
 package enum VaultChange {
     case rotate
+    case migrate
+    case rotateHSMKeys
+    case rotateEncryptionKey
     case erase(ErasureSubject)
 
     package init?(_ name: String, _ parameters: [String: String]) {
         switch (name, parameters["id"].flatMap { ErasureSubject($0) }) {
         case ("rotate", _): self = .rotate
+        case ("migrate", _): self = .migrate
+        case ("rotate-hsm-key", _): self = .rotateHSMKeys
+        case ("rotate-key-encryption-key", _): self = .rotateEncryptionKey
         case ("erase", let subject?): self = .erase(subject)
         default: return nil
         }
@@ -43,13 +55,33 @@ package enum VaultChange {
         do throws(VaultRefusal) {
             switch self {
             case .rotate: return Self.done(["version": try await node.rotateKeys()])
+            case .migrate:
+                return Self.done(KeyOrder(round: try await node.replaceHSMKeys(onlyOnce: true)))
+            case .rotateHSMKeys:
+                return Self.done(KeyOrder(round: try await node.replaceHSMKeys(onlyOnce: false)))
+            case .rotateEncryptionKey:
+                let (version, check) = try await node.replaceEncryptionKey()
+                return Self.done(KeyOrder(encryptionKey: .init(version: version, check: check)))
             case .erase(let subject): return try await Self.erase(subject, on: node)
             }
         } catch {
             return switch error {
             case .tooOld(let name): (409, OperatorDesk.tooOld(name))
             case .unavailable(let error): (503, "\(ReadinessText.noVault): \(error)\n")
-            case .otherVault(let name): (409, "\(name) has another vault: enroll all nodes first\n")
+            case .otherVault(let name):
+                (
+                    409,
+                    "\(name) has another vault: enroll all nodes first, or wait until they have "
+                        + "the new key-encryption key\n"
+                )
+            case .noHSM(let name):
+                (400, "\(name) has the software vault: move it to an HSM first (docs/vault.md)\n")
+            case .noNextKey:
+                (
+                    400,
+                    "this node has no next key-encryption key: on its machine, run sunny vault "
+                        + "custodians FOLDER --next, and hand out the shares\n"
+                )
             case .keyringIsFull: (409, "the keyring is full until a retired key is destroyed\n")
             case .otherJurisdiction(let name): (400, "ask a node of the jurisdiction \(name)\n")
             case .noLeader: (503, "the leader of the shard did not answer\n")

@@ -27,9 +27,58 @@ package struct VaultPage: Codable, Sendable {
         ) {
             self.use = use
             self.algorithm = algorithm
-            id = Hexadecimal.text(Array(sha256Digest(of: wrapped).prefix(4)))
+            id = VaultPage.id(of: wrapped)
             self.created = CivilText.text(created)
-            ageDays = max(0, now.seconds - created.seconds) / 86_400
+            ageDays = VaultPage.days(from: created, to: now)
+        }
+    }
+
+    /// Names a key-encryption key.
+    package struct KeyName: Codable, Hashable, Sendable {
+        package let version: Int
+        package let id: String
+
+        package init(version: Int, check: [UInt8]) {
+            self.version = version
+            id = VaultPage.id(of: check)
+        }
+    }
+
+    /// How a node keeps the key-encryption key.
+    package struct Custody: Codable, Hashable, Sendable {
+        package enum Place: String, Codable, Sendable { case software, token, protected }
+
+        package struct HSMKey: Codable, Hashable, Sendable {
+            package let label: String
+            package let isOperators: Bool
+            package let created: String
+            package let ageDays: Int64
+        }
+
+        package let place: Place
+        package let mechanism: String
+        package let hsmKey: HSMKey?
+        package let encryptionKey: KeyName
+        package let round: Int
+        package let hasOldKeys: Bool
+        package let trouble: String?
+
+        fileprivate init(_ custody: KeyCustody, _ keyring: Keyring, now: Timestamp) {
+            place =
+                switch custody.place {
+                case .software: .software
+                case .token: .token
+                case .protected: .protected
+                }
+            mechanism = custody.place.mechanism
+            hsmKey = custody.place.hsmKey.map {
+                HSMKey(
+                    label: $0.label, isOperators: $0.maker == nil,
+                    created: CivilText.text($0.created),
+                    ageDays: VaultPage.days(from: $0.created, to: now))
+            }
+            encryptionKey = KeyName(version: keyring.wrappingVersion, check: keyring.check)
+            (round, hasOldKeys, trouble) = (custody.round, custody.hasOldKeys, custody.trouble)
         }
     }
 
@@ -41,8 +90,12 @@ package struct VaultPage: Codable, Sendable {
         package let cards: Int?
         package let rows: Int?
         package let entries: Int?
+        /// Of other nodes, from cluster version 11.
+        package let custody: Custody?
     }
 
+    /// Nil at an older release.
+    package let node: String?
     package let jurisdiction: String
     /// `pkcs11` or `software`.
     package let vault: String
@@ -56,14 +109,18 @@ package struct VaultPage: Codable, Sendable {
 
     package init(_ status: VaultStatus) {
         let (keyring, now) = (status.keyring, status.now)
+        node = status.node
         jurisdiction = status.jurisdiction
         vault = status.isHardware ? "pkcs11" : "software"
         failure = status.failure?.description
         sealingVersion = keyring.sealing.number
         isRotating = keyring.isRotating
         nextRotation = CivilText.text(status.policy.rotationDate(of: keyring))
+        var wrapping = Key(
+            "key-encryption", "AES-256-KW", keyring.check, keyring.wrappingCreated, now: now)
+        wrapping.version = UInt32(keyring.wrappingVersion)
         let lasting = [
-            Key("key-encryption", "AES-256-KW", keyring.check, keyring.created, now: now),
+            wrapping,
             Key(
                 "fingerprint", "HMAC-SHA-256", keyring.wrappedFingerprintKey, keyring.created,
                 now: now),
@@ -73,8 +130,20 @@ package struct VaultPage: Codable, Sendable {
             let residue = report?.count?.residue
             return Member(
                 name: name, version: report?.keyring.newest.number, cards: residue?.cards,
-                rows: residue?.rows, entries: residue?.entries)
+                rows: residue?.rows, entries: residue?.entries,
+                custody: report.flatMap { report in
+                    report.custody.map { Custody($0, report.keyring, now: now) }
+                })
         }
+    }
+
+    /// Identifies a key by its wrapped form, or a key-encryption key by its check.
+    package static func id(of wrapped: [UInt8]) -> String {
+        Hexadecimal.text(Array(sha256Digest(of: wrapped).prefix(4)))
+    }
+
+    private static func days(from start: Timestamp, to now: Timestamp) -> Int64 {
+        max(0, now.seconds - start.seconds) / 86_400
     }
 
     private static func key(_ version: Keyring.Version, _ status: VaultStatus) -> Key {

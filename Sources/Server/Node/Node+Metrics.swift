@@ -117,5 +117,14 @@ extension Node {
         found.report(
             "sunny_vault_key_created_seconds", "Its creation, since 1970.", key.created.seconds)
         found.report("sunny_vault_rotating", "Whether a rotation runs.", status.keyring.isRotating)
+        found.report(
+            "sunny_vault_info", "What protects the key-encryption key.", by: "mechanism",
+            [status.custody.place.mechanism: 1])
+        found.report(
+            "sunny_vault_hsm_key_created_seconds", "The HSM key's creation; 0 without one.",
+            status.custody.place.hsmKey?.created.seconds ?? 0)
+        found.report(
+            "sunny_vault_encryption_key_created_seconds", "The key-encryption key's first use.",
+            status.keyring.wrappingCreated.seconds)
     }
 }

@@ -146,7 +146,8 @@ public struct NodeFile: Sendable {
             listen, cluster.plan, besides: [httpAddress, adminAddress, https?.address])
         let vault = try VaultPart(
             root, environment, folder: folder, cluster: cluster.name,
-            jurisdiction: cluster.plan.own.profile.jurisdiction)
+            jurisdiction: cluster.plan.own.profile.jurisdiction, node: cluster.plan.own.profile.name
+        )
         self.vault = vault.setting
         webhooks = try Self.readWebhooks(root, folder)
         operators = try Self.readOperators(root, folder, credentials)

@@ -15,7 +15,7 @@ struct VaultPart {
 
     init(
         _ root: ConfigurationSection, _ environment: DeploymentEnvironment, folder: String,
-        cluster: String, jurisdiction: String
+        cluster: String, jurisdiction: String, node: String
     ) throws(CommandFailure) {
         let vault = try root.section(
             "vault", keys: ["software", "pkcs11", "rotation_days", "backup_days"])
@@ -42,10 +42,14 @@ struct VaultPart {
                 remedy: "remove vault.software; sunny vault init --key-file FILE moves its keys")
         }
         let hsm = try vault.section(
-            "pkcs11", keys: ["folder", "module", "token", "pin_file", "pin_variable"])
+            "pkcs11",
+            keys: [
+                "folder", "module", "token", "pin_file", "pin_variable", "key", "probe_interval",
+                "timeout",
+            ])
         var options = HSMOptions(
             folder: try hsm.path("folder", from: folder), cluster: cluster,
-            jurisdiction: jurisdiction)
+            jurisdiction: jurisdiction, node: node)
         if hsm.has("module") { options.module = try hsm.path("module", from: folder) }
         options.token = try hsm.value("token", expecting: "1 to 32 bytes", else: options.token) {
             (1...32).contains($0.utf8.count) ? $0 : nil
@@ -57,6 +61,23 @@ struct VaultPart {
         case (false, true): options.pin = .variable(try hsm.name("pin_variable"))
         case (false, false): break
         }
+        if hsm.has("key") {
+            options.key = try hsm.value("key", expecting: HSMOptions.keyLabelRule, else: "") {
+                HSMOptions.isKeyLabel($0) ? $0 : nil
+            }
+        }
+        // Together they are the time for which a node opens cards after its HSM is gone.
+        func time(_ key: String, else fallback: Duration, max: Int) throws(CommandFailure)
+            -> Duration
+        {
+            try hsm.value(key, expecting: "a time of 100ms to \(max)s", else: fallback) { text in
+                ConfigurationSection.time(text).flatMap {
+                    (Duration.milliseconds(100)...Duration.seconds(max)).contains($0) ? $0 : nil
+                }
+            }
+        }
+        options.probeInterval = try time("probe_interval", else: options.probeInterval, max: 60)
+        options.timeout = try time("timeout", else: options.timeout, max: 20)
         setting = .pkcs11(options)
     }
 }
@@ -79,10 +100,12 @@ extension VaultSetting {
                 case .variable(let name): ("pin_variable", name)
                 }
             name = "pkcs11"
-            section = [
-                "folder": isForNewNode ? "vault" : .text(options.folder),
-                "module": .text(options.module), "token": .text(options.token), source: .text(pin),
-            ]
+            section = .texts([
+                ("folder", isForNewNode ? "vault" : options.folder), ("module", options.module),
+                ("token", options.token), (source, pin), ("key", options.key),
+                ("probe_interval", NodeFile.text(options.probeInterval)),
+                ("timeout", NodeFile.text(options.timeout)),
+            ])
         }
         return [
             name: section, "rotation_days": .number(policy.rotationDays),

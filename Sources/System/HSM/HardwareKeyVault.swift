@@ -1,167 +1,257 @@
-import CPKCS11
+public import Environment
 import Glibc
+public import Keyring
 public import Primitives
 import Synchronization
 public import Vault
 
-// After any failure the module's process is replaced: SoftHSM2, for one, never recovers from a lost
-// token without a new initialization.
-//
-//   no process ── a call ──▶ started, logged in ── error, crash, timeout ──▶ no process
+// The shell of `ProtectedKeys`. A node and a command may use the file at the same time, so each job
+// reads it anew, and each change holds a lock on the folder.
 
-/// A vault in an HSM, by PKCS#11. Calls block, one at a time.
-public final class HardwareKeyVault: KeyVault {
-    private struct State {
-        var process: ModuleProcess?
-        var hasKey = false
-        /// Processes that were started, and not waited for.
-        var children: [pid_t] = []
-        /// The digest of the last wrong PIN, and the count of wrong ones with it.
-        var rejected: (digest: [UInt8], count: Int)?
-        var callTimeout = HardwareKeyVault.setupTimeout
-    }
+/// A vault in an HSM, by PKCS#11. Calls block.
+public final class HardwareKeyVault: ProtectingVault {
+    private let client: ModuleClient
+    private let file: VaultFile<ProtectedKeys>
+    private let isServing = Atomic(false)
+    /// As last read or written, so that a probe does not wait for the disk.
+    private let known: Mutex<ProtectedKeys>
 
-    public let options: HSMOptions
-    private let state = Mutex(State())
-
-    /// Also of every login, in which an HSM on a network connects and checks certificates.
-    private static let setupTimeout = Duration.seconds(20)
+    /// For commands, and for making and destroying keys: a smart card takes seconds.
+    static let setupTimeout = Duration.seconds(20)
+    /// The keyring's, one for the custodians, and those of rotations that began at the same time.
+    private static let copyCountMax = 16
 
     /// Logs in.
     ///
     /// - Parameter createsToken: whether to initialize a free token where none has the label.
-    public init(_ options: HSMOptions, createsToken: Bool = false) throws(VaultError) {
-        self.options = options
-        try withState { state throws(HSMFailure) in try logIn(&state, createsToken: createsToken) }
-    }
-
-    /// Shortens the timeout of calls for a node that serves: with the pauses between its probes, a
-    /// hang is noticed within a second.
-    public func useServingTimeouts() {
-        state.withLock { $0.callTimeout = .milliseconds(750) }
-    }
-
-    /// Whether the token had the key-encryption key at the login.
-    public var hasKey: Bool { state.withLock { $0.hasKey } }
-
-    public var isHardware: Bool { true }
-
-    public func wrap(_ key: Secret<[UInt8]>) throws(VaultError) -> [UInt8] {
-        try key.reveal { key throws(VaultError) in try call(.wrap, key)[0] }
-    }
-
-    public func unwrap(_ wrapped: [UInt8]) throws(VaultError) -> Secret<[UInt8]> {
-        Secret(try call(.unwrap, wrapped)[0])
-    }
-
-    public func probe() throws(VaultError) { try call(.probe) }
-
-    /// The time of `unwrap` inside the module's process.
-    public func timeUnwrap(_ wrapped: [UInt8]) throws(VaultError) -> Duration {
-        .nanoseconds(Int(String(decoding: try call(.timeUnwrap, wrapped)[0], as: UTF8.self)) ?? 0)
-    }
-
-    // MARK: The key-encryption key
-
-    public func generateKey() throws(VaultError) { try call(.generateKey) }
-
-    /// The public key for another HSM's `export`, whose result goes to `importKey`.
-    public func offerTransport() throws(VaultError) -> [UInt8] { try call(.offerTransport)[0] }
-
-    public func export(to publicKey: [UInt8]) throws(VaultError) -> ExportedKey {
-        guard publicKey.count == 65 else { throw .malformed }
-        let fields = try call(.exportByTransport, publicKey)
-        return ExportedKey(publicKey: fields[0], wrappedKey: fields[1])
-    }
-
-    public func importKey(_ key: ExportedKey) throws(VaultError) {
-        try call(.importByTransport, key.publicKey, key.wrappedKey)
-    }
-
-    public func export(under recoveryKey: Secret<[UInt8]>) throws(VaultError) -> [UInt8] {
-        try recoveryKey.reveal { key throws(VaultError) in try call(.exportByRecovery, key)[0] }
-    }
-
-    public func importKey(
-        _ wrapped: [UInt8], under recoveryKey: Secret<[UInt8]>
+    public init(
+        _ options: HSMOptions, _ fileSystem: any FileSystem, createsToken: Bool = false
     ) throws(VaultError) {
-        _ = try recoveryKey.reveal { key throws(VaultError) in
-            try call(.importByRecovery, key, wrapped)
-        }
+        file = VaultFile(keysIn: options.folder, fileSystem)
+        known = Mutex(try Self.read(file, of: options.owner))
+        client = try ModuleClient(options, createsToken: createsToken)
     }
 
-    // MARK: The process
+    public var options: HSMOptions { client.options }
+    public var probeInterval: Duration? { options.probeInterval }
 
-    @discardableResult
-    private func withState<Value: Sendable>(
-        _ body: (inout State) throws(HSMFailure) -> Value
-    ) throws(VaultError) -> Value {
-        let result = state.withLock { state in
-            Result { () throws(HSMFailure) in try body(&state) }
-        }
-        return try result.mapError(VaultError.hsm).get()
+    /// Shortens the timeout of calls for a node that serves, so that it notices a hang.
+    public func useServingTimeouts() { isServing.store(true, ordering: .relaxed) }
+
+    private var timeout: Duration {
+        isServing.load(ordering: .relaxed) ? options.timeout : Self.setupTimeout
     }
 
-    @discardableResult
+    // MARK: Using the keys
+
+    public func key(for check: [UInt8]) throws(VaultError) -> any KeyEncryptionKey {
+        let keys = try protectedKeys()
+        guard let hsmKey = keys.hsmKey else {
+            return try TokenKey(client: client, timeout: timeout).matching(check)
+        }
+        guard let copy = keys.copies.first(where: { $0.check == check }) else {
+            throw .foreignKeyring
+        }
+        return try open(copy, by: hsmKey)
+    }
+
+    /// The key of an earlier setup that ended before it had a keyring, or else a new one.
+    public func firstKey(at now: Timestamp) throws(VaultError) -> any KeyEncryptionKey {
+        let keys = try protectedKeys()
+        if let hsmKey = keys.hsmKey, let copy = keys.copies.first {
+            do { return try open(copy, by: hsmKey) } catch {
+                guard case .hsm(.missingKey) = error else { throw error }
+            }
+        }
+        let key = ClearKey()
+        try install(key, version: 1, at: now)
+        return key
+    }
+
+    /// One decryption, which reaches the device where an attribute may come from a cache.
+    public func probe() throws(VaultError) {
+        let keys = known.withLock { $0 }
+        guard let hsmKey = keys.hsmKey else {
+            try client.call(.probeTokenKey, within: timeout)
+            return
+        }
+        _ = try call(.unprotect, keys.probe, check: [], by: hsmKey)
+    }
+
+    public func protectedKeys() throws(VaultError) -> ProtectedKeys {
+        let keys = try Self.read(file, of: options.owner)
+        known.withLock { $0 = keys }
+        return keys
+    }
+
+    private static func read(
+        _ file: VaultFile<ProtectedKeys>, of owner: String
+    ) throws(VaultError) -> ProtectedKeys {
+        let keys = try file.read() ?? ProtectedKeys(owner: owner)
+        guard keys.owner == owner else {
+            throw .hsm(.foreignToken(owner: keys.owner.debugDescription))
+        }
+        return keys
+    }
+
+    private func open(_ copy: ProtectedKeys.Copy, by hsmKey: HSMKey) throws(VaultError) -> ClearKey
+    {
+        var bytes = Secret(try call(.unprotect, copy.bytes, check: copy.check, by: hsmKey))
+        return try ClearKey(taking: &bytes).matching(copy.check)
+    }
+
+    /// Reads the copy back: the next step may destroy the only other one.
+    private func protect(
+        _ key: ClearKey, version: Int, by hsmKey: HSMKey
+    ) throws(VaultError) -> ProtectedKeys.Copy {
+        let check = try key.check()
+        var plain = key.bytes()
+        defer { plain.wipe() }
+        let bytes = try plain.reveal { plain throws(VaultError) in
+            try call(.protect, plain, check: check, by: hsmKey)
+        }
+        let copy = ProtectedKeys.Copy(version: version, check: check, bytes: bytes)
+        _ = try open(copy, by: hsmKey)
+        return copy
+    }
+
     private func call(
-        _ request: ModuleRequest, _ fields: [UInt8]...
-    ) throws(VaultError) -> [[UInt8]] {
-        try withState { state throws(HSMFailure) in
-            let process =
-                if let running = state.process { running } else {
-                    try logIn(&state, createsToken: false)
+        _ request: ModuleRequest, _ bytes: [UInt8], check: [UInt8], by key: HSMKey
+    ) throws(VaultError) -> [UInt8] {
+        var context = ByteWriter()
+        context.fields("sunny protected key 1", options.owner, check)
+        let fields = [Array(key.label.utf8), Array(key.mechanism.rawValue.utf8), context.bytes]
+        return try client.call(request, fields + [bytes], within: timeout)[0]
+    }
+
+    // MARK: Changing the keys
+
+    /// Makes this the node's key, unless the vault can use it already.
+    public func install(_ key: ClearKey, version: Int, at now: Timestamp) throws(VaultError) {
+        guard (try? self.key(for: key.check())) == nil else { return }
+        try change { keys throws(VaultError) in
+            try replaceHSMKey(of: &keys, protecting: [(key, version)], at: now)
+            try destroyDiscarded(of: &keys)
+        }
+    }
+
+    public func add(
+        _ key: ClearKey, version: Int, beside keyring: Keyring, at now: Timestamp
+    ) throws(VaultError) {
+        let check = try key.check()
+        try change { keys throws(VaultError) in
+            if keys.hsmKey == nil { try renew(&keys, for: keyring, round: keys.round, at: now) }
+            guard let hsmKey = keys.hsmKey, !keys.copies.contains(where: { $0.check == check })
+            else { return }
+            guard keys.copies.count < Self.copyCountMax else { throw .tooManyKeys }
+            keys.copies.append(try protect(key, version: version, by: hsmKey))
+            try store(keys)
+        }
+    }
+
+    public func pursue(_ goal: CustodyGoal, at now: Timestamp) throws(VaultError) {
+        func step(_ keys: ProtectedKeys) -> ProtectedKeys.Step? {
+            keys.step(toward: goal, node: options.node, label: options.key)
+        }
+        guard step(try protectedKeys()) != nil else { return }
+        try change { keys throws(VaultError) in
+            while let step = step(keys) {
+                switch step {
+                case .destroyDiscarded: try destroyDiscarded(of: &keys)
+                case .replaceHSMKey: try renew(&keys, for: goal.keyring, round: goal.round, at: now)
+                case .destroyTokenKey:
+                    try client.call(.destroyTokenKey, within: Self.setupTimeout)
+                    keys.hasTokenKey = false
+                    try store(keys)
                 }
-            do throws(HSMFailure) {
-                return try process.call(request, fields, within: state.callTimeout)
-            } catch {
-                kill(process.pid, SIGKILL)
-                state.process = nil
-                throw error
             }
         }
     }
 
-    /// A process that fails here is not killed: SoftHSM2 rewrites its token at each login.
-    private func logIn(
-        _ state: inout State, createsToken: Bool
-    ) throws(HSMFailure) -> ModuleProcess {
-        state.children.removeAll { waitpid($0, nil, WNOHANG) != 0 }
-        let pins = PINGuard(options)
-        var pin = try pins.read()
-        defer { pin.wipe() }
-        let digest = pin.reveal { sha256Digest(of: $0) }
-        var wrongPIN: HSMFailure { .wrongPIN(triesLeft: PINGuard.tryCountMax - pins.wrongCount) }
-        // A wrong PIN is tried once, until it changes or an operator unlocks.
-        if let rejected = state.rejected, rejected == (digest, pins.wrongCount) { throw wrongPIN }
-        let process = try ModuleProcess(folder: options.folder)
-        state.children.append(process.pid)
-        let labels: [[UInt8]]
-        do throws(HSMFailure) {
-            let fields = [
-                Array(modulePath.utf8), Array(options.token.utf8), pin.reveal { $0 },
-                Array(options.owner.utf8), createsToken ? [1] : [],
-            ]
-            labels = try process.call(.open, fields, within: Self.setupTimeout)
-        } catch {
-            guard case .call("C_Login", let code) = error,
-                [CKR_PIN_INCORRECT, CKR_PIN_INVALID, CKR_PIN_LEN_RANGE].contains(code)
-            else { throw error }
-            pins.noteWrong()
-            state.rejected = (digest, pins.wrongCount)
-            throw wrongPIN
+    /// Brings the keys that are still needed under a new HSM key.
+    private func renew(
+        _ keys: inout ProtectedKeys, for keyring: Keyring, round: Int, at now: Timestamp
+    ) throws(VaultError) {
+        var kept = [(try key(for: keyring.check).inClear(), keyring.wrappingVersion)]
+        if let hsmKey = keys.hsmKey {
+            for copy in keys.needed(for: keyring) where copy.check != keyring.check {
+                kept.append((try open(copy, by: hsmKey), copy.version))
+            }
         }
-        pins.reset()
-        if let label = labels.first, !label.elementsEqual(options.owner.utf8) {
-            throw .foreignToken(owner: String(decoding: label, as: UTF8.self).debugDescription)
+        let wasTokenKey = keys.hsmKey == nil
+        try replaceHSMKey(of: &keys, protecting: kept, at: now) {
+            $0.round = max($0.round, round)
+            if wasTokenKey { $0.hasTokenKey = true }
         }
-        (state.process, state.hasKey) = (process, !labels.isEmpty)
-        return process
     }
 
-    /// From the root, as the process may work in another folder.
-    private var modulePath: String {
-        guard let path = unsafe realpath(options.module, nil) else { return options.module }
-        defer { unsafe free(path) }
-        return unsafe String(cString: path)
+    /// - Parameter also: changes that are stored together with the new key.
+    private func replaceHSMKey(
+        of keys: inout ProtectedKeys, protecting kept: [(key: ClearKey, version: Int)],
+        at now: Timestamp, also: (inout ProtectedKeys) -> Void = { _ in }
+    ) throws(VaultError) {
+        try destroyDiscarded(of: &keys)
+        let (old, generates) = (keys.hsmKey, options.key == nil)
+        let label = options.key ?? Self.newLabel(for: options.node)
+        if generates {
+            keys.discarded = [label]
+            try store(keys)
+        }
+        let answer = try client.call(
+            .prepareKey, [Array(label.utf8), generates ? [1] : []], within: Self.setupTimeout)
+        let new = HSMKey(
+            label: label,
+            mechanism: HSMMechanism(rawValue: String(decoding: answer[0], as: UTF8.self))!,
+            maker: generates ? options.node : nil,
+            created: old.flatMap { $0.label == label ? $0.created : nil } ?? now)
+        keys.copies = try kept.map { each throws(VaultError) in
+            try protect(each.key, version: each.version, by: new)
+        }
+        keys.probe = try call(.protect, [UInt8](repeating: 0, count: 16), check: [], by: new)
+        keys.hsmKey = new
+        keys.discarded =
+            old.flatMap { $0.maker == options.node && $0.label != label ? [$0.label] : nil } ?? []
+        also(&keys)
+        try store(keys)
+    }
+
+    private func destroyDiscarded(of keys: inout ProtectedKeys) throws(VaultError) {
+        guard !keys.discarded.isEmpty else { return }
+        // An earlier write may have failed after its rename, and must not be lost with the power.
+        try store(keys)
+        for label in keys.discarded {
+            try client.call(.destroyKey, [Array(label.utf8)], within: Self.setupTimeout)
+        }
+        keys.discarded = []
+        try store(keys)
+    }
+
+    private func store(_ keys: ProtectedKeys) throws(VaultError) {
+        do { try file.write(keys) } catch {
+            throw .keyFile(path: file.path, operation: "write", reason: error.reason)
+        }
+        known.withLock { $0 = keys }
+    }
+
+    private func change(
+        _ body: (inout ProtectedKeys) throws(VaultError) -> Void
+    ) throws(VaultError) {
+        let folder = unsafe Glibc.open(options.folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+        guard folder >= 0 else {
+            let reason = unsafe String(cString: strerror(errno))
+            throw .keyFile(path: options.folder, operation: "open", reason: reason)
+        }
+        defer { close(folder) }
+        // Waiting would delay a node's probes.
+        guard flock(folder, LOCK_EX | LOCK_NB) == 0 else { throw .busy(folder: options.folder) }
+        var keys = try protectedKeys()
+        try body(&keys)
+    }
+
+    /// With `-mac` at most 39 bytes, and of the letters, digits and hyphens that all HSMs take.
+    static func newLabel(for node: String) -> String {
+        let name = node.filter { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") }
+        let digits = String(UInt64.random(in: 1 << 48..<1 << 49), radix: 16).dropFirst()
+        return "sunny-\(name.prefix(16))-\(digits)"
     }
 }

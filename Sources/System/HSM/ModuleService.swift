@@ -1,19 +1,18 @@
 import CPKCS11
 import Glibc
+import Keyring
 import Vault
 
 /// The process that loads a PKCS#11 module, so that a crash or a hang of the module is not the
-/// node's. It has one thread, one session, and the handle of the key-encryption key.
+/// node's. It has one thread and one session.
 public final class ModuleService {
     private let session: Session
-    private let label: String
-    private var key: Session.Handle?
-    private var transportKey: Session.Handle = 0
-    /// Made once for all probes: HSMs on a network count, log or replicate each new key.
-    private var probeKey: Session.Handle?
+    private let hsmKeys: HSMKeyService
+    private let tokenKey: TokenKeyService
 
     /// A call that takes longer ends the process, also after its node has ended.
-    private static let callSecondsMax: UInt32 = 30
+    private static let callSecondsMax = UInt32(ModuleClient.loginTimeout.components.seconds) + 10
+    private static let closingSecondsMax: UInt32 = 5
 
     /// Answers requests on standard input, a socket, until it closes.
     ///
@@ -21,6 +20,8 @@ public final class ModuleService {
     public static func run(in folder: String) {
         // The node's sockets and locks must end with the node.
         closefrom(3)
+        // An interrupted command leaves no key of a trial behind.
+        signal(SIGINT, SIG_IGN)
         let configuration = HSMOptions.softHSMConfiguration
         if unsafe access("\(folder)/\(configuration)", F_OK) == 0, unsafe chdir(folder) == 0 {
             unsafe setenv("SOFTHSM2_CONF", configuration, 1)
@@ -38,98 +39,47 @@ public final class ModuleService {
             answer.wipe()
             request.wipe()
         }
+        alarm(closingSecondsMax)
+        service?.session.finish()
     }
 
     private init(_ request: inout ModuleMessage) throws(HSMFailure) {
         let token = request.text(1)
         session = try Session(module: request.text(0))
-        label = request.text(3)
+        hsmKeys = HSMKeyService(session)
+        tokenKey = TokenKeyService(session, label: request.text(3))
         if !request.fields[4].isEmpty, try session.slot(of: token) == nil {
             try session.createToken(token, pin: &request.fields[2])
         }
         try session.logIn(to: token, pin: &request.fields[2])
     }
 
-    /// It can be wrapped for another HSM, and never read.
-    private var keyAttributes: Template.Attributes {
-        Template.secretKey(uses: [CKA_WRAP, CKA_UNWRAP], isExtractable: true, label: label)
-    }
-
-    private func ownKey() throws(HSMFailure) -> Session.Handle {
-        guard let key else { throw .noKey }
-        return key
-    }
-
     private func answer(_ request: ModuleMessage) throws(HSMFailure) -> [[UInt8]] {
         let fields = request.fields
-        let outer = Template.secretKey(uses: [CKA_WRAP, CKA_UNWRAP])
+        var mechanism: HSMMechanism { HSMMechanism(rawValue: request.text(1))! }
         switch ModuleRequest(rawValue: request.tag) {
-        case .open: return try findKey()
-        case .generateKey: key = try session.generate(keyAttributes)
-        case .wrap:
-            let inner = try session.create(
-                Template.secretKey(isExtractable: true), value: fields[0])
-            defer { session.destroy(inner) }
-            return [try session.wrap(inner, under: ownKey())]
-        case .unwrap: return [try unwrap(fields[0])]
-        case .offerTransport:
-            let pair = try session.generatePair()
-            transportKey = pair.privateKey
-            return [pair.publicKey]
-        case .exportByTransport:
-            let pair = try session.generatePair()
-            defer { session.destroy(pair.privateKey) }
-            let agreed = try session.agree(pair.privateKey, with: fields[0], as: outer)
-            return [pair.publicKey, try export(under: agreed)]
-        case .importByTransport:
-            defer { session.destroy(transportKey) }
-            try adopt(fields[1], under: session.agree(transportKey, with: fields[0], as: outer))
-        case .exportByRecovery: return [try export(under: session.create(outer, value: fields[0]))]
-        case .importByRecovery: try adopt(fields[1], under: session.create(outer, value: fields[0]))
-        case .timeUnwrap:
-            let begun = ContinuousClock.now
-            _ = try unwrap(fields[0])
-            return [Array("\(Int((.now - begun) / .nanoseconds(1)))".utf8)]
-        case .probe:
-            // A wrap reaches the device, where a module may answer an attribute from its cache.
-            let inner = if let probeKey { probeKey } else { try makeProbeKey() }
-            _ = try session.wrap(inner, under: ownKey())
-        case nil: break
+        case .prepareKey:
+            let found = try hsmKeys.prepare(request.text(0), generates: !fields[1].isEmpty)
+            return [Array(found.rawValue.utf8)]
+        case .protect:
+            return [try hsmKeys.protect(fields[3], for: fields[2], mechanism, request.text(0))]
+        case .unprotect:
+            return [try hsmKeys.unprotect(fields[3], for: fields[2], mechanism, request.text(0))]
+        case .destroyKey: try hsmKeys.destroy(request.text(0))
+        case .describe: return try session.describe().map { Array($0.utf8) }
+        case .tryMechanism:
+            let (label, generates) = (request.text(0), !fields[2].isEmpty)
+            let obstacle = hsmKeys.obstacle(to: mechanism, label, generates: generates)
+            if generates { try hsmKeys.destroy(label) }
+            return obstacle.map { [Array($0.utf8)] } ?? []
+        case .wrap: return [try tokenKey.wrap(fields[0])]
+        case .unwrap: return [try tokenKey.unwrap(fields[0])]
+        case .export: return try tokenKey.export(to: fields[0])
+        case .probeTokenKey: try tokenKey.probe()
+        case .destroyTokenKey: try tokenKey.destroy()
+        case .mac: return []
+        case .open, nil: break
         }
         return []
-    }
-
-    private func makeProbeKey() throws(HSMFailure) -> Session.Handle {
-        let made = try session.create(
-            Template.secretKey(isExtractable: true), value: [UInt8](repeating: 0, count: 32))
-        probeKey = made
-        return made
-    }
-
-    private func findKey() throws(HSMFailure) -> [[UInt8]] {
-        var labels: [[UInt8]] = []
-        for handle in try session.find([Template.keyID]) where key == nil {
-            labels = [try session.value(CKA_LABEL, of: handle)]
-            if labels[0].elementsEqual(label.utf8) { key = handle }
-        }
-        return labels
-    }
-
-    private func unwrap(_ wrapped: [UInt8]) throws(HSMFailure) -> [UInt8] {
-        let inner = try session.unwrap(
-            wrapped, under: ownKey(),
-            as: Template.secretKey(isSensitive: false, isExtractable: true))
-        defer { session.destroy(inner) }
-        return try session.value(CKA_VALUE, of: inner)
-    }
-
-    private func export(under outer: Session.Handle) throws(HSMFailure) -> [UInt8] {
-        defer { session.destroy(outer) }
-        return try session.wrap(ownKey(), under: outer)
-    }
-
-    private func adopt(_ wrapped: [UInt8], under outer: Session.Handle) throws(HSMFailure) {
-        defer { session.destroy(outer) }
-        key = try session.unwrap(wrapped, under: outer, as: keyAttributes)
     }
 }

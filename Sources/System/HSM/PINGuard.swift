@@ -23,6 +23,16 @@ public struct PINGuard: Sendable {
         return unsafe stat(countPath, &status) == 0 ? status.st_size : 0
     }
 
+    /// Whether the PIN's file has not changed since the last wrong PIN.
+    var wasRejected: Bool {
+        var (count, pin) = (stat(), stat())
+        guard case .file(let path) = source, unsafe stat(countPath, &count) == 0,
+            unsafe stat(path, &pin) == 0
+        else { return false }
+        return (pin.st_ctim.tv_sec, pin.st_ctim.tv_nsec)
+            < (count.st_mtim.tv_sec, count.st_mtim.tv_nsec)
+    }
+
     public func reset() { unsafe unlink(countPath) }
 
     func noteWrong() {

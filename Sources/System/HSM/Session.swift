@@ -6,10 +6,14 @@ import Vault
 @safe final class Session {
     typealias Handle = UInt
 
-    private let functions: CK_FUNCTION_LIST
-    private var session: Handle = 0
+    enum Direction { case encrypt, decrypt }
 
-    /// Above the slots of an HSM, the keys of ours on a token, and the bytes of any result.
+    let functions: CK_FUNCTION_LIST
+    private(set) var session: Handle = 0
+    private var slot: Handle = 0
+
+    /// Above the slots of an HSM, the keys of ours on a token, its mechanisms, and the bytes by
+    /// which a result exceeds its input.
     private static let countMax = 1024
 
     init(module path: String) throws(HSMFailure) {
@@ -24,15 +28,15 @@ import Vault
         try Self.check("C_Initialize", functions.C_Initialize(nil))
     }
 
-    private static func check(_ function: String, _ code: UInt) throws(HSMFailure) {
+    static func check(_ function: String, _ code: UInt) throws(HSMFailure) {
         guard code == CKR_OK else { throw .call(function, code: code) }
     }
 
     /// Runs a call that fills a buffer and sets its length.
-    private func output<Element: FixedWidthInteger>(
-        _ function: String, _ call: (inout [Element], inout UInt) -> UInt
+    func output<Element: FixedWidthInteger>(
+        _ function: String, inputCount: Int = 0, _ call: (inout [Element], inout UInt) -> UInt
     ) throws(HSMFailure) -> [Element] {
-        var buffer = [Element](repeating: 0, count: Self.countMax)
+        var buffer = [Element](repeating: 0, count: inputCount + Self.countMax)
         defer {
             unsafe buffer.withUnsafeMutableBytes {
                 unsafe explicit_bzero($0.baseAddress!, $0.count)
@@ -53,8 +57,14 @@ import Vault
         return handle
     }
 
-    private func mechanism(_ type: UInt) -> CK_MECHANISM {
+    func mechanism(_ type: UInt) -> CK_MECHANISM {
         unsafe CK_MECHANISM(mechanism: type, pParameter: nil, ulParameterLen: 0)
+    }
+
+    /// Closes the session, which an HSM would keep until it expires.
+    func finish() {
+        _ = functions.C_CloseSession(session)
+        _ = functions.C_Finalize(nil)
     }
 
     // MARK: Tokens
@@ -89,12 +99,39 @@ import Vault
 
     func logIn(to label: String, as user: UInt = CKU_USER, pin: inout [UInt8]) throws(HSMFailure) {
         guard let slot = try slot(of: label) else { throw .noToken(label: label) }
+        self.slot = slot
+        // Other nodes may have used up the tries of a token that they share.
+        guard try tokenInfo().flags & (CKF_USER_PIN_FINAL_TRY | CKF_USER_PIN_LOCKED) == 0 else {
+            throw .finalTry
+        }
         let flags = CKF_SERIAL_SESSION | CKF_RW_SESSION
         try Self.check(
             "C_OpenSession", unsafe functions.C_OpenSession(slot, flags, nil, nil, &session))
         let count = UInt(pin.count)
         let code = unsafe functions.C_Login(session, user, &pin, count)
         if code != CKR_USER_ALREADY_LOGGED_IN { try Self.check("C_Login", code) }
+    }
+
+    private func tokenInfo() throws(HSMFailure) -> CK_TOKEN_INFO {
+        var info = CK_TOKEN_INFO()
+        try Self.check("C_GetTokenInfo", unsafe functions.C_GetTokenInfo(slot, &info))
+        return info
+    }
+
+    /// The token's manufacturer and model.
+    func describe() throws(HSMFailure) -> [String] {
+        let info = try tokenInfo()
+        return [
+            unsafe withUnsafeBytes(of: info.manufacturerID) { unsafe Array($0) },
+            unsafe withUnsafeBytes(of: info.model) { unsafe Array($0) },
+        ].map { padded in
+            let words = padded.split { !(0x21...0x7E).contains($0) }
+            return String(decoding: Array(words.joined(separator: [0x20])), as: UTF8.self)
+        }
+    }
+
+    func mechanisms() throws(HSMFailure) -> [UInt] {
+        try output("C_GetMechanismList") { unsafe functions.C_GetMechanismList(slot, &$0, &$1) }
     }
 
     // MARK: Objects
@@ -127,16 +164,80 @@ import Vault
         }
     }
 
-    func generate(_ attributes: Template.Attributes) throws(HSMFailure) -> Handle {
-        var mechanism = unsafe mechanism(CKM_AES_KEY_GEN)
-        return try unsafe object("C_GenerateKey", attributes + [(CKA_VALUE_LEN, .number(32))]) {
+    func generate(_ type: UInt, _ attributes: Template.Attributes) throws(HSMFailure) -> Handle {
+        var mechanism = unsafe mechanism(type)
+        return try unsafe object("C_GenerateKey", attributes) {
             unsafe functions.C_GenerateKey(session, &mechanism, $0, $1, &$2)
         }
     }
 
     func destroy(_ object: Handle) { _ = functions.C_DestroyObject(session, object) }
 
+    func destroyAll(_ attributes: Template.Attributes) throws(HSMFailure) {
+        for object in try find(attributes) {
+            try Self.check("C_DestroyObject", functions.C_DestroyObject(session, object))
+        }
+    }
+
     // MARK: Cryptography
+
+    func sign(_ type: UInt, key: Handle, _ data: [UInt8]) throws(HSMFailure) -> [UInt8] {
+        var mechanism = unsafe mechanism(type)
+        try Self.check("C_SignInit", unsafe functions.C_SignInit(session, &mechanism, key))
+        return try output("C_Sign") { buffer, count in
+            unsafe data.withUnsafeBufferPointer {
+                unsafe functions.C_Sign(
+                    session, .init(mutating: $0.baseAddress), UInt($0.count), &buffer, &count)
+            }
+        }
+    }
+
+    func encrypt(
+        _ type: UInt, iv: [UInt8], key: Handle, _ data: [UInt8]
+    ) throws(HSMFailure) -> [UInt8] {
+        try crypt(.encrypt, type, ModuleBytes(iv), key: key, data)
+    }
+
+    func decrypt(
+        _ type: UInt, iv: [UInt8], key: Handle, _ data: [UInt8]
+    ) throws(HSMFailure) -> [UInt8] {
+        try crypt(.decrypt, type, ModuleBytes(iv), key: key, data)
+    }
+
+    /// AES-GCM with a tag of 128 bits. The module may write its own IV over the given one.
+    func gcm(
+        _ direction: Direction, iv: inout [UInt8], context: [UInt8], key: Handle, _ data: [UInt8]
+    ) throws(HSMFailure) -> [UInt8] {
+        let (nonce, beside) = (ModuleBytes(iv), ModuleBytes(context))
+        defer { iv = withExtendedLifetime(beside) { nonce.bytes } }
+        // The headers name these members in different ways; PKCS#11 2.40 gives their order.
+        let members = [
+            nonce.address, nonce.count, 8 * nonce.count, beside.address, beside.count, 128,
+        ]
+        let parameters = ModuleBytes(unsafe members.withUnsafeBytes { unsafe Array($0) })
+        return try crypt(direction, CKM_AES_GCM, parameters, key: key, data)
+    }
+
+    private func crypt(
+        _ direction: Direction, _ type: UInt, _ parameters: ModuleBytes, key: Handle,
+        _ data: [UInt8]
+    ) throws(HSMFailure) -> [UInt8] {
+        defer { withExtendedLifetime(parameters) {} }
+        var mechanism = unsafe CK_MECHANISM(
+            mechanism: type, pParameter: UnsafeMutableRawPointer(bitPattern: parameters.address),
+            ulParameterLen: parameters.count)
+        let isForward = direction == .encrypt
+        let name = isForward ? "C_Encrypt" : "C_Decrypt"
+        let begin = unsafe isForward ? functions.C_EncryptInit : functions.C_DecryptInit
+        let run = unsafe isForward ? functions.C_Encrypt : functions.C_Decrypt
+        try Self.check(name + "Init", unsafe begin!(session, &mechanism, key))
+        return try output(name, inputCount: data.count) { buffer, count in
+            unsafe data.withUnsafeBufferPointer {
+                unsafe run!(
+                    session, .init(mutating: $0.baseAddress), UInt($0.count), &buffer, &count)
+            }
+        }
+    }
 
     func wrap(_ key: Handle, under outer: Handle) throws(HSMFailure) -> [UInt8] {
         var mechanism = unsafe mechanism(CKM_AES_KEY_WRAP)
@@ -198,4 +299,21 @@ import Vault
             }
         }
     }
+}
+
+/// Bytes that stay in place from one call of an operation to the next, as some modules need.
+@safe private final class ModuleBytes {
+    private let memory: UnsafeMutableRawBufferPointer
+
+    init(_ bytes: [UInt8]) {
+        unsafe memory = .allocate(byteCount: bytes.count, alignment: 8)
+        unsafe memory.copyBytes(from: bytes)
+    }
+
+    deinit { unsafe memory.deallocate() }
+
+    var count: UInt { UInt(unsafe memory.count) }
+    /// Null without bytes.
+    var address: UInt { count == 0 ? 0 : unsafe UInt(bitPattern: memory.baseAddress) }
+    var bytes: [UInt8] { unsafe Array(memory) }
 }

@@ -43,24 +43,23 @@ import Glibc
         withExtendedLifetime(self) { unsafe call(list.baseAddress, UInt(list.count)) }
     }
 
-    /// An AES key that can be used for nothing but `uses`.
+    /// A key that can be used for nothing but `uses`; with a label, one that the token keeps.
     static func secretKey(
-        uses: [UInt] = [], isSensitive: Bool = true, isExtractable: Bool = false,
+        _ type: UInt = CKK_AES, uses: [UInt] = [], isSensitive: Bool = true,
+        isExtractable: Bool = false,
         label: String? = nil
     ) -> Attributes {
         let all = [
             CKA_WRAP, CKA_UNWRAP, CKA_ENCRYPT, CKA_DECRYPT, CKA_SIGN, CKA_VERIFY, CKA_DERIVE,
         ]
         var attributes: Attributes = [
-            (CKA_CLASS, .number(CKO_SECRET_KEY)), (CKA_KEY_TYPE, .number(CKK_AES)),
+            (CKA_CLASS, .number(CKO_SECRET_KEY)), (CKA_KEY_TYPE, .number(type)),
             (CKA_TOKEN, .flag(label != nil)), (CKA_PRIVATE, .flag(true)),
             (CKA_SENSITIVE, .flag(isSensitive)), (CKA_EXTRACTABLE, .flag(isExtractable)),
         ]
         attributes += all.map { ($0, .flag(uses.contains($0))) }
-        if let label { attributes += [(CKA_LABEL, .bytes(Array(label.utf8))), keyID] }
+        // No CKA_ID: SmartCard-HSM would take its first byte for the key's place.
+        if let label { attributes.append((CKA_LABEL, .bytes(Array(label.utf8)))) }
         return attributes
     }
-
-    /// Marks the key-encryption keys of all clusters.
-    static var keyID: Attributes.Element { (CKA_ID, .bytes(Array("sunny".utf8))) }
 }

@@ -7,6 +7,13 @@ public enum HSMFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case noKey
     /// The token has only the key of this other cluster or jurisdiction.
     case foreignToken(owner: String)
+    case missingKey(label: String)
+    /// The module or a key does not meet a requirement.
+    case unfit(String)
+    /// A key of a trial may still be on the token.
+    case undestroyed(label: String, reason: String)
+    /// The token would lock itself at one more wrong PIN, or has.
+    case finalTry
     /// A function of the module returned this `CK_RV`.
     case call(String, code: UInt)
     /// The module's process ended, or could not be started.
@@ -21,10 +28,23 @@ public enum HSMFailure: Error, Hashable, Sendable, CustomStringConvertible {
     public var isTemporary: Bool {
         switch self {
         case .noToken, .call, .crashed, .timedOut: true
-        case .notAModule, .noKey, .foreignToken, .noPIN, .pinFileExposed, .wrongPIN, .lockedOut:
+        case .notAModule, .noKey, .foreignToken, .missingKey, .unfit, .undestroyed, .finalTry,
+            .noPIN, .pinFileExposed, .wrongPIN, .lockedOut:
             false
         }
     }
+
+    /// The codes with which modules usually refuse.
+    private static let codeNames: [UInt: String] = [
+        0x5: "GENERAL_ERROR", 0x6: "FUNCTION_FAILED", 0x7: "ARGUMENTS_BAD",
+        0x12: "ATTRIBUTE_TYPE_INVALID", 0x13: "ATTRIBUTE_VALUE_INVALID", 0x1B: "ACTION_PROHIBITED",
+        0x30: "DEVICE_ERROR", 0x31: "DEVICE_MEMORY", 0x32: "DEVICE_REMOVED",
+        0x40: "ENCRYPTED_DATA_INVALID", 0x54: "FUNCTION_NOT_SUPPORTED",
+        0x63: "KEY_TYPE_INCONSISTENT", 0x68: "KEY_FUNCTION_NOT_PERMITTED",
+        0x70: "MECHANISM_INVALID", 0x71: "MECHANISM_PARAM_INVALID", 0xA4: "PIN_LOCKED",
+        0xB1: "SESSION_COUNT", 0xD0: "TEMPLATE_INCOMPLETE", 0xD1: "TEMPLATE_INCONSISTENT",
+        0xE0: "TOKEN_NOT_PRESENT", 0x101: "USER_NOT_LOGGED_IN",
+    ]
 
     public var description: String { explanation.what }
 
@@ -51,8 +71,28 @@ public enum HSMFailure: Error, Hashable, Sendable, CustomStringConvertible {
                 "the token belongs to another cluster or jurisdiction: \(owner)",
                 "name this cluster's token under vault.pkcs11.token, or enroll an empty one"
             )
+        case .missingKey(let label):
+            (
+                "the token has no key \(label)",
+                "check vault.pkcs11.token and the label; an empty HSM needs sunny vault enroll"
+            )
+        case .unfit(let reason):
+            (reason, "sunny vault check tells what the module has; docs/hsm.md, what it needs")
+        case .undestroyed(let label, let reason):
+            (
+                "the keys \(label) and \(label)-mac of a trial may be left on the token: \(reason)",
+                "remove them with the maker's tool, and let this user destroy keys"
+            )
+        case .finalTry:
+            (
+                "the token is locked, or has one try of its PIN left, which is not used",
+                "log in once with the maker's tool, or unlock the token with it"
+            )
         case .call(let function, let code):
-            ("\(function) returned 0x\(String(code, radix: 16))", device)
+            (
+                "\(function) returned 0x\(String(code, radix: 16))"
+                    + (Self.codeNames[code].map { " (CKR_\($0))" } ?? ""), device
+            )
         case .crashed: ("the PKCS#11 module crashed", device)
         case .timedOut: ("the HSM does not answer", device)
         case .noPIN(let source, let reason):
@@ -62,7 +102,7 @@ public enum HSMFailure: Error, Hashable, Sendable, CustomStringConvertible {
         case .wrongPIN(let count):
             (
                 "the HSM rejected the PIN; tries left before the lock-out: \(count)",
-                "correct the PIN"
+                "correct the PIN; if it is right, run sunny vault unlock"
             )
         case .lockedOut:
             (

@@ -16,12 +16,12 @@ public struct UnwrappedKeys: Sendable {
     public init(
         _ keyring: Keyring, by vault: any KeyVault, random: any RandomSource
     ) throws(VaultError) {
+        let outer = try vault.key(for: keyring.check)
         func unwrap(_ wrapped: [UInt8]) throws(VaultError) -> LockedKey {
-            var key = try vault.unwrap(wrapped)
+            var key = try outer.unwrap(wrapped)
             defer { key.wipe() }
             return try LockedKey(key)
         }
-        guard try vault.check() == keyring.check else { throw .foreignKeyring }
         self.keyring = keyring
         sealingVersion = keyring.sealing.number
         fingerprintKey = FingerprintKey(try unwrap(keyring.wrappedFingerprintKey))

@@ -4,7 +4,7 @@ public import Primitives
 
 /// A vault whose keys follow from one master key in this process's memory: for development and
 /// simulation. The master key is also the first data key, so that version cannot be destroyed.
-public final class SoftwareKeyVault: KeyVault {
+public final class SoftwareKeyVault: KeyVault, KeyEncryptionKey {
     private let masterKey: LockedKey
     private let wrappingKey: LockedKey
 
@@ -52,7 +52,11 @@ public final class SoftwareKeyVault: KeyVault {
             wrappedKey: try KeyWrap.wrap(masterKey.key, under: wrappingKey), created: now)
     }
 
-    public var isHardware: Bool { false }
+    public var probeInterval: Duration? { nil }
+
+    public func key(for check: [UInt8]) throws(VaultError) -> any KeyEncryptionKey {
+        try matching(check)
+    }
 
     public func wrap(_ key: Secret<[UInt8]>) throws(VaultError) -> [UInt8] {
         try KeyWrap.wrap(key.reveal { SymmetricKey(data: $0) }, under: wrappingKey)

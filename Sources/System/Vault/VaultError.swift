@@ -30,6 +30,11 @@ public enum VaultError: Error, Hashable, Sendable, CustomStringConvertible {
     case closed
     case noKeyring(path: String)
     case keyringDamaged(path: String)
+    case protectedKeysDamaged(path: String)
+    /// Another process is changing the protected keys.
+    case busy(folder: String)
+    /// The protected keys are full.
+    case tooManyKeys
     /// Another key-encryption key has wrapped the keyring.
     case foreignKeyring
     /// The software vault was asked to enroll an HSM.
@@ -59,7 +64,12 @@ public enum VaultError: Error, Hashable, Sendable, CustomStringConvertible {
         case .closed: "the vault is unavailable"
         case .noKeyring(let path): "\(path): the keyring is missing"
         case .keyringDamaged(let path): "\(path): not a keyring, or damaged"
-        case .foreignKeyring: "the token and the keyring are of different clusters"
+        case .protectedKeysDamaged(let path): "\(path): not a file of protected keys, or damaged"
+        case .busy(let folder): "\(folder): another process is changing the keys"
+        case .tooManyKeys: "too many key-encryption keys wait for a rotation"
+        case .foreignKeyring:
+            "the token and the keyring are of different clusters, or of different versions of the "
+                + "key-encryption key"
         case .noHSM: "this node has the software vault"
         case .hsm(let failure): failure.description
         }

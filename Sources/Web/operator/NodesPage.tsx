@@ -86,6 +86,9 @@ export function NodesPage({ cluster }: { cluster: Cluster }): JSX.Element {
   );
 }
 
+const days = (count?: number): string | undefined =>
+  count === undefined ? undefined : `${count} ${count === 1 ? "day" : "days"}`;
+
 const BACK = { to: "/nodes", label: "Nodes" };
 
 export function NodePage({ cluster }: { cluster: Cluster }): JSX.Element {
@@ -100,7 +103,7 @@ export function NodePage({ cluster }: { cluster: Cluster }): JSX.Element {
       </Page>
     );
   }
-  const { load, release, commit } = vitalsOf(cluster, node) ?? {};
+  const { load, release, commit, vault } = vitalsOf(cluster, node) ?? {};
   const shards = cluster.map.shards
     .filter(({ replicas }) => replicas.some((one) => one.node === name));
   return (
@@ -138,6 +141,9 @@ export function NodePage({ cluster }: { cluster: Cluster }): JSX.Element {
             ["Release", release && `${release}, commit ${commit}`],
             ["Cluster versions", node.versions],
             ["Certificate ends", node.certificate_end],
+            ["Vault’s mechanism", vault?.mechanism],
+            ["Age of the HSM key", days(vault?.hsm_key_days)],
+            ["Age of the key-encryption key", days(vault?.encryption_key_days)],
           ]}
         />
       </Card>

@@ -93,6 +93,7 @@ export interface Vitals {
   load?: Load;
   release?: string;
   commit?: string;
+  vault?: { mechanism: string; hsm_key_days?: number; encryption_key_days: number };
 }
 
 /** A link, or else the cluster, at which nearly all recent payments have failed. */

@@ -1,11 +1,13 @@
 """The keyring, rows and cards as another implementation reads and writes them: python-pkcs11."""
 
+import ctypes
 import hmac
 import os
 import sqlite3
 import struct
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
+from ctypes import c_ulong
 from dataclasses import dataclass
 from pathlib import Path
 from tempfile import NamedTemporaryFile
@@ -67,6 +69,35 @@ class Keyring:
         self.path.write_bytes(content + struct.pack("<I", crc32c(content)))
 
 
+class ProtectedKeys:
+    """A node's file of key-encryption keys, as far as its first one."""
+
+    def __init__(self, folder: Path):
+        self.path = folder / "protected-keys"
+        self._rest = self.path.read_bytes()[8:]
+        self.owner = self._counted().decode()
+        assert self._number() == 1, "it names an HSM key"
+        self.label, self.mechanism = self._counted().decode(), self._counted().decode()
+        self.maker = self._counted().decode() if self._number() else None
+        _created, _round, self.count, _version = (self._number() for _ in range(4))
+        self.check, self.bytes = self._counted(), self._counted()
+
+    def change_a_bit(self) -> None:
+        """Of the protected key, as one who also corrects the file's checksum."""
+        changed = bytes([self.bytes[0] ^ 1]) + self.bytes[1:]
+        content = self.path.read_bytes()[:-4].replace(self.bytes, changed)
+        self.path.write_bytes(content + struct.pack("<I", crc32c(content)))
+
+    def _number(self) -> int:
+        byte, self._rest = self._rest[0], self._rest[1:]
+        return byte if byte < 0x80 else byte & 0x7F | self._number() << 7
+
+    def _counted(self) -> bytes:
+        count = self._number()
+        value, self._rest = self._rest[:count], self._rest[count:]
+        return value
+
+
 @dataclass
 class Row:
     slot: int
@@ -84,7 +115,40 @@ class Token:
     def __init__(self, session: pkcs11.Session, folder: Path):
         self.session = session
         self.folder = folder
-        self.key = session.get_key(ObjectClass.SECRET_KEY, id=b"sunny")
+
+    def labels(self) -> list[str]:
+        return sorted(each.label for each in self.session.get_objects())
+
+    @property
+    def hsm_key(self) -> pkcs11.SecretKey:
+        return self.session.get_key(ObjectClass.SECRET_KEY, label=ProtectedKeys(self.folder).label)
+
+    def encryption_key(self) -> bytes:
+        keys = ProtectedKeys(self.folder)
+        context = counted("sunny protected key 1", keys.owner, keys.check)
+        return self.hsm_key.decrypt(
+            keys.bytes[12:],
+            mechanism=Mechanism.AES_GCM,
+            mechanism_param=GCMParams(keys.bytes[:12], context),
+        )
+
+    def make_older(self) -> None:
+        """Turns the vault into one of a release before cluster version 11."""
+        keys = ProtectedKeys(self.folder)
+        if keys.owner not in self.labels():
+            self.session.create_object(
+                {
+                    Attribute.CLASS: ObjectClass.SECRET_KEY,
+                    Attribute.KEY_TYPE: KeyType.AES,
+                    Attribute.VALUE: self.encryption_key(),
+                    Attribute.LABEL: keys.owner,
+                    Attribute.ID: b"sunny",
+                    **dict.fromkeys((Attribute.TOKEN, Attribute.SENSITIVE), True),
+                    Attribute.EXTRACTABLE: True,
+                }
+            )
+        self.hsm_key.destroy()
+        keys.path.unlink()
 
     @contextmanager
     def _key(self, value: bytes) -> Iterator[pkcs11.SecretKey]:
@@ -102,19 +166,20 @@ class Token:
             key.destroy()
 
     def wrap(self, value: bytes) -> bytes:
-        with self._key(value) as key:
-            return self.key.wrap_key(key, mechanism=Mechanism.AES_KEY_WRAP)
+        with self._key(self.encryption_key()) as outer, self._key(value) as key:
+            return outer.wrap_key(key, mechanism=Mechanism.AES_KEY_WRAP)
 
     def data_keys(self) -> dict[int, bytes]:
         readable = {Attribute.SENSITIVE: False, Attribute.EXTRACTABLE: True}
-        return {
-            number: self.key.unwrap_key(
-                *(ObjectClass.SECRET_KEY, KeyType.AES, wrapped),
-                mechanism=Mechanism.AES_KEY_WRAP,
-                template=readable,
-            )[Attribute.VALUE]
-            for number, (wrapped, _) in Keyring(self.folder).versions.items()
-        }
+        with self._key(self.encryption_key()) as outer:
+            return {
+                number: outer.unwrap_key(
+                    *(ObjectClass.SECRET_KEY, KeyType.AES, wrapped),
+                    mechanism=Mechanism.AES_KEY_WRAP,
+                    template=readable,
+                )[Attribute.VALUE]
+                for number, (wrapped, _) in Keyring(self.folder).versions.items()
+            }
 
     def _gcm(self, operation: str, value: bytes, nonce: bytes, beside: bytes, data: bytes) -> bytes:
         with self._key(value) as key:
@@ -191,14 +256,44 @@ class Token:
 
 
 @contextmanager
-def token(folder: Path) -> Iterator[Token]:
-    """Logs in to the SoftHSM2 of a vault's folder."""
+def _softhsm_in(folder: Path) -> Iterator[None]:
     with NamedTemporaryFile("w") as configuration:
         configuration.write(f"directories.tokendir = {folder / 'tokens'}\nlog.level = ERROR\n")
         configuration.flush()
         with mock.patch.dict(os.environ, SOFTHSM2_CONF=configuration.name):
-            library = pkcs11.lib(SOFTHSM)
-            library.reinitialize()
+            yield
+
+
+def make_token(folder: Path, shared: Path | None = None) -> None:
+    """Gives a vault's folder an empty token as a maker's tool would, or that of another folder."""
+    folder.mkdir()
+    # In the form that AWS CloudHSM takes.
+    pin = b"user:password"
+    (folder / "softhsm2.conf").write_text("directories.tokendir = tokens\nlog.level = ERROR\n")
+    (folder / "pin").write_bytes(pin)
+    (folder / "pin").chmod(0o600)
+    if shared:
+        (folder / "tokens").symlink_to(shared / "tokens")
+        return
+    (folder / "tokens").mkdir()
+    module, session, count = ctypes.CDLL(SOFTHSM), c_ulong(), c_ulong(len(pin))
+    with _softhsm_in(folder):
+        assert module.C_Initialize(None) == 0
+    try:
+        assert module.C_InitToken(c_ulong(0), pin, count, b"sunny".ljust(32)) == 0
+        assert module.C_OpenSession(c_ulong(0), c_ulong(6), None, None, ctypes.byref(session)) == 0
+        assert module.C_Login(session, c_ulong(0), pin, count) == 0
+        assert module.C_InitPIN(session, pin, count) == 0
+    finally:
+        module.C_Finalize(None)
+
+
+@contextmanager
+def token(folder: Path) -> Iterator[Token]:
+    """Logs in to the SoftHSM2 of a vault's folder."""
+    with _softhsm_in(folder):
+        library = pkcs11.lib(SOFTHSM)
+        library.reinitialize()
     pin = (folder / "pin").read_text().strip()
     try:
         with library.get_token(token_label="sunny").open(rw=True, user_pin=pin) as session:

@@ -9,64 +9,25 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from support import cards
 from support.demo import START_SECONDS, read_page, run
-from support.formats import SOFTHSM
+from support.formats import SOFTHSM, make_token
 from support.iso8583_host import Host
 from support.made_cluster import MadeCluster, free_ports
 from support.node import Gateway, write_configuration
 from support.waiting import eventually
-
-# Passes all calls to SoftHSM2, and misbehaves while the vault's folder has a file of such a name.
-FAULTY_MODULE = f"""
-#include <dlfcn.h>
-#include <softhsm/cryptoki.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <unistd.h>
-
-static CK_FUNCTION_LIST *real, own;
-
-static void note(const char *call) {{
-    FILE *file = access("calls", F_OK) ? NULL : fopen("calls", "a");
-    if (file) fputs(call, file), fclose(file);
-}}
-
-static CK_RV create(CK_SESSION_HANDLE session, CK_ATTRIBUTE *list, CK_ULONG count,
-                    CK_OBJECT_HANDLE *made) {{
-    note("create ");
-    return real->C_CreateObject(session, list, count, made);
-}}
-
-static CK_RV log_in(CK_SESSION_HANDLE session, CK_USER_TYPE user, CK_BYTE *pin, CK_ULONG count) {{
-    if (!access("logs in slowly", F_OK)) sleep(4);
-    return real->C_Login(session, user, pin, count);
-}}
-
-static CK_RV wrap(CK_SESSION_HANDLE session, CK_MECHANISM *how, CK_OBJECT_HANDLE outer,
-                  CK_OBJECT_HANDLE key, CK_BYTE *bytes, CK_ULONG *count) {{
-    if (!access("crashes", F_OK)) abort();
-    if (!access("hangs", F_OK)) sleep(1000);
-    if (!access("fails", F_OK)) return CKR_DEVICE_ERROR;
-    note("wrap ");
-    return real->C_WrapKey(session, how, outer, key, bytes, count);
-}}
-
-CK_RV C_GetFunctionList(CK_FUNCTION_LIST **list) {{
-    ((CK_C_GetFunctionList)dlsym(dlopen("{SOFTHSM}", RTLD_NOW), "C_GetFunctionList"))(&real);
-    own = *real;
-    own.C_CreateObject = create;
-    own.C_Login = log_in;
-    own.C_WrapKey = wrap;
-    *list = &own;
-    return CKR_OK;
-}}
-"""
 
 
 def must(*arguments: object, timeout: float = START_SECONDS) -> str:
     done = run(*arguments, timeout=timeout)
     assert done.returncode == 0, f"{done.stdout}{done.stderr}"
     return done.stdout
+
+
+def refusal(*arguments: object, code: int = 78) -> str:
+    done = run(*arguments)
+    assert done.returncode == code, done.stdout + done.stderr
+    return done.stderr
 
 
 def edit(file: Path, old: str, new: str) -> None:
@@ -92,10 +53,17 @@ def initialized(folder: Path) -> Path:
     return file
 
 
-def use_faulty_module(file: Path) -> None:
-    command = ["cc", "-shared", "-fPIC", "-xc", "-o", file.parent / "faulty.so", "-"]
-    subprocess.run(command, input=FAULTY_MODULE, text=True, check=True)
-    edit(file, "  pkcs11:\n", "  pkcs11:\n    module: faulty.so\n")
+def setting(file: Path, line: str) -> None:
+    edit(file, "  pkcs11:\n", f"  pkcs11:\n    {line}\n")
+
+
+def use_module(file: Path, profile: str = "SOFTHSM") -> Path:
+    """Has a node use hsm_module.c, as one of its HSMs."""
+    source, module = Path(__file__).with_name("hsm_module.c"), file.parent / "module.so"
+    options = [f"-DPROFILE={profile}", f'-DLIBRARY="{SOFTHSM}"', "-Wall", "-Werror"]
+    subprocess.run(["cc", "-shared", "-fPIC", *options, "-o", module, source], check=True)
+    setting(file, "module: module.so")
+    return module
 
 
 def make_operator(authority: Path, folder: Path) -> None:
@@ -105,20 +73,38 @@ def make_operator(authority: Path, folder: Path) -> None:
 class HardwareGateway(Gateway):
     """A single node in production, and its operator."""
 
-    def __init__(self, folder: Path, link: str = ""):
+    def __init__(self, folder: Path, link: str = "", profile: str = ""):
+        """With a `profile` of hsm_module.c its token is empty, and the caller makes the keys."""
         must("cluster", "init", folder / "ca", "--name", "clients", "--node", "n@r=127.0.0.1:1")
         make_operator(folder / "ca/authority", folder / "alice")
         super().__init__(folder, Host(), "operators: {authorities: alice/authority.crt}\n", link)
         self.vault, self.data = folder / "vault", folder / "data"
-        must("vault", "init", "--config", use_hsm(self.configuration))
+        use_hsm(self.configuration)
+        if profile:
+            make_token(self.vault)
+            use_module(self.configuration, profile)
+        else:
+            must("vault", "init", "--config", self.configuration)
 
     def start(self) -> None:
         super().start()
-        eventually(lambda: json.loads(read_page(self.admin + "/admin/cluster")[2])["version"] >= 4)
+        eventually(lambda: json.loads(read_page(self.admin + "/admin/cluster")[2])["version"] >= 11)
+
+    def close(self) -> None:
+        if hasattr(self, "process"):
+            self.process.kill()
+            self.process.wait()
+        self.host.close()
 
     def stop(self) -> None:
         self.process.send_signal(signal.SIGTERM)
         assert self.process.wait(START_SECONDS) == 0
+
+    def store_card(self) -> str:
+        return self.client.v1.payment_methods.create({"type": "card", "card": cards.card()}).id
+
+    def charged_number(self, method: str) -> str:
+        return self.host.of_amount(self.pay(payment_method=method).amount)[0]["2"]
 
     @property
     def asked(self) -> list[object]:
@@ -135,18 +121,20 @@ def hardware_gateway(
 ) -> Iterator[HardwareGateway]:
     gateway = HardwareGateway(folder, link)
     if is_faulty:
-        use_faulty_module(gateway.configuration)
+        use_module(gateway.configuration)
+        setting(gateway.configuration, "probe_interval: 200ms")
+        setting(gateway.configuration, "timeout: 750ms")
     try:
         gateway.start()
         yield gateway
     finally:
-        gateway.process.kill()
-        gateway.process.wait()
-        gateway.host.close()
+        gateway.close()
 
 
 class OperatedCluster(MadeCluster):
     """A cluster with an operator, who gives each HSM its key before its node's first start."""
+
+    version_min = 4
 
     def file(self, name: str) -> Path:
         return self.shop / name / "node.yaml"
@@ -168,7 +156,9 @@ class OperatedCluster(MadeCluster):
 
     def await_all_ready(self) -> None:
         super().await_all_ready()
-        eventually(lambda: all(self.page(name)["version"] >= 4 for name in self.names))
+        eventually(
+            lambda: all(self.page(name)["version"] >= self.version_min for name in self.names)
+        )
 
 
 def add_https(cluster: OperatedCluster, name: str) -> str:

@@ -1,5 +1,6 @@
 import ConfigText
 import HSM
+import Journal
 import Keyring
 import Transport
 package import Vault
@@ -11,7 +12,7 @@ package enum DemoVault {
     package static func options(of node: String, in folder: DemoFolder) -> HSMOptions {
         HSMOptions(
             folder: "\(folder.path)/\(node).vault", cluster: DemoConfiguration.clusterName,
-            jurisdiction: DemoConfiguration.jurisdiction)
+            jurisdiction: DemoConfiguration.jurisdiction, node: node)
     }
 
     /// Makes the key in the first node's token, and enrolls the others; once.
@@ -23,16 +24,25 @@ package enum DemoVault {
         for options in all { try VaultFiles.prepareSoftHSM(options) }
         let (vaults, keyring) = try VaultFiles.explained { () throws(VaultError) in
             let vaults = try all.map { options throws(VaultError) in
-                try HardwareKeyVault(options, createsToken: true)
+                try HardwareKeyVault(options, PosixFileSystem(), createsToken: true)
             }
-            let source = vaults.first(where: \.hasKey) ?? vaults[0]
-            if !source.hasKey { try source.generateKey() }
-            for vault in vaults where vault !== source && !vault.hasKey {
-                try vault.importKey(source.export(to: vault.offerTransport()))
+            let (now, keyrings) = (CivilClock.now, all.map { VaultFiles.keyring(in: $0.folder) })
+            let stored = try keyrings.map { file throws(VaultError) in try file.read() }
+            let first = stored.firstIndex { $0 != nil } ?? 0
+            let source =
+                if let keyring = stored[first] {
+                    try vaults[first].key(for: keyring.check)
+                } else {
+                    try vaults[first].firstKey(at: now)
+                }
+            let keyring =
+                if let keyring = stored[first] { keyring } else {
+                    try source.makeKeyring(random: SystemRandom(), at: now)
+                }
+            for (vault, own) in zip(vaults, stored) where own == nil {
+                try vault.install(source.inClear(), version: keyring.wrappingVersion, at: now)
             }
-            let stored = all.compactMap { try? VaultFiles.keyring(in: $0.folder).read() }.first
-            if let stored { return (vaults, stored) }
-            return (vaults, try source.makeKeyring(random: SystemRandom(), at: CivilClock.now))
+            return (vaults, keyring)
         }
         for vault in vaults where !Files.exists(VaultFiles.keyring(in: vault.options.folder).path) {
             try VaultFiles.store(keyring, of: vault)

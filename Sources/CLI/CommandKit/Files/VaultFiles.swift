@@ -23,9 +23,10 @@ package enum VaultFiles {
                     random: SystemRandom(), now: CivilClock.now)
             case .pkcs11(let options):
                 guard Files.exists(options.folder) else { throw .hsm(.noKey) }
-                let vault = try HardwareKeyVault(options)
+                let vault = try HardwareKeyVault(options, PosixFileSystem())
                 defer { vault.useServingTimeouts() }
-                guard vault.hasKey else { throw .hsm(.noKey) }
+                // A missing key is told before a missing keyring.
+                try vault.probe()
                 return try NodeVault(
                     vault, keyring(in: options.folder), firstBy: nil, random: SystemRandom(),
                     now: CivilClock.now)
@@ -37,16 +38,30 @@ package enum VaultFiles {
         KeyringFile(folder: folder, PosixFileSystem())
     }
 
+    /// The node's keyring, which has to be there.
+    package static func storedKeyring(in folder: String) throws(CommandFailure) -> Keyring {
+        try explained { () throws(VaultError) in
+            let file = keyring(in: folder)
+            guard let keyring = try file.read() else { throw .noKeyring(path: file.path) }
+            return keyring
+        }
+    }
+
+    /// Whether the setup makes a SoftHSM2 token in the vault's folder.
+    package static func makesToken(_ options: HSMOptions) -> Bool {
+        options.module == HSMOptions.softHSM && getenv("SOFTHSM2_CONF") == nil
+    }
+
     /// Logs in to a token for a new key. For SoftHSM2 without a configuration of the user's, makes
     /// the token in the vault's folder, and a PIN unless there is one.
     package static func prepareToken(_ options: HSMOptions) throws(CommandFailure)
         -> HardwareKeyVault
     {
         try Files.makeFolder(options.folder)
-        let isOwn = options.module == HSMOptions.softHSM && getenv("SOFTHSM2_CONF") == nil
+        let isOwn = makesToken(options)
         if isOwn { try prepareSoftHSM(options) }
         return try explained { () throws(VaultError) in
-            try HardwareKeyVault(options, createsToken: isOwn)
+            try HardwareKeyVault(options, PosixFileSystem(), createsToken: isOwn)
         }
     }
 
@@ -89,7 +104,12 @@ package enum VaultFiles {
                 case .noKeyring, .keyringDamaged:
                     (false, "copy the file from another node of the jurisdiction, or from a backup")
                 case .foreignKeyring:
-                    (false, "name this cluster's token under vault.pkcs11, or enroll an empty one")
+                    (
+                        false,
+                        "name this cluster's token and folder under vault.pkcs11, or enroll again"
+                    )
+                case .protectedKeysDamaged: (false, "remove the file, and run sunny vault enroll")
+                case .busy: (true, "try again")
                 default:
                     (false, "the cards and the logs of this node open with this key and no other")
                 }

@@ -38,6 +38,7 @@ struct BackupKeyringCommand: ParsableCommand {
         try Files.makeFolder(folder)
         if let old = try? copy.read(),
             old.lineage != keyring.lineage || old.newest.number > keyring.newest.number
+                || old.supersedes(keyring)
         {
             throw CommandFailure(
                 .usage, "this keyring is another vault's, or newer than the node's", at: copy.path,

@@ -15,8 +15,10 @@ struct VaultCommand: ParsableCommand {
               sunny vault status --config node.yaml
             """,
         subcommands: [
-            VaultInitCommand.self, VaultEnrollCommand.self, VaultCustodiansCommand.self,
-            VaultStatusCommand.self, VaultRotateCommand.self, VaultEraseCommand.self,
+            VaultCheckCommand.self, VaultInitCommand.self, VaultEnrollCommand.self,
+            VaultCustodiansCommand.self,
+            VaultStatusCommand.self, VaultRotateCommand.self, VaultMigrateCommand.self,
+            VaultEraseCommand.self,
             VaultUnlockCommand.self, VaultModuleCommand.self,
         ])
 }
@@ -28,6 +30,12 @@ struct HSMOption: ParsableArguments {
 
     func read() throws(CommandFailure) -> (file: NodeFile, options: HSMOptions) {
         try hardenProcess()
+        return try Self.read(config)
+    }
+
+    static func read(
+        _ config: String
+    ) throws(CommandFailure) -> (file: NodeFile, options: HSMOptions) {
         let file = try ConfigurationFile.read(config)
         guard case .pkcs11(let options) = file.vault else {
             throw CommandFailure(
@@ -64,9 +72,9 @@ struct VaultStatusCommand: ParsableCommand {
             page.isRotating
             ? (["rotating"] + page.progressLines).joined(separator: "\n")
             : "next rotation: \(page.nextRotation)"
-        output.tell(
-            page,
-            "vault of \(page.jurisdiction): \(page.vault), \(state)\n\n\(keys.text)\n\n\(rotation)")
+        let heading = "vault of \(page.jurisdiction): \(page.vault), \(state)"
+        let hsms = page.vault == "pkcs11" ? [page.nodeTable] : []
+        output.tell(page, ([heading, keys.text] + hsms + [rotation]).joined(separator: "\n\n"))
         if page.failure != nil { throw ExitCode(ExitStatus.failed.rawValue) }
     }
 }

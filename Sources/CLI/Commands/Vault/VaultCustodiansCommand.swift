@@ -1,8 +1,10 @@
+import AdminPages
 import ArgumentParser
 import CommandKit
 import ConfigText
 import Foundation
 import HSM
+import Journal
 import Keyring
 import Primitives
 import Transport
@@ -17,11 +19,17 @@ struct VaultCustodiansCommand: ParsableCommand {
 
             Wraps the key-encryption key under a new recovery key, and splits that. Give each file \
             to another person, and keep none here. `sunny vault enroll --share` takes three. \
-            Earlier sets stay valid.
+            Earlier sets stay valid until the key is rotated.
+
+            With --next the shares are of a new key, which waits at this node for \
+            `sunny vault rotate --key key-encryption`.
             """)
 
     @Argument(help: "The folder for the files.", completion: .directory)
     var folder: String
+
+    @Flag(help: "Make the next key-encryption key, and write its shares.")
+    var next = false
 
     @OptionGroup var hsm: HSMOption
     @OptionGroup var output: OutputOption
@@ -34,18 +42,72 @@ struct VaultCustodiansCommand: ParsableCommand {
                 .usage, "it is there already, and nothing is overwritten", at: path,
                 remedy: "name another folder")
         }
-        var key = Secret(SystemRandom().bytes(32))
-        defer { key.wipe() }
-        let wrapped = try VaultFiles.explained { () throws(VaultError) in
-            try HardwareKeyVault(options).export(under: key)
+        let keyring = try VaultFiles.storedKeyring(in: options.folder)
+        let (vault, key, version) = try VaultFiles.explained { () throws(VaultError) in
+            let vault = try HardwareKeyVault(options, PosixFileSystem())
+            let (key, version) = try chooseKey(in: vault, keyring)
+            return (vault, key, version)
         }
+        guard let key else {
+            throw CommandFailure(
+                .usage, "this vault's key is an extractable object of its token", at: hsm.config,
+                remedy: "run sunny vault migrate first")
+        }
+        let name = VaultPage.KeyName(version: version, check: try VaultFiles.explained(key.check))
+        try write(key, name, of: options.owner, to: paths)
+        if next {
+            // Stored last, so that no key without shares can come into use.
+            do throws(CommandFailure) {
+                try VaultFiles.explained { () throws(VaultError) in
+                    try vault.add(key, version: version, beside: keyring, at: CivilClock.now)
+                }
+            } catch {
+                paths.forEach(Files.remove)
+                throw error
+            }
+        }
+        let last =
+            "\nThen, at this node: sunny vault rotate --key key-encryption. Keep the older shares "
+            + "until that has ended and the keyring is copied again."
+        output.tell(
+            Report(shares: paths, key: name),
+            paths.joined(separator: "\n") + "\nThese are of key \(version) (\(name.id)). "
+                + "Give each to another custodian, and keep none here." + (next ? last : ""))
+    }
+
+    private struct Report: Encodable {
+        let shares: [String]
+        let key: VaultPage.KeyName
+    }
+
+    /// No key for a vault that has to migrate first.
+    private func chooseKey(
+        in vault: HardwareKeyVault, _ keyring: Keyring
+    ) throws(VaultError) -> (key: ClearKey?, version: Int) {
+        let present = try vault.key(for: keyring.check)
+        guard next else { return (try present.inClear(), keyring.wrappingVersion) }
+        let keys = try vault.protectedKeys()
+        if let waiting = keys.next(after: keyring) {
+            return (try vault.key(for: waiting.check).inClear(), waiting.version)
+        }
+        return (keys.hsmKey == nil ? nil : ClearKey(), keyring.wrappingVersion + 1)
+    }
+
+    private func write(
+        _ key: ClearKey, _ name: VaultPage.KeyName, of owner: String, to paths: [String]
+    ) throws {
+        let recovery = ClearKey()
+        let wrapped = try VaultFiles.explained { () throws(VaultError) in
+            try recovery.wrap(key: key)
+        }
+        var secret = recovery.bytes()
+        defer { secret.wipe() }
         try Files.makeFolder(folder)
         let shares = CustodianShare.split(
-            key, wrapping: wrapped, of: options.owner, random: SystemRandom())
-        for (share, path) in zip(shares, paths) { try Files.write(ShareFile.text(share), to: path) }
-        output.tell(
-            ["shares": paths],
-            paths.joined(separator: "\n") + "\nGive each to another custodian, and keep none here.")
+            secret, wrapping: wrapped, of: owner, random: SystemRandom())
+        for (share, path) in zip(shares, paths) {
+            try Files.write(ShareFile.text(share, of: name), to: path)
+        }
     }
 }
 
@@ -54,23 +116,23 @@ enum ShareFile {
     /// Far above a share in any encoding.
     private static let byteCountMax = 16 << 10
 
-    static func text(_ share: CustodianShare) -> String {
+    static func text(_ share: CustodianShare, of key: VaultPage.KeyName) -> String {
         let heading =
-            "# Share \(share.number) of \(CustodianShare.count) for the key of \(share.owner). "
-            + "Any \(CustodianShare.threshold) recover it: sunny vault enroll --share."
+            "# Share \(share.number) of \(CustodianShare.count) for key \(key.version) "
+            + "(\(key.id)) of \(share.owner). Any \(CustodianShare.threshold) recover it: "
+            + "sunny vault enroll --share."
         let digits = share.encoded.enumerated().map { place, byte in
             (place % 24 == 0 ? "\n" : place % 4 == 0 ? " " : "") + Hexadecimal.text([byte])
         }
         return heading + digits.joined() + "\n"
     }
 
-    /// The recovery key, and the key that it wraps.
-    static func combine(
-        _ paths: [String], of owner: String
-    ) throws(CommandFailure) -> (key: Secret<[UInt8]>, wrapped: [UInt8]) {
+    /// The key-encryption key.
+    static func combine(_ paths: [String], of owner: String) throws(CommandFailure) -> ClearKey {
         let shares = try paths.map { path throws(CommandFailure) in try read(path, of: owner) }
+        var recovery: Secret<[UInt8]>
         do {
-            return (try CustodianShare.combine(shares), shares[0].wrappedKey)
+            recovery = try CustodianShare.combine(shares)
         } catch {
             let what =
                 switch error {
@@ -83,6 +145,12 @@ enum ShareFile {
                 .usage, what,
                 remedy: "name the shares of \(CustodianShare.threshold) custodians, from one set")
         }
+        guard let key = try? ClearKey(taking: &recovery).unwrapKey(shares[0].wrappedKey) else {
+            throw CommandFailure(
+                .badConfiguration, "the shares give no key: one of them was changed",
+                remedy: "take another custodian's in turn")
+        }
+        return key
     }
 
     private static func read(_ path: String, of owner: String) throws(CommandFailure)

@@ -1,3 +1,4 @@
+import AdminPages
 import ArgumentParser
 import Cluster
 import CommandKit
@@ -14,14 +15,14 @@ import Vault
 
 struct VaultEnrollCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "enroll", abstract: "Bring the jurisdiction's key into this node's HSM.",
+        commandName: "enroll", abstract: "Protect the jurisdiction's key by this node's HSM.",
         discussion: """
             EXAMPLE:
               sunny vault enroll --config node.yaml
               sunny vault enroll --config node.yaml --share a.txt --share b.txt --share c.txt
 
             Asks the running nodes of the jurisdiction, with this node's certificate. The key \
-            travels under a key that the two HSMs agree on. Where no HSM is left, three \
+            travels under a key that the two nodes agree on. Where no HSM is left, three \
             custodians' shares and the keyring in the vault's folder do instead.
             """)
 
@@ -40,32 +41,43 @@ struct VaultEnrollCommand: ParsableCommand {
     }
 
     private func recover(_ options: HSMOptions) throws {
-        var recovery = try ShareFile.combine(shares, of: options.owner)
-        defer { recovery.key.wipe() }
-        let file = VaultFiles.keyring(in: options.folder)
-        let keyring = try VaultFiles.explained { () throws(VaultError) in
-            guard let keyring = try file.read() else { throw .noKeyring(path: file.path) }
-            return keyring
+        let key = try ShareFile.combine(shares, of: options.owner)
+        let keyring = try VaultFiles.storedKeyring(in: options.folder)
+        let check = try VaultFiles.explained(key.check)
+        guard check == keyring.check else {
+            throw CommandFailure(
+                .badConfiguration,
+                "the shares are of the key \(VaultPage.id(of: check)), and the keyring needs key "
+                    + "\(keyring.wrappingVersion) (\(VaultPage.id(of: keyring.check)))",
+                at: VaultFiles.keyring(in: options.folder).path,
+                remedy: "take the shares with that id in their first line, or their keyring")
         }
         let vault = try VaultFiles.prepareToken(options)
         try VaultFiles.explained { () throws(VaultError) in
-            if !vault.hasKey { try vault.importKey(recovery.wrapped, under: recovery.key) }
+            try vault.install(key, version: keyring.wrappingVersion, at: CivilClock.now)
             _ = try UnwrappedKeys(keyring, by: vault, random: SystemRandom())
         }
     }
 
     private func enroll(_ file: NodeFile, _ options: HSMOptions) throws {
         let vault = try VaultFiles.prepareToken(options)
-        let publicKey = try VaultFiles.explained(vault.offerTransport)
-        let (key, keyring) = try ask(file, publicKey)
+        let transport = TransportKey()
+        let (exported, keyring) = try ask(file, transport.publicKey)
         let stored = try? VaultFiles.keyring(in: options.folder).read()
-        try VaultFiles.explained { () throws(VaultError) in
-            guard stored?.isKin(of: keyring) != false else { throw .foreignKeyring }
-            if !vault.hasKey { try vault.importKey(key) }
+        let isCurrent = stored?.isKin(of: keyring) == true
+        let isUsable = try VaultFiles.explained { () throws(VaultError) in
+            if let stored, !isCurrent {
+                guard keyring.supersedes(stored) else { throw .foreignKeyring }
+                // The node missed a rotation of the key-encryption key, and follows by itself.
+                if (try? vault.key(for: stored.check)) != nil { return true }
+            }
+            let key = try transport.open(exported).matching(keyring.check)
+            try vault.install(key, version: keyring.wrappingVersion, at: CivilClock.now)
             _ = try UnwrappedKeys(keyring, by: vault, random: SystemRandom())
+            return isCurrent
         }
-        // A node that has one may be running, and gets newer keys by itself.
-        if stored == nil { try VaultFiles.store(keyring, of: vault) }
+        // A node that can use its own may be running, and gets newer keys by itself.
+        if !isUsable { try VaultFiles.store(keyring, of: vault) }
     }
 
     private func ask(_ file: NodeFile, _ publicKey: [UInt8]) throws -> (ExportedKey, Keyring) {

@@ -21,7 +21,7 @@ struct TokenReport: Encodable {
         keyring = VaultFiles.keyring(in: options.folder).path
     }
 
-    var text: String { "the token \(token) has the key of \(key); its keyring is \(keyring)" }
+    var text: String { "the token \(token) protects the key of \(key); its keyring is \(keyring)" }
 }
 
 struct VaultInitCommand: ParsableCommand {
@@ -60,11 +60,11 @@ struct VaultInitCommand: ParsableCommand {
         let earlier = try keyFile.map { try softwareVault($0, data) }
         let vault = try VaultFiles.prepareToken(options)
         let keyring = try VaultFiles.explained { () throws(VaultError) in
-            if !vault.hasKey { try vault.generateKey() }
+            let key = try vault.firstKey(at: CivilClock.now)
             guard let earlier else {
-                return try vault.makeKeyring(random: SystemRandom(), at: CivilClock.now)
+                return try key.makeKeyring(random: SystemRandom(), at: CivilClock.now)
             }
-            return try vault.adopt(earlier.keyring, of: earlier.vault)
+            return try key.adopt(earlier.keyring, of: earlier.vault)
         }
         try VaultFiles.store(keyring, of: vault)
         let last = keyFile.map { "\n4. Run sunny vault rotate, and remove every copy of \($0)." }

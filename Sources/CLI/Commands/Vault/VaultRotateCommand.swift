@@ -7,7 +7,8 @@ import Primitives
 
 struct VaultRotateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "rotate", abstract: "Replace the data key, and reseal everything.",
+        commandName: "rotate",
+        abstract: "Replace the data key and reseal everything, or another key.",
         discussion: """
             EXAMPLE:
               sunny vault rotate --admin 127.0.0.1:8081 --operator ./alice
@@ -15,7 +16,19 @@ struct VaultRotateCommand: ParsableCommand {
             Rotates the key of the asked node's jurisdiction, or follows the rotation that runs. \
             It ends when no node has cards, rows or log entries under the old key, so it waits \
             for nodes that are down. It goes on without this command. Exit code 75 at the timeout.
+
+            With --key hsm, each node makes a new HSM key and destroys the old one. With --key \
+            key-encryption, all nodes change to the key that `sunny vault custodians --next` made \
+            at the asked node. Neither reseals data.
             """)
+
+    enum Key: String, CaseIterable, ExpressibleByArgument {
+        case data, hsm
+        case keyEncryption = "key-encryption"
+    }
+
+    @Option(help: "The key to replace.")
+    var key = Key.data
 
     @Option(help: "How long to wait, in seconds.")
     var timeout: UInt32 = 3600
@@ -26,6 +39,10 @@ struct VaultRotateCommand: ParsableCommand {
     private static let lookMicroseconds: UInt32 = 500_000
 
     func run() throws {
+        guard key == .data else {
+            return try KeyReplacement(node: node, output: output, timeout: timeout)
+                .run("rotate-\(key.rawValue)-key")
+        }
         let end = CivilClock.now.advanced(byMilliseconds: Int64(timeout) * 1000)
         let version = try (node.askVault("rotate") as [String: UInt32])["version"] ?? 0
         output.tellProgress("rotating to key \(version)")

@@ -1,12 +1,12 @@
 import CommandKit
 import HSM
+import Journal
 import Keyring
 import Primitives
 import Transport
 import Vault
 
-/// Sealing and opening a card under keys in locked memory, beside the HSM's cheapest part of it:
-/// unwrapping one key.
+/// Sealing and opening a card under keys in locked memory, beside one decryption by the HSM.
 struct VaultBench {
     struct Row {
         let name: String
@@ -26,16 +26,17 @@ struct VaultBench {
     let directory: String
 
     func run() throws -> [Row] {
-        let options = HSMOptions(folder: directory, cluster: "bench", jurisdiction: "world")
+        let options = HSMOptions(
+            folder: directory, cluster: "bench", jurisdiction: "world", node: "bench")
         try VaultFiles.prepareSoftHSM(options)
-        let vault = try HardwareKeyVault(options, createsToken: true)
-        if !vault.hasKey { try vault.generateKey() }
-        let keyring = try vault.makeKeyring(random: SystemRandom(), at: CivilClock.now)
+        let vault = try HardwareKeyVault(options, PosixFileSystem(), createsToken: true)
+        let keyring = try vault.firstKey(at: CivilClock.now)
+            .makeKeyring(random: SystemRandom(), at: CivilClock.now)
         let keys = KeyCache(try UnwrappedKeys(keyring, by: vault, random: SystemRandom()))
         let number = Secret([UInt8](repeating: 0x30, count: 16))
         let context = SealingContext(
             merchantID: "acct_1", paymentMethodID: "pm_1", jurisdiction: "world", version: 1)
-        let (sealed, wrapped) = (try keys.seal(number, for: context), keyring.sealing.wrappedKey)
+        let sealed = try keys.seal(number, for: context)
         let clock = ContinuousClock()
         return try [
             Row("tokenize: seal and fingerprint") {
@@ -45,9 +46,8 @@ struct VaultBench {
                 }
             },
             Row("open") { try clock.measure { _ = try keys.open(sealed, for: context) } },
-            Row("PKCS#11: unwrap, read and destroy a key") { try vault.timeUnwrap(wrapped) },
-            Row("the same through the module's process") {
-                try clock.measure { _ = try vault.unwrap(wrapped) }
+            Row("a probe: one decryption by the module") {
+                try clock.measure { try vault.probe() }
             },
         ]
     }

@@ -5,11 +5,11 @@ public import Primitives
 import Topology
 public import Vault
 
-// A new node's HSM gets the key-encryption key from that of a running node. Its certificate is its
-// authority, as for joining, unless a node of its name was removed. Each HSM makes a key pair for
-// this one agreement, and the ask travels inside the post-quantum channel.
+// A new node gets the key-encryption key from a running one. Its certificate is its authority, as
+// for joining, unless a node of its name was removed. Each side makes a key pair for this one
+// agreement, and the ask travels inside the post-quantum channel.
 //
-//   ask      the jurisdiction, and the new HSM's public key
+//   ask      the jurisdiction, and the new node's public key
 //   answer   the exported key and the keyring, or a refusal
 
 /// A running node's answer to a new one.
@@ -70,11 +70,6 @@ extension Node {
             return .refused(
                 "\(guest.name) was removed from the cluster, and gets no key under this name")
         }
-        return
-            switch await vault.use({ vault throws(VaultError) in try vault.export(to: publicKey) })
-        {
-        case .success(let key): .granted(key, vault.keys.keyring)
-        case .failure(let error): .refused("\(error)")
-        }
+        return await vault.export(to: publicKey)
     }
 }

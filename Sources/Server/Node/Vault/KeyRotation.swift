@@ -16,9 +16,11 @@ actor KeyRotation: LoopActor, AskHandler {
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
 
     nonisolated let policy: KeyPolicy
+    nonisolated let name: String
     nonisolated let jurisdiction: String
     private let vault: VaultKeeper
     private let resealer: Resealer
+    private let custodyKeeper: CustodyKeeper
     private let cluster: ClusterNode
     private let random: any RandomSource
     /// The peers' answers in the last round.
@@ -41,7 +43,9 @@ actor KeyRotation: LoopActor, AskHandler {
         self.resealer = resealer
         self.cluster = cluster
         self.random = random
+        custodyKeeper = CustodyKeeper(vault, cluster)
         policy = configuration.keyPolicy
+        name = configuration.name
         jurisdiction = configuration.jurisdiction
         loop = cluster.loop
         nextRoundAt = cluster.loop.now
@@ -76,9 +80,36 @@ actor KeyRotation: LoopActor, AskHandler {
         nextRoundAt = loop.now
     }
 
+    /// Orders new HSM keys on all nodes, and returns the round of that.
+    ///
+    /// - Parameter onlyOnce: whether an earlier order will do.
+    func wantHSMKeys(onlyOnce: Bool) -> Int {
+        let custodies = nodes.compactMap(\.report?.custody)
+        let last = custodies.map(\.round).max() ?? 0
+        let isMigrated =
+            custodies.count == nodes.count && custodies.allSatisfy { $0.place != .token }
+        let round = !onlyOnce ? last + 1 : isMigrated ? last : max(last, 1)
+        custodyKeeper.want(round: round)
+        nextRoundAt = loop.now
+        return round
+    }
+
+    /// Orders the key-encryption key that was made for the custodians here; nil without one.
+    func wantNextEncryptionKey() async -> ProtectedKeys.Copy? {
+        try? await custodyKeeper.refresh()
+        guard let next = custodyKeeper.keys?.next(after: keyring) else { return nil }
+        custodyKeeper.want(next)
+        nextRoundAt = loop.now
+        return next
+    }
+
+    var custody: KeyCustody { custodyKeeper.custody }
+
     /// The jurisdiction's nodes, each with its last report.
     var nodes: [(name: String, report: KeyReport?)] {
-        members.map { ($0.name, $0.id == cluster.seat.member ? ownReport : reports[$0.id]) }
+        var own = ownReport
+        own.custody = custody
+        return members.map { ($0.name, $0.id == cluster.seat.member ? own : reports[$0.id]) }
     }
 
     private var members: [NodeRecord] {
@@ -88,7 +119,9 @@ actor KeyRotation: LoopActor, AskHandler {
     private var keyring: Keyring { vault.keys.keyring }
 
     private var ownReport: KeyReport {
-        KeyReport(keyring: keyring, isConfirmed: cluster.maySeal, count: resealer.count)
+        KeyReport(
+            keyring: keyring, isConfirmed: cluster.maySeal, count: resealer.count,
+            custody: cluster.version.supports(.residentKeys) ? custody : nil)
     }
 
     // MARK: A round
@@ -98,7 +131,10 @@ actor KeyRotation: LoopActor, AskHandler {
         let (begun, before) = (loop.now, keyring)
         let olderCount = await exchangeReports()
         let heard = peers.compactMap { reports[$0] }
-        let isComplete = heard.count + olderCount == peers.count
+        let isSettled = await custodyKeeper.runRound(peers.map { ($0, reports[$0]) })
+        let isComplete =
+            heard.count + olderCount == peers.count
+            && !heard.contains { $0.keyring.supersedes(keyring) }
         let unneeded = ownReport.unneededThrough
         let merged = heard.reduce(keyring) { $0.merging($1.keyring, unneededThrough: unneeded) }
         guard await vault.adopt(merged) else { return false }
@@ -130,7 +166,7 @@ actor KeyRotation: LoopActor, AskHandler {
         {
             await stage(at: now)
         }
-        return keyring == before && !keyring.isRotating && goal == nil
+        return isSettled && keyring == before && !keyring.isRotating && goal == nil
     }
 
     /// Returns the number of peers that run an older release, which has only the first key.
@@ -153,8 +189,8 @@ actor KeyRotation: LoopActor, AskHandler {
         guard !keyring.isRotating, await !cluster.isClosed, await vault.failure == nil else {
             return
         }
-        let made = await vault.use { [random] vault throws(VaultError) in
-            try vault.makeKey(random: random)
+        let made = await vault.use { [random, check = keyring.check] vault throws(VaultError) in
+            try vault.key(for: check).makeKey(random: random)
         }
         guard case .success(let key) = made, let next = keyring.staging(key, at: now) else {
             return
@@ -162,15 +198,31 @@ actor KeyRotation: LoopActor, AskHandler {
         _ = await vault.adopt(next)
     }
 
+    private func export(_ request: KeyRequest, to asker: MemberID) async -> AskAnswer {
+        guard let member = members.first(where: { $0.id == asker }) else { return .overloaded }
+        guard request.check == keyring.check else {
+            return .answer(Enrollment.refused("it has another key now").encoded)
+        }
+        let answer = await vault.export(to: request.publicKey)
+        if case .granted = answer { vault.tell(.encryptionKeyExported(to: member.name)) }
+        return .answer(answer.encoded)
+    }
+
     nonisolated func answer(
         _ payload: [UInt8], from asker: MemberID, deadline: MonotonicInstant
     ) async -> AskAnswer {
-        onLoop { rotation in
+        if let request = try? KeyRequest(encoded: payload) {
+            return await export(request, to: asker)
+        }
+        return onLoop { rotation in
             guard rotation.peers.contains(asker), let report = try? KeyReport(encoded: payload)
             else {
                 return .overloaded
             }
-            if report.keyring != rotation.reports[asker]?.keyring {
+            let last = rotation.reports[asker]
+            let hasNews =
+                rotation.vault.firstProtectedKeys != nil && report.custody != last?.custody
+            if report.keyring != last?.keyring || hasNews {
                 rotation.nextRoundAt = loop.now
             }
             return .answer(rotation.ownReport.encoded)

@@ -10,6 +10,8 @@ public struct NodeVault: Sendable {
     let file: KeyringFile
     /// False for a software vault's first keyring.
     let isStored: Bool
+    /// Nil without an HSM.
+    let protectedKeys: ProtectedKeys?
 
     /// Reads the keyring and unwraps it. Blocks.
     ///
@@ -26,6 +28,7 @@ public struct NodeVault: Sendable {
         self.file = file
         keys = KeyCache(try UnwrappedKeys(keyring, by: vault, random: random))
         isStored = keyring == stored
+        protectedKeys = try (vault as? any ProtectingVault)?.protectedKeys()
     }
 }
 
@@ -38,6 +41,11 @@ public enum VaultNotice: Sendable {
     case keyRetired(UInt32)
     case keyDestroyed(UInt32)
     case keyringNotStored(reason: String)
-    /// The key-encryption key went to this node's HSM, or was refused.
+    /// The key-encryption key went to this new node, or was refused.
     case enrolled(NodeIdentity, refusal: String?)
+    /// A new key-encryption key went to this member.
+    case encryptionKeyExported(to: String)
+    case encryptionKeyReplaced(version: Int)
+    case hsmKeyReplaced(label: String, mechanism: String)
+    case keyNotReplaced(reason: String)
 }

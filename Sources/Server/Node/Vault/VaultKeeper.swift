@@ -26,10 +26,8 @@ actor VaultKeeper: LoopActor {
     private(set) var notedVersion: UInt32?
     private var isStopped = false
 
-    /// With the HSM's timeout, less than a second.
-    private static let probeInterval = Duration.milliseconds(200)
-    /// Each attempt starts a process and logs in.
-    private static let retryInterval = Duration.milliseconds(500)
+    /// Each attempt starts a process and logs in, so the pause doubles, up to that of two probes.
+    private static let retryPauseMin = Duration.milliseconds(500)
     private static let versionFact = "key_version"
 
     /// Refuses a keyring of another time than the stored state.
@@ -54,12 +52,17 @@ actor VaultKeeper: LoopActor {
     }
 
     nonisolated var isHardware: Bool { environment.vault.vault.isHardware }
+    nonisolated var firstProtectedKeys: ProtectedKeys? { environment.vault.protectedKeys }
+    nonisolated func tell(_ notice: VaultNotice) { environment.onNotice(.vault(notice)) }
 
     func start() {
-        guard isHardware else { return }
+        guard let interval = environment.vault.vault.probeInterval else { return }
         _ = Task {
+            var pause = Self.retryPauseMin
             while !self.isStopped {
-                await loop.sleep(for: failure == nil ? Self.probeInterval : Self.retryInterval)
+                await loop.sleep(for: failure == nil ? interval : pause)
+                let longer = failure == nil ? .zero : min(pause * 2, interval * 2)
+                pause = max(Self.retryPauseMin, longer)
                 if failure == nil { await probe() } else { await reopen() }
             }
         }
@@ -73,6 +76,18 @@ actor VaultKeeper: LoopActor {
     ) async -> Result<Value, VaultError> {
         await environment.vaultWorker.run(on: loop) { [vault = environment.vault.vault] in
             Result { () throws(VaultError) in try body(vault) }
+        }
+    }
+
+    /// The keyring, and its key for the owner of a public key.
+    func export(to publicKey: [UInt8]) async -> Enrollment {
+        let keyring = keys.keyring
+        let result = await use { vault throws(VaultError) in
+            try vault.key(for: keyring.check).export(to: publicKey)
+        }
+        return switch result {
+        case .success(let key): .granted(key, keyring)
+        case .failure(let error): .refused("\(error)")
         }
     }
 
@@ -150,7 +165,9 @@ actor VaultKeeper: LoopActor {
 
     private static func steps(from old: Keyring, to new: Keyring) -> [VaultNotice] {
         let destroyed = old.versions.map(\.number).filter { $0 < new.oldest.number }
-        return destroyed.map(VaultNotice.keyDestroyed)
+        let replaced: [VaultNotice] =
+            new.check == old.check ? [] : [.encryptionKeyReplaced(version: new.wrappingVersion)]
+        return replaced + destroyed.map(VaultNotice.keyDestroyed)
             + new.versions.compactMap { version in
                 switch (old.versions.first { $0.number == version.number }?.stage, version.stage) {
                 case (.staged?, .staged), (.active?, .active), (.retired?, .retired): nil

@@ -15,23 +15,16 @@ final class SimulatedHSM: KeyVault, @unchecked Sendable {
         )
     }
 
-    var isHardware: Bool { true }
+    var probeInterval: Duration? { .milliseconds(200) }
 
     func probe() throws(VaultError) {
         if isUnplugged { throw .hsm(.noToken(label: "sunny")) }
     }
 
-    func wrap(_ key: Secret<[UInt8]>) throws(VaultError) -> [UInt8] {
+    func key(for check: [UInt8]) throws(VaultError) -> any KeyEncryptionKey {
         try probe()
-        return try software.wrap(key)
+        return try software.key(for: check)
     }
-
-    func unwrap(_ wrapped: [UInt8]) throws(VaultError) -> Secret<[UInt8]> {
-        try probe()
-        return try software.unwrap(wrapped)
-    }
-
-    func export(to publicKey: [UInt8]) throws(VaultError) -> ExportedKey { throw .noHSM }
 }
 
 /// The vault's thread, which no fault of the disk delays.

@@ -50,6 +50,8 @@ final class ProcessCluster: Sendable {
         let library = try FaultLibrary(in: folder.path)
         var launcher = DemoLauncher(folder: folder, isSupervised: true)
         var settings = try Self.plan(cluster, on: network)
+        // An older release cannot use the HSM keys that this one makes.
+        if oldRelease != nil { settings.usesHsm = false }
         var demo = DemoFile(keys: settings.keys)
         try network.on(.acquirer) { () throws(CommandFailure) in
             demo.acquirers = [try launcher.startAcquirer(&settings.acquirers[0])]
