@@ -1,6 +1,8 @@
 import ArgumentParser
 import CommandKit
+import Dialects
 import Foundation
+import ISO8583
 import Linearizability
 import Node
 import Simulator
@@ -11,6 +13,7 @@ struct SimulateGatewayCommand: ParsableCommand {
         discussion: """
             EXAMPLE:
               sunny simulate gateway --nodes 3 --seeds 1..200
+              sunny simulate gateway --dialect any --seeds 1..200
               sunny simulate gateway --nodes 3 --seed 42 --history history.ndjson
               sunny simulate gateway --seed 42 --faults seed-42.faults --trace
 
@@ -40,6 +43,12 @@ struct SimulateGatewayCommand: ParsableCommand {
 
     @Option(help: "Payments of each of the four clients.")
     var payments = 20
+
+    @Option(
+        help: ArgumentHelp(
+            "The acquirer's dialect: a shipped one, a file, or `any`, for each seed to draw a "
+                + "shipped one.", valueName: "name|file"), completion: .file())
+    var dialect: String?
 
     @Option(
         help: "Play the faults and sizes of this script. One seed only.", completion: .file())
@@ -129,6 +138,8 @@ struct SimulateGatewayCommand: ParsableCommand {
         options.paymentCount = payments
         options.nodeCount = nodes
         options.shardCount = shards
+        let names = dialect == "any" ? Dialect.shippedNames : dialect.map { [$0] } ?? []
+        options.dialects = try names.map { try Dialect.load($0) }
         if let faults {
             let text = String(decoding: try Data(contentsOf: URL(filePath: faults)), as: UTF8.self)
             do {
@@ -190,7 +201,9 @@ struct SimulateGatewayCommand: ParsableCommand {
         print("  \(result.violation)")
         print("with these sizes and faults (\(path)):")
         for line in result.script.text.split(separator: "\n") { print("  \(line)") }
-        print("look at it with: sunny simulate gateway --seed \(seed) --faults \(path) --trace")
+        print(
+            "look at it with: sunny simulate gateway --seed \(seed) --faults \(path) --trace"
+                + (dialect.map { " --dialect \($0)" } ?? ""))
     }
 
     private static func json(_ counts: [String: [ClusterPhase: Int]]) -> String {
@@ -213,7 +226,7 @@ struct SimulateGatewayCommand: ParsableCommand {
                     + "\"violations\":\(problems.count),\"faults\":{\(faults)}"
                     + (phases ? ",\"phases\":\(Self.json(verdict.phaseCounts))" : "") + "}")
         case .table where !problems.isEmpty:
-            print("seed \(verdict.seed) FAILED")
+            print("seed \(verdict.seed) FAILED" + (dialect == nil ? "" : " in \(verdict.dialect)"))
             for problem in problems { print("  \(problem)") }
         case .table where seeds.seed != nil:
             print(

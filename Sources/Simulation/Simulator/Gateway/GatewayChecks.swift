@@ -1,4 +1,6 @@
 import Acquirer
+import ISO8583
+import ISO8583Connector
 import Payments
 import Primitives
 
@@ -16,6 +18,8 @@ struct GatewayChecks {
     /// How long after its end a hold may have been given back; nil where nodes were down or their
     /// clocks were wrong.
     let expiryMax: Duration?
+    /// False for a dialect whose requests have no reference: the acquirer's rows have its own.
+    var sendsReferences = true
 
     /// The pause between two looks for expired holds, and a commit.
     static let expiryMax = Duration.seconds(31)
@@ -73,8 +77,12 @@ struct GatewayChecks {
     private func moneyFaults() -> [String] {
         var found = [String]()
         var byReference: [String: [AcquirerTransaction]] = [:]
+        let ours = sendsReferences ? [:] : referencesByHosts
+        func reference(_ row: AcquirerTransaction) -> String {
+            ours[row.key.reference] ?? row.key.reference
+        }
         for transaction in transactions {
-            byReference[transaction.key.reference, default: []].append(transaction)
+            byReference[reference(transaction), default: []].append(transaction)
         }
         var known = Set<String>()
         for payment in payments {
@@ -109,8 +117,21 @@ struct GatewayChecks {
             }
         }
         for transaction in transactions
-        where transaction.approval != nil && !known.contains(transaction.key.reference) {
+        where transaction.approval != nil && !known.contains(reference(transaction)) {
             found.append("P2 the acquirer has \(transaction.key.reference), and nobody else")
+        }
+        return found
+    }
+
+    /// The attempts' references by the acquirer's, joined by terminal and STAN.
+    private var referencesByHosts: [String: String] {
+        var attempts: [String: String] = [:]
+        for trace in payments.flatMap(\.attempts).map(\.trace) {
+            attempts["\(trace.terminal) \(trace.stan)"] = trace.reference
+        }
+        var found: [String: String] = [:]
+        for key in transactions.map(\.key) where found[key.reference] == nil {
+            found[key.reference] = attempts["\(key.terminal) \(key.trace.rawValue)"]
         }
         return found
     }

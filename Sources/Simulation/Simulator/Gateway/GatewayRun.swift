@@ -1,3 +1,4 @@
+import ISO8583
 import Linearizability
 import Primitives
 
@@ -25,6 +26,8 @@ final class GatewayRun {
             world, nodeCount: options.nodeCount, shardCount: options.shardCount,
             grows: options.hasFaults, isSpreadOut: options.isSpreadOut)
         gateway.askedNodeCount = options.askedNodeCount
+        var chance = SeededRandom(seed: derivedSeed(world.seed, "dialect"))
+        gateway.dialect = options.dialects.randomElement(using: &chance) ?? gateway.dialect
         self.gateway = gateway
         let recorder = ClientRecorder(gateway)
         self.recorder = recorder
@@ -89,7 +92,8 @@ final class GatewayRun {
         }
         if let violation = recorder.history.violation() { found.append("P4 \(violation)") }
         return GatewayScenario.Verdict(
-            seed: world.seed, traceHash: world.traceHash, stepCount: world.stepCount,
+            seed: world.seed, dialect: gateway.dialect.name, traceHash: world.traceHash,
+            stepCount: world.stepCount,
             virtualDuration: world.elapsed, paymentCount: final.payments.count,
             requestCount: senders.reduce(0) { $0 + $1.requestCount },
             nodeStartCount: gateway.nodeStartCount, faultCounts: faults.counts,
@@ -137,6 +141,7 @@ final class GatewayRun {
             payments: final.payments, booksTotals: final.booksTotals,
             inFlightKeyCount: final.inFlightKeyCount, transactions: final.transactions,
             clients: clients, slowest: senders.map(\.slowest).max() ?? .zero,
-            expiryMax: options.hasFaults ? nil : GatewayChecks.expiryMax)
+            expiryMax: options.hasFaults ? nil : GatewayChecks.expiryMax,
+            sendsReferences: gateway.dialect[.authorize]?.uses(.reference) == true)
     }
 }

@@ -1,3 +1,4 @@
+public import ISO8583
 public import Linearizability
 import Node
 import Payments
@@ -10,6 +11,8 @@ public enum GatewayScenario {
         public var shardCount = 2
         public var clientCount = 4
         public var paymentCount = 20
+        /// The seed draws the acquirer's dialect from these; empty for the standard one.
+        public var dialects: [Dialect] = []
         /// False for a world in which nothing breaks.
         public var hasFaults = true
         /// The faults, in place of the seed's.
@@ -44,6 +47,8 @@ public enum GatewayScenario {
 
     public struct Verdict: Sendable {
         public let seed: UInt64
+        /// The name of the acquirer's dialect.
+        public let dialect: String
         public let traceHash: UInt64
         public let stepCount: UInt64
         public let virtualDuration: Duration

@@ -1,9 +1,13 @@
 import Acquirer
 import Chaos
 import Cluster
+import Dialects
 import Environment
 import Gateway
+import ISO8583
+import ISO8583Connector
 import Links
+import MAC
 import MerchantAPI
 import Node
 import Payments
@@ -44,6 +48,10 @@ final class GatewayWorld {
     var routing: RoutingSettings?
     /// Set before the start, where the acquirer assigns merchant numbers and terminals.
     var identities: [String: LinkIdentities] = [:]
+    /// Set before the start: the acquirer refuses other merchant numbers and terminals.
+    var assignments = Assignments()
+    /// Set before the start: that of the acquirer and its link.
+    var dialect = Dialect.standard
     var connectors = ConnectorRegistry.builtIn
     let acquirerJournal: AcquirerJournal
     private(set) var host: AcquirerHost?
@@ -155,9 +163,7 @@ final class GatewayWorld {
     func start() {
         acquirer.start { [unowned self] incarnation in
             let host = AcquirerHost(
-                options: AcquirerHost.Options(
-                    id: "acquirer", address: Self.acquirerAddress, controlAddress: nil,
-                    forgetsUnknownReversals: hostForgets, takesOneSession: true),
+                options: hostOptions,
                 journal: acquirerJournal, loop: incarnation.loop, network: incarnation.network,
                 worker: incarnation.makeWorker(), halt: incarnation.halt,
                 office: folders?.office(of: incarnation, isBank: false))
@@ -176,6 +182,21 @@ final class GatewayWorld {
         for node in nodes[founderCount...] {
             let delay = Int64.random(in: 500...30_000, using: &chance)
             world.schedule(after: .milliseconds(delay)) { node.start(settings) }
+        }
+    }
+
+    private var hostOptions: AcquirerHost.Options {
+        // Only a sign-on that names its region lets the host tell the regions apart.
+        var options = AcquirerHost.Options(
+            id: "acquirer", address: Self.acquirerAddress, forgetsUnknownReversals: hostForgets,
+            takesOneSession: dialect[.signOn]?.uses(.station) == true)
+        (options.dialect, options.macKey, options.assignments) = (dialect, macKey, assignments)
+        return options
+    }
+
+    private var macKey: SoftwareMACKey? {
+        dialect.mac.flatMap {
+            SoftwareMACKey(algorithm: $0.algorithm, hex: "0123456789ABCDEFFEDCBA9876543210")
         }
     }
 
@@ -208,8 +229,10 @@ final class GatewayWorld {
         var link = LinkOptions(
             name: "acquirer", address: Self.acquirerAddress, isLive: false)
         link.quietPeriod =
-            hostForgets
+            hostForgets || !dialect.hostRemembersReversals
             ? world.parameters.retransmissionLimit + .seconds(2) : .seconds(2)
+        if !dialect.isStandard { link.ownConnector = ISO8583Connector(dialect) }
+        link.host.authenticator = macKey
         return link
     }
 
