@@ -134,6 +134,16 @@ import Testing
         #expect(try reader.field(LinkStatus.self) == status)
     }
 
+    @Test("the status of an ISO 8583 link has its trouble behind a bit of its own")
+    func hostTrouble() throws {
+        let status = LinkStatus(
+            name: "a", isLive: false, connection: .down, breaker: .closed, mayAdmit: true,
+            standing: .open, epoch: 0, inFlightCount: 0, trouble: .wrongServerName)
+        #expect(status.encoded == [1, 97, 0, 2, 0, 0b1000001, 0, 0, 0, 1, 4])
+        var reader = ByteReader(status.encoded)
+        #expect(try reader.field(LinkStatus.self) == status)
+    }
+
     @Test("the bytes of version 1 stay as they are")
     func golden() throws {
         let lines =

@@ -11,6 +11,7 @@ import Telemetry
 /// The lives of all certificates that a node depends on, by the names that metrics and log use.
 final class CertificateWatch: Sendable {
     private let channels: TLSChannels?
+    private let hostLinks: HostLinks
     private let listeners: [String: IngressCertificate]
     /// Files of trusted authorities that are read once, at the start.
     private let trusted: [String: CertificateLife]
@@ -23,10 +24,11 @@ final class CertificateWatch: Sendable {
 
     /// Blocks.
     init(
-        _ file: NodeFile, _ channels: TLSChannels?, https: IngressCertificate?,
+        _ file: NodeFile, _ channels: TLSChannels?, _ hostLinks: HostLinks, https: IngressCertificate?,
         monitoring: IngressCertificate?
     ) {
         self.channels = channels
+        self.hostLinks = hostLinks
         listeners = ["https": https, "monitoring": monitoring].compactMapValues { $0 }
         var paths = [
             "webhooks.authorities": file.webhooks.authorities,
@@ -57,7 +59,7 @@ final class CertificateWatch: Sendable {
 
     /// Operators whose rights have ended are left out: their certificates need no renewal.
     func lives(revoked: [String], at now: Timestamp) -> [String: CertificateLife] {
-        var lives = trusted
+        var lives = trusted.merging(hostLinks.lives) { $1 }
         lives["node"] = channels?.life
         lives["authority"] = channels?.authorityLife
         lives["operators.authorities"] = Self.lastLife(in: operatorAuthorities)
@@ -80,6 +82,7 @@ final class CertificateWatch: Sendable {
         case "https", "monitoring": "replace its files and send SIGHUP"
         case "authority": "trust a new authority beside it, and issue all certificates anew"
         case _ where name.hasPrefix(operatorPrefix): "sunny cluster operator create"
+        case _ where name.hasPrefix("link/"): "get its successor from the acquirer, into the file"
         default: "add its successor to the file of this key, and restart the node"
         }
     }

@@ -72,6 +72,7 @@ extension NodeProcess {
         await node.start()
         // For as long as the loop runs.
         Task { await StandingWarnings.repeatedly(self) }
+        Task { await hostLinks.watch(node) }
     }
 
     private static func listen(
@@ -88,6 +89,7 @@ extension NodeProcess {
     /// Reads the certificates anew, for the connections that are made from now on. On a mistake the
     /// old ones stay in use.
     func reloadCertificate() {
+        hostLinks.reload()
         for case (let use, let certificate?) in [
             ("merchants", ingressCertificate), ("monitoring", monitoringCertificate),
         ] {
@@ -101,7 +103,8 @@ extension NodeProcess {
             }
         }
         guard let channels, let files = file.credentials?.files else {
-            return logger.info("no certificate to reload")
+            if hostLinks.lives.isEmpty { logger.info("no certificate to reload") }
+            return
         }
         do throws(CredentialError) {
             try channels.reload()

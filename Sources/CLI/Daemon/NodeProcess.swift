@@ -40,6 +40,7 @@ struct NodeProcess: Sendable {
     /// The same for the listener of health and metrics.
     let monitoringCertificate: IngressCertificate?
     let certificates: CertificateWatch
+    let hostLinks: HostLinks
     /// The subject of the admin pages.
     var served: ServedNode {
         ServedNode(
@@ -63,8 +64,9 @@ struct NodeProcess: Sendable {
         channels = try NodeCertificate.channels(of: file) { CivilClock.now }
         ingressCertificate = try Self.readCertificate(file)
         monitoringCertificate = try Self.readCertificate(monitoring: file.monitoring)
+        hostLinks = try HostLinks(file, logger: logger)
         certificates = CertificateWatch(
-            file, channels, https: ingressCertificate, monitoring: monitoringCertificate)
+            file, channels, hostLinks, https: ingressCertificate, monitoring: monitoringCertificate)
         let folder = file.configuration.dataDirectory
         try Files.makeFolder(folder)
         guard let lock = try FileLock(folder + "/lock") else {
@@ -81,6 +83,7 @@ struct NodeProcess: Sendable {
         let objects = try file.openArchive(vault, metrics: metrics, logger: logger)
         // They are not joined at the end: a bucket may hang, and an object is whole or absent.
         let archivists: [WorkerThread]
+        let configuration: NodeConfiguration
         do {
             let loop = try UVLoop(name: "node")
             try loop.start()
@@ -100,6 +103,7 @@ struct NodeProcess: Sendable {
             archivists = try (objects == nil ? [] : ["archive", "backup"]).map {
                 try WorkerThread(name: $0, loop: loop, yields: $0 == "backup")
             }
+            configuration = try hostLinks.configuration(on: loop)
             certificateWorker =
                 file.credentials?.signer == nil
                 ? nil : try WorkerThread(name: "certificates", loop: loop)
@@ -130,7 +134,7 @@ struct NodeProcess: Sendable {
         environment.archive = objects.map { ($0, archivists[0], archivists[1]) }
         environment.tracer = tracer
         do throws(NodeStartError) {
-            node = try Node(file.configuration, seat, in: environment, metrics: metrics)
+            node = try Node(configuration, seat, in: environment, metrics: metrics)
         } catch {
             throw CommandFailure(
                 .badConfiguration, "\(error)", at: folder,

@@ -119,6 +119,24 @@ final class NoticeLog: Sendable {
                     "link": "\(link)", "region": "\(region)", "reason": "\(reason)",
                     "not_logged": "\(heldBack)",
                 ])
+        case .hostTrouble(let link, let region, let trouble, let reason, let remedy):
+            let key = "\(link) \(region) \(trouble)"
+            guard let heldBack = failures.withLock({ $0.admit(key, at: loop.now) }) else { return }
+            logger.error(
+                "acquirer link failing",
+                metadata: [
+                    "link": "\(link)", "region": "\(region)", "trouble": "\(trouble.name)",
+                    "reason": "\(reason)", "remedy": "\(remedy)", "not_logged": "\(heldBack)",
+                ])
+        case .cutOver(let link, let region):
+            logger.info("acquirer cut over", metadata: ["link": "\(link)", "region": "\(region)"])
+        case .keyChangeDeclined(let link, let region):
+            logger.warning(
+                "acquirer's key change declined",
+                metadata: [
+                    "link": "\(link)", "region": "\(region)",
+                    "remedy": "get the key as components, for sunny links mac-key import",
+                ])
         case .approvalsChanged(let link, let region, let segment, let isDegraded):
             logger.log(
                 level: isDegraded ? .warning : .info,

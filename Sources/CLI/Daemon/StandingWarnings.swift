@@ -1,5 +1,6 @@
 import AdminPages
 import CommandKit
+import Links
 import Logging
 import Node
 import Payments
@@ -10,7 +11,7 @@ import Telemetry
 import Transport
 
 /// Logs what will harm later unless an operator acts: certificates in the last third of their
-/// lives, and a mark of the first start that is still offered.
+/// lives, live links without TLS, and a mark of the first start that is still offered.
 struct StandingWarnings {
     private static let interval = Duration.seconds(60)
     /// Operators also sign at other nodes, and have signed before this process began.
@@ -27,6 +28,7 @@ struct StandingWarnings {
             // Not at the first look, when the log's shard has no leader yet.
             if count % looksPerAuditRead == 1 { await warnings.readAudit() }
             await warnings.lookAtCertificates()
+            warnings.lookAtLinks()
             warnings.lookAtFirstStart()
             await process.node.pause(for: interval)
         }
@@ -55,6 +57,18 @@ struct StandingWarnings {
                 metadata: [
                     "certificate": "\(name)", "valid_until": "\(CivilText.text(life.end))",
                     "remedy": "\(CertificateWatch.remedy(for: name))",
+                ])
+        }
+    }
+
+    private mutating func lookAtLinks() {
+        for link in process.file.configuration.links
+        where link.exposesCards && isDue("plain \(link.name)") {
+            process.logger.warning(
+                "live link has no TLS",
+                metadata: [
+                    "link": "\(link.name)",
+                    "remedy": "add tls to it (docs/hosts.md), unless a tunnel encrypts its cards",
                 ])
         }
     }

@@ -45,7 +45,7 @@ public struct MACRule: Hashable, Sendable {
         guard let definition = specification.fields[field] else {
             throw EncodingError(.noDefinition, field)
         }
-        message.set(field, repeatElement(0, count: definition.maximumLength))
+        message.set(field, repeatElement(0, count: definition.room))
         var bytes = try Codec.encode(message, specification: specification)
         defer { for index in bytes.indices { bytes[index] = 0 } }
         guard let layout = try? Codec.layout(of: bytes.span, specification: specification),

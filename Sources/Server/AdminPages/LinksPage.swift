@@ -20,7 +20,7 @@ package struct LinksPage: Codable, Sendable {
         package let standing: String
         /// Counts the changes of the standing.
         package let epoch: UInt64
-        /// `no_credential`, `key_refused` or `rate_limited`, of any account; absent without.
+        /// The name of a `LinkTrouble` of the link or of any account; absent without.
         package let trouble: String?
         /// The number of accounts with a credential; left out for a link that needs none.
         package let credentials: Int?

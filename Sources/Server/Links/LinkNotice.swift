@@ -9,6 +9,12 @@ public enum LinkNotice: Hashable, Sendable {
     case lost(link: String, region: String, reason: String)
     /// The processor cannot be reached, or rejects the connection; the link is retried.
     case cannotConnect(link: String, region: String, reason: String)
+    /// The same for a reason with a remedy; or the host's messages cannot be believed.
+    case hostTrouble(link: String, region: String, LinkTrouble, reason: String, remedy: String)
+    /// The host has announced a new business day.
+    case cutOver(link: String, region: String)
+    /// The host has asked for a change of keys, which was declined.
+    case keyChangeDeclined(link: String, region: String)
     /// The calls of an account fail, or with nil work again; without a merchant, the link's own.
     case troubleChanged(link: String, merchant: MerchantID?, service: String, to: LinkTrouble?)
     case breakerMoved(link: String, to: CircuitBreaker.StateName)

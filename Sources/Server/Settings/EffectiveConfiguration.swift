@@ -392,6 +392,7 @@ extension NodeFile {
         if let dialect = link.dialect {
             pairs.append(ConfigurationTree.Pair(key: "dialect", value: .text(dialect.name)))
         }
+        pairs += HostLinkPart.effective(link.host)
         if let id = link.acquirerID {
             pairs.append(ConfigurationTree.Pair(key: "acquirer_id", value: .text("\(id)")))
         }

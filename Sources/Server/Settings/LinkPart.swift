@@ -10,6 +10,7 @@ import Links
 import Node
 import Payments
 import Primitives
+import Vault
 
 /// The part `links` of a node's file: the acquirers that it reaches.
 enum LinkPart {
@@ -18,7 +19,7 @@ enum LinkPart {
             "name", "address", "mode", "answer_timeout", "quiet_period", "connect_timeout",
             "echo_interval", "currency_exponents", "folder", "kind",
         ] + isoKeys + WebLinkPart.keys
-    private static let isoKeys = ["acquirer_id", "card_in_advices", "dialect"]
+    private static let isoKeys = ["acquirer_id", "card_in_advices", "dialect"] + HostLinkPart.keys
 
     /// Such a host has to be done with a request before its reversal comes: as long again as the
     /// usual wait for an answer.
@@ -59,7 +60,8 @@ enum LinkPart {
     }
 
     static func read(
-        _ root: ConfigurationSection, folder: String
+        _ root: ConfigurationSection, folder: String, _ environment: DeploymentEnvironment,
+        _ vault: VaultSetting
     ) throws(CommandFailure) -> [LinkOptions] {
         var links: [LinkOptions] = []
         let sections = try root.sections("links", keys: keys)
@@ -91,6 +93,7 @@ enum LinkPart {
             }
             link.wantsCardInAdvices = try section.flag(
                 "card_in_advices", else: link.wantsCardInAdvices)
+            link.host = try HostLinkPart.read(section, of: link, folder: folder, environment, vault)
             links.append(link)
         }
         guard !links.isEmpty else {

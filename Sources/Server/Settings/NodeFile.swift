@@ -157,7 +157,7 @@ public struct NodeFile: Sendable {
             root, MerchantPlaces(plan: cluster.plan, shardCount: shardCount))
         self.merchants = merchants.list
         var configuration = try Self.readNode(
-            root, node, cluster.plan, merchants.entries, folder)
+            root, node, cluster.plan, merchants.entries, folder, environment, vault.setting)
         configuration.gateway.balanceLimits = merchants.limits
         configuration.publishableKeys = merchants.list.compactMap { merchant in
             guard !merchant.publishableKey.isEmpty, let id = MerchantID(merchant.id) else {
@@ -310,12 +310,13 @@ public struct NodeFile: Sendable {
 
     private static func readNode(
         _ root: ConfigurationSection, _ node: ConfigurationSection, _ plan: ClusterPlan,
-        _ merchants: [MerchantDirectory.Entry], _ folder: String
+        _ merchants: [MerchantDirectory.Entry], _ folder: String,
+        _ environment: DeploymentEnvironment, _ vault: VaultSetting
     ) throws(CommandFailure) -> NodeConfiguration {
         var configuration = NodeConfiguration(
             plan: plan, dataDirectory: try node.path("data_directory", from: folder),
             shardCount: try readShardCount(node, plan),
-            links: try LinkPart.read(root, folder: folder), merchants: merchants)
+            links: try LinkPart.read(root, folder: folder, environment, vault), merchants: merchants)
         configuration.gateway.sources = try LinkPart.sources(root, folder: folder)
         if root.has("routing") {
             var routing = try RoutingPart.read(root, links: configuration.links.map(\.name))

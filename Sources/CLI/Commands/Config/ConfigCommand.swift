@@ -41,7 +41,7 @@ struct ConfigCheckCommand: ParsableCommand {
     @Argument(help: "The file, or - for standard input.", completion: .file())
     var file: String
 
-    @Flag(help: "Skip the certificate, on another machine than the node's.")
+    @Flag(help: "Skip certificates and links' keys, on another machine than the node's.")
     var withoutCertificate = false
 
     @OptionGroup var output: OutputOption
@@ -55,6 +55,8 @@ struct ConfigCheckCommand: ParsableCommand {
         let shards: Int
         let links: [String]
         let certificateEnd: String?
+        /// Left out without any.
+        let warnings: [String]?
     }
 
     func run() throws {
@@ -63,12 +65,20 @@ struct ConfigCheckCommand: ParsableCommand {
         let channels =
             withoutCertificate ? nil : try NodeCertificate.channels(of: node) { CivilClock.now }
         let configuration = node.configuration
+        var warnings: [String] = []
+        for link in configuration.links {
+            let channels = withoutCertificate ? nil : try HostLinkFiles.channels(of: link)
+            if !withoutCertificate { _ = try HostLinkFiles.softwareKey(of: link) }
+            warnings += HostLinkFiles.warnings(of: link, channels, now: CivilClock.now)
+        }
         let findings = Findings(
             file: file, node: configuration.name, cluster: node.clusterName,
             region: configuration.region, nodes: node.plan.nodes.map(\.profile.name),
             shards: configuration.shardCount, links: configuration.links.map(\.name),
-            certificateEnd: channels.map { CivilText.text($0.validUntil) })
-        output.tell(findings, Self.text(findings))
+            certificateEnd: channels.map { CivilText.text($0.validUntil) },
+            warnings: warnings.isEmpty ? nil : warnings)
+        output.tell(
+            findings, Self.text(findings), warning: findings.warnings?.joined(separator: "; "))
     }
 
     /// Checks the files that a start would open, where they are there already.
