@@ -331,13 +331,35 @@ let commandLine = layer(
             ]),
         room(
             "CommandKit",
-            ["AdminPages", "Archive", "CProcess", "Chaos", "Cluster", "ConfigText", "Dialects", "Environment", "HSM", "HTTPClient", "ISO8583", "ISO8583Link", "Journal", "Keyring", "Links", "MAC", "Node", "NodeTLS", "Payments", "PeerWire", "Primitives", "ProcessorHost", "Processors", "Remote", "Renewal", "Settings", "StateStore", "Telemetry", "Transport", "Vault", "WebWire", argumentParser, logging, nioPosix]),
+            [
+                "AdminPages", "Archive", "CProcess", "Chaos", "Cluster", "ConfigText", "Dialects",
+                "Environment", "HSM", "HTTPClient", "ISO8583", "ISO8583Link", "Journal", "Keyring",
+                "Links", "MAC", "Node", "NodeTLS", "Payments", "PeerWire", "Primitives",
+                "ProcessorHost", "Processors", "Remote", "Renewal", "Settings", "StateStore",
+                "Telemetry", "Transport", "Vault", "WebWire", argumentParser, logging, nioPosix,
+            ]),
         room(
             "Commands",
-            ["Acquirer", "AdminPages", "Archive", "BackOffice", "Bank", "BankFiles", "Boosting", "Clearing", "Cluster", "CommandKit", "ConfigText", "Connectors", "Dialects", "Environment", "FraudLab", "Gateway", "HSM", "ISO8583", "ISO8583Link", "Ingress", "Journal", "Keyring", "Links", "MAC", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Packs", "Payments", "PostQuantum", "Primitives", "ProcessorHost", "Processors", "Reconciliation", "Renewal", "Risk", "Routing", "Rules", "Settings", "Signing", "StateStore", "Telemetry", "Topology", "Transport", "Vault", "WebWire", argumentParser, logging]),
+            [
+                "Acquirer", "AdminPages", "Archive", "BackOffice", "Bank", "BankFiles", "Boosting",
+                "Clearing", "Cluster", "CommandKit", "ConfigText", "Connectors", "Dialects",
+                "Environment", "FraudLab", "Gateway", "HSM", "ISO8583", "ISO8583Link", "Ingress",
+                "Journal", "Keyring", "Links", "MAC", "MerchantAPI", "MerchantConsole", "Node",
+                "NodeTLS", "Packs", "Payments", "PostQuantum", "Primitives", "ProcessorHost",
+                "Processors", "Reconciliation", "Renewal", "Risk", "Routing", "Rules", "Settings",
+                "Signing", "StateStore", "Telemetry", "Topology", "Transport", "Vault", "WebWire",
+                argumentParser, logging,
+            ]),
         room(
             "Daemon",
-            ["AdminPages", "Archive", "Cluster", "CommandKit", "ConfigText", "Environment", "Gateway", "HSM", "ISO8583", "ISO8583Link", "Ingress", "Journal", "Links", "MAC", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Payments", "PostQuantum", "Primitives", "Remote", "Renewal", "Resilience", "Settings", "Signing", "StateStore", "Telemetry", "Topology", "Transport", "Vault", "Webhooks", argumentParser, logging, lifecycle]),
+            [
+                "AdminPages", "Archive", "Cluster", "CommandKit", "ConfigText", "Environment",
+                "Gateway", "HSM", "ISO8583", "ISO8583Link", "Ingress", "Journal", "Links", "MAC",
+                "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Payments", "PostQuantum",
+                "Primitives", "Remote", "Renewal", "Resilience", "Settings", "Signing",
+                "StateStore", "Telemetry", "Topology", "Transport", "Vault", "Webhooks",
+                argumentParser, logging, lifecycle,
+            ]),
         room(
             "OperatorConsole",
             [

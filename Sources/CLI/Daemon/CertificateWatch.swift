@@ -24,7 +24,8 @@ final class CertificateWatch: Sendable {
 
     /// Blocks.
     init(
-        _ file: NodeFile, _ channels: TLSChannels?, _ hostLinks: HostLinks, https: IngressCertificate?,
+        _ file: NodeFile, _ channels: TLSChannels?, _ hostLinks: HostLinks,
+        https: IngressCertificate?,
         monitoring: IngressCertificate?
     ) {
         self.channels = channels

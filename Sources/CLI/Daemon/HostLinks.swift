@@ -47,6 +47,19 @@ final class HostLinks: Sendable {
             var host = link.host
             host.channels = channels[link.name]
             host.authenticator = softwareKeys[link.name]
+            if case .hsm(let label)? = host.macKey, case .pkcs11(let options) = file.vault,
+                let algorithm = link.dialect?.mac?.algorithm
+            {
+                let store = MACKeyStore(options)
+                let worker = try WorkerThread(name: "mac", loop: loop)
+                func key(_ label: String) -> HardwareMACKey {
+                    HardwareMACKey(label: label, algorithm, in: store, worker: worker, loop: loop)
+                }
+                host.authenticator = key(label)
+                if case .hsm(let old)? = host.previousMACKey {
+                    host.previousAuthenticator = key(old)
+                }
+            }
             configuration.links[place].host = host
         }
         return configuration

@@ -28,7 +28,8 @@ struct HostFault: Error, Sendable {
     init(_ failure: MACFailure) {
         switch failure {
         case .overloaded: self.init("too many messages wait for their MACs", .macUnavailable)
-        case .unavailable(let reason, let remedy): self.init(reason, .macUnavailable, remedy: remedy)
+        case .unavailable(let reason, let remedy):
+            self.init(reason, .macUnavailable, remedy: remedy)
         }
     }
 

@@ -421,7 +421,10 @@ package actor ISO8583Transport: LinkTransport {
                 case .keepAlive: answerKeepAlive()
                 case .message(let bytes):
                     let message = try Codec.decode(bytes, specification: dialect.specification)
-                    authenticate(Arrival(message: message, bytes: bytes, header: decoder.header, connection: connection))
+                    authenticate(
+                        Arrival(
+                            message: message, bytes: bytes, header: decoder.header,
+                            connection: connection))
                 }
             }
         } catch {
@@ -493,7 +496,8 @@ package actor ISO8583Transport: LinkTransport {
         let operation = dialect.operation(of: arrival.message)
         let isApproved = operation != nil && operation != .keyChange
         let codes = (dialect[operation ?? .signOn] ?? dialect[.authorize])?.codes
-        guard isCurrent(arrival.connection), let code = isApproved ? codes?.approval : codes?.refusal,
+        guard isCurrent(arrival.connection),
+            let code = isApproved ? codes?.approval : codes?.refusal,
             var response = dialect.response(to: arrival.message, code: code),
             await sign(&response) == nil,
             let frame = frame(response, header: dialect.frame.header(answering: arrival.header))

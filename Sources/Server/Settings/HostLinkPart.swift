@@ -68,7 +68,8 @@ enum HostLinkPart {
         _ link: ConfigurationSection, folder: String
     ) throws(CommandFailure) -> HostLinkOptions.TLS? {
         guard link.has("tls") else { return nil }
-        let tls = try link.section("tls", keys: ["authorities", "server_name", "certificate", "key"])
+        let tls = try link.section(
+            "tls", keys: ["authorities", "server_name", "certificate", "key"])
         for (key, other) in [("certificate", "key"), ("key", "certificate")]
         where tls.has(key) && !tls.has(other) {
             throw tls.failure(key, "\(other) is missing beside it", remedy: "name both files")
@@ -94,7 +95,8 @@ enum HostLinkPart {
         guard link.dialect?.mac != nil else {
             guard let key = given.first else { return nil }
             throw section.failure(
-                key, "the link's dialect has no MAC", remedy: "remove it, or add mac to the dialect")
+                key, "the link's dialect has no MAC", remedy: "remove it, or add mac to the dialect"
+            )
         }
         guard let key = given.last else {
             throw section.failure(

@@ -316,7 +316,8 @@ public struct NodeFile: Sendable {
         var configuration = NodeConfiguration(
             plan: plan, dataDirectory: try node.path("data_directory", from: folder),
             shardCount: try readShardCount(node, plan),
-            links: try LinkPart.read(root, folder: folder, environment, vault), merchants: merchants)
+            links: try LinkPart.read(root, folder: folder, environment, vault), merchants: merchants
+        )
         configuration.gateway.sources = try LinkPart.sources(root, folder: folder)
         if root.has("routing") {
             var routing = try RoutingPart.read(root, links: configuration.links.map(\.name))

@@ -7,6 +7,7 @@ import Vault
 /// node's. It has one thread and one session.
 public final class ModuleService {
     private let session: Session
+    private lazy var macKeys = MACKeyService(session)
     private let hsmKeys: HSMKeyService
     private let tokenKey: TokenKeyService
 
@@ -77,7 +78,7 @@ public final class ModuleService {
         case .export: return try tokenKey.export(to: fields[0])
         case .probeTokenKey: try tokenKey.probe()
         case .destroyTokenKey: try tokenKey.destroy()
-        case .mac: return []
+        case .mac: return try macKeys.answer(request.fields)
         case .open, nil: break
         }
         return []

@@ -53,13 +53,15 @@ package enum HostLinkFiles {
                 .badConfiguration, "\(name) cannot be read: \(String(cString: strerror(errno)))",
                 remedy: "name a file that has its hexadecimal digits")
         }
-        return try key(count < keyByteCountMax ? Array(text[..<count]) : [], algorithm, called: name)
+        return try key(
+            count < keyByteCountMax ? Array(text[..<count]) : [], algorithm, called: name)
     }
 
     package static func key(
         _ text: [UInt8], _ algorithm: MACAlgorithm, called name: String
     ) throws(CommandFailure) -> SoftwareMACKey {
-        guard let key = KeyText.bytes(text).flatMap({ SoftwareMACKey(algorithm: algorithm, key: $0) })
+        guard
+            let key = KeyText.bytes(text).flatMap({ SoftwareMACKey(algorithm: algorithm, key: $0) })
         else {
             let counts = algorithm.keyByteCounts.map { "\(2 * $0)" }.joined(separator: " or ")
             throw CommandFailure(
@@ -81,7 +83,8 @@ package enum HostLinkFiles {
         if let life = channels?.life, now < life.begin || life.end <= now {
             warnings.append(
                 "the certificate of the link \(link.name) is valid from "
-                    + "\(CivilText.text(life.begin)) until \(CivilText.text(life.end)), and not now")
+                    + "\(CivilText.text(life.begin)) until \(CivilText.text(life.end)), and not now"
+            )
         }
         return warnings
     }

@@ -8,6 +8,7 @@ import Environment
 import Glibc
 import Journal
 import Logging
+import NodeTLS
 import ProcessorHost
 import Processors
 import Transport
@@ -71,11 +72,13 @@ struct AcquirerCommand: ParsableCommand {
 
     @OptionGroup(title: "ISO 8583") var iso8583: ISO8583HostOptions
 
+    @OptionGroup(title: "TLS for ISO 8583") var tls: AcquirerTLSOptions
+
     @OptionGroup var supervision: SupervisionOptions
 
     func validate() throws {
         if ProcessorKind(rawValue: kind) != nil {
-            if let flag = iso8583.firstFlag {
+            if let flag = iso8583.firstFlag ?? (tls.isSet ? "--tls-certificate" : nil) {
                 throw ValidationError("\(flag) needs --kind iso8583")
             }
         } else if kind != "iso8583" {
@@ -112,7 +115,7 @@ struct AcquirerCommand: ParsableCommand {
         }
         let kind = ProcessorKind(rawValue: kind)
         let process: any HostProcess =
-            try kind.map { try ProcessorProcess($0, self) } ?? AcquirerProcess(self)
+            try kind.map { try ProcessorProcess($0, self) } ?? AcquirerProcess(self, logger)
         if let account = kind?.account, accounts == nil {
             logger.info(
                 "account created",
@@ -186,13 +189,14 @@ private struct AcquirerProcess: HostProcess {
     let host: AcquirerHost
     let journal: AcquirerJournal
 
-    init(_ command: AcquirerCommand) throws(CommandFailure) {
+    init(_ command: AcquirerCommand, _ logger: Logger) throws(CommandFailure) {
         // Both were read before by `validate`.
         var options = AcquirerHost.Options(
             id: command.id, address: SocketAddress(command.listen)!,
             controlAddress: SocketAddress(command.control)!,
             recordCountMaximum: Self.recordCountMaximum)
         try command.iso8583.apply(to: &options)
+        let channels = try command.tls.channels()
         do throws(AcquirerJournalError) {
             journal = try AcquirerJournal(path: command.journal)
         } catch {
@@ -205,7 +209,8 @@ private struct AcquirerProcess: HostProcess {
             let officeWorker = try WorkerThread(name: "office", loop: loop)
             host = AcquirerHost(
                 options: options,
-                journal: journal, loop: loop, network: UVNetwork(loop: loop), worker: worker,
+                journal: journal, loop: loop, network: UVNetwork(loop: loop),
+                linkNetwork: channels?.listening(on: loop, logger), worker: worker,
                 halt: ProcessHalt(),
                 office: command.folder.map {
                     var parts = BackOffice.Parts(

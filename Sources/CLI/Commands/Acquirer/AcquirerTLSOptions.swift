@@ -4,6 +4,7 @@ import Environment
 import Logging
 import NodeTLS
 import Settings
+import Transport
 
 /// TLS with client certificates, for the links' port of `sunny acquirer`.
 struct AcquirerTLSOptions: ParsableArguments {
@@ -25,22 +26,25 @@ struct AcquirerTLSOptions: ParsableArguments {
         }
     }
 
-    /// The network on which links are accepted. Blocks.
-    func wrap(
-        _ network: any Network, _ loop: any NodeLoop, _ logger: Logger
-    ) throws(CommandFailure) -> any Network {
-        guard isSet else { return network }
+    /// Nil without TLS. Blocks.
+    func channels() throws(CommandFailure) -> LinkChannels? {
+        guard isSet else { return nil }
         let files = LinkChannels.Files(
             authorities: tlsClientAuthorities, certificate: tlsCertificate, key: tlsKey)
-        let channels: LinkChannels
         do {
-            channels = try LinkChannels(files)
+            return try LinkChannels(files)
         } catch {
             let (what, remedy) = LinkCertificate.explain(error, files)
             throw CommandFailure(.badConfiguration, what, remedy: remedy)
         }
-        return SecureListening(network, loop: loop) {
-            channels.server()
+    }
+}
+
+extension LinkChannels {
+    /// The network on which a host accepts links.
+    func listening(on loop: UVLoop, _ logger: Logger) -> SecureListening {
+        SecureListening(UVNetwork(loop: loop), loop: loop) {
+            self.server()
         } onRefusal: {
             logger.warning("TLS handshake failed", metadata: ["reason": "\($0)"])
         }

@@ -16,7 +16,7 @@ struct LinksCommand: ParsableCommand {
             """,
         subcommands: [
             LinksListCommand.self, LinksDrainCommand.self, LinksUndrainCommand.self,
-            LinkCredentialsCommand.self, LinksCheckCommand.self,
+            LinkCredentialsCommand.self, LinksCheckCommand.self, MACKeyCommand.self,
             LinksDecodeCommand.self, LinksDialectCommand.self,
         ])
 }
