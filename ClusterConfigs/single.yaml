@@ -90,6 +90,15 @@ links:
     # acquirer_id: 123456
     # Whether captures, refunds and reversals carry the card's number as well (DE 2).
     card_in_advices: false
+    # What the acquirer has assigned (docs/identities.md). A merchant without a number, a category
+    # and a terminal is not sent here; sunny merchants assign enters them at run time.
+    # identity:
+    #   category: "5999"
+    #   terminals: T0000001..T0000004
+    #   # The largest STAN that the host takes.
+    #   stan_max: 999999
+    #   merchants:
+    #     - {id: acct_0000000000000demo, merchant_number: "4711000001"}
     # Further addresses of the same host, tried in order when `address` fails.
     # spare_addresses: [auth2.acquirer.example:5000]
     # TLS with a client certificate (docs/hosts.md). Renewed files are read without a restart.
@@ -127,6 +136,9 @@ merchants:
   - # The first three characters of the account decide its shard.
     id: acct_0000000000000demo
     name: Example shop
+    # country: DE
+    # address: {line1: Hauptstraße 1, postal_code: "50667", city: Köln, state: NRW}
+    # tax_id: DE123456789
     mode: test
     # SHA-256 of each secret key, so that this file cannot pay. This one is of
     # sk_test_single_do_not_use_elsewhere:

@@ -97,6 +97,11 @@ extension Route {
             case .notSent?: "fallback after a message that was not sent,"
             case .reversed?: "fallback after an acknowledged reversal,"
             }
+        guard policy != "-" else {
+            return ["routed to \(link), the first link that could take it"]
+                + candidates.filter { !$0.standing.isUsable }
+                .map { "  \($0.link): \($0.standing.words)" }
+        }
         let source = "policy \(policy)" + (rule.map { ", rule \($0)" } ?? "")
         var lines = ["\(after) to \(link) by \(source): \(why)"]
         for one in candidates {

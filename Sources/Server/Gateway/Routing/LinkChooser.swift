@@ -33,7 +33,10 @@ struct LinkChooser {
         guard let (method, kind, needs) = attempt(of: command, on: payment) else {
             return (nil, nil)
         }
-        guard hasPolicy else { return (usableLink(for: needs), nil) }
+        guard hasPolicy else {
+            let link = usableLink(for: needs)
+            return (link, link.flatMap { route(to: $0, skipping: needs) })
+        }
         let found = links?.onLoop {
             $0.route(payment, method, kind, needs: needs, merchantCountry: merchantCountry)
         }
@@ -44,7 +47,24 @@ struct LinkChooser {
         )
     }
 
-    /// The same for a setup intent.
+    /// Without a policy only links that lack an identity or STANs are worth a record.
+    private func route(to link: String, skipping needs: LinkNeeds) -> Route? {
+        let skipped = obstacles(in: needs).sorted { $0.key < $1.key }
+            .prefix(Route.candidateCountMax - 1).map { Route.Candidate(link: $0, standing: $1) }
+        guard !skipped.isEmpty, host.clusterVersion.supports(.acquirerIdentities) else {
+            return nil
+        }
+        var chosen = Route.Candidate(link: link, standing: .usable)
+        chosen.share = Route.whole
+        return Route(policy: "-", rule: nil, reason: .order, candidates: skipped + [chosen])
+    }
+
+    /// Those of the links of its mode.
+    private func obstacles(in needs: LinkNeeds) -> [String: Route.Standing] {
+        needs.obstacles.filter { links?.options(of: $0.key)?.isLive == needs.isLive }
+    }
+
+    /// The link for a setup intent.
     func link(for command: SetupCommand, of intent: SetupIntent) -> String? {
         let needs = needs(of: intent.facts.merchant, isLive: intent.facts.isLive)
         guard hasPolicy else { return usableLink(for: needs) }
@@ -63,10 +83,7 @@ struct LinkChooser {
     }
 
     private func refusal(of needs: LinkNeeds) -> CommandReply {
-        let standings = needs.obstacles.filter {
-            links?.options(of: $0.key)?.isLive == needs.isLive
-        }
-        .values
+        let standings = obstacles(in: needs).values
         let refusal: Refusal =
             standings.contains(.terminalsExhausted)
             ? .object(.unserved(.terminalsExhausted))
