@@ -251,7 +251,8 @@ let server = layer(
             "Settings",
             [
                 "Clearing", "Cluster", "ConfigText", "Connectors", "Dialects", "Environment",
-                "Gateway", "ISO8583", "ISO8583Connector", "ISO8583Link", "Keyring", "Links", "MAC",
+                "Gateway", "ISO20022", "ISO8583", "ISO8583Connector", "ISO8583Link", "Keyring",
+                "Links", "MAC",
                 "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives", "Renewal", "Routing",
                 "Telemetry", "Topology", "Vault", "WebWire",
             ]),

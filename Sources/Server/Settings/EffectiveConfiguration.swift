@@ -226,7 +226,7 @@ extension NodeFile {
             "insecure_listen": .flag(allowsInsecure),
             "vault": vault.tree(node.keyPolicy),
             "links": .list(node.links.map { Self.effective($0, node.gateway.sources) }),
-            "banks": .list(node.gateway.sources.filter(\.isBank).map(Self.effective)),
+            "banks": .list(node.gateway.sources.filter(\.isBank).map(BankPart.effective)),
             "merchants": .list(merchants.map(Self.effective)),
             "fees": [
                 "basis_points": .number(Int(node.gateway.fees.basisPoints)),
@@ -359,13 +359,6 @@ extension NodeFile {
             pairs.append(ConfigurationTree.Pair(key: "url", value: .text(profile.url)))
         }
         return .mapping(pairs)
-    }
-
-    private static func effective(_ bank: ClearingSource) -> ConfigurationTree {
-        [
-            "name": .text(bank.name), "mode": .text(bank.isLive ? "live" : "test"),
-            "folder": .text(bank.folder.path),
-        ]
     }
 
     private static func effective(_ link: LinkOptions, _ sources: [ClearingSource])

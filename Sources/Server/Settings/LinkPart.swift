@@ -31,7 +31,7 @@ enum LinkPart {
     {
         let links = try root.sections("links", keys: keys)
         let banks =
-            root.has("banks") ? try root.sections("banks", keys: ["name", "mode", "folder"]) : []
+            root.has("banks") ? try root.sections("banks", keys: BankPart.keys) : []
         var names: Set<String> = []
         var sources: [ClearingSource] = []
         for (place, section) in (links + banks).enumerated() {
@@ -45,7 +45,8 @@ enum LinkPart {
             let source = ClearingSource(
                 name: name, isBank: isBank,
                 isLive: try section.choice("mode") == NodeFile.Mode.live,
-                folder: ClearingFolder(try section.path("folder", from: folder)))
+                folder: ClearingFolder(try section.path("folder", from: folder)),
+                profile: isBank ? try BankPart.profile(section, links: sources.map(\.name)) : nil)
             if let other = sources.first(where: { $0.folder == source.folder }) {
                 throw section.failure(
                     "folder", "\(other.name) has this folder too", remedy: "give each its own")

@@ -1,0 +1,106 @@
+import Clearing
+import ConfigText
+import Gateway
+import ISO20022
+import Payments
+
+/// The keys of a bank in a node's file that say how it is spoken to.
+enum BankPart {
+    private enum Format: String, CaseIterable { case sunny, iso20022 }
+
+    private static let isoKeys = ["account", "order_version", "transfers"]
+    private static let accountKeys = ["name", "iban", "bic", "town", "country", "currencies"]
+    static let keys = ["name", "mode", "folder", "format"] + isoKeys
+
+    /// Nil for a bank that speaks Sunny's own format.
+    static func profile(_ bank: ConfigurationSection, links: [String]) throws(CommandFailure)
+        -> BankProfile?
+    {
+        let format = try bank.value("format", expecting: "sunny or iso20022", else: Format.sunny) {
+            Format(rawValue: $0)
+        }
+        guard format == .iso20022 else {
+            guard let key = isoKeys.first(where: bank.has) else { return nil }
+            throw bank.failure(
+                key, "a bank in Sunny's own format has no such setting",
+                remedy: "remove it, or set format: iso20022")
+        }
+        let account = try bank.section("account", keys: accountKeys)
+        let versions = BankProfile.OrderVersion.allCases.map(\.rawValue).joined(separator: " or ")
+        let version = try bank.value("order_version", expecting: versions, else: .v09) {
+            BankProfile.OrderVersion(rawValue: $0)
+        }
+        let name = try account.value("name", expecting: "the name of the account's holder") { $0 }
+        let number = try account.value("iban", expecting: "an IBAN, or ROUTING/ACCOUNT") { $0 }
+        let (bic, town, country) = (
+            try text(account, "bic"), try text(account, "town"), try text(account, "country")
+        )
+        let (others, payers) = (try otherAccounts(account), try payers(bank, links: links))
+        do {
+            return try BankProfile(
+                name: name, account: number, accounts: others, bic: bic, town: town,
+                country: country, version: version, payers: payers)
+        } catch {
+            let key = error.key == "accounts" ? "currencies" : error.key
+            throw (key == "transfers" ? bank : account).failure(
+                key, error.problem, remedy: error.remedy)
+        }
+    }
+
+    private static func text(_ section: ConfigurationSection, _ key: String) throws(CommandFailure)
+        -> String?
+    {
+        section.has(key) ? try section.value(key, expecting: "a text") { $0 } : nil
+    }
+
+    private static func otherAccounts(_ account: ConfigurationSection) throws(CommandFailure)
+        -> [Currency: String]
+    {
+        guard account.has("currencies") else { return [:] }
+        let section = try account.section("currencies", keys: Currency.all.map(\.code))
+        var numbers: [Currency: String] = [:]
+        for currency in Currency.all { numbers[currency] = try text(section, currency.code) }
+        return numbers
+    }
+
+    private static func payers(_ bank: ConfigurationSection, links: [String]) throws(CommandFailure)
+        -> [BankProfile.Payer]
+    {
+        guard bank.has("transfers") else { return [] }
+        var payers: [BankProfile.Payer] = []
+        for section in try bank.sections("transfers", keys: ["link", "account", "text"]) {
+            let link = try section.value("link", expecting: links.joined(separator: " or ")) {
+                links.contains($0) ? $0 : nil
+            }
+            payers.append(
+                BankProfile.Payer(
+                    link: link, account: try text(section, "account"),
+                    text: try text(section, "text")))
+        }
+        return payers
+    }
+
+    static func effective(_ bank: ClearingSource) -> ConfigurationTree {
+        let texts = [
+            ("name", bank.name), ("mode", bank.isLive ? "live" : "test"),
+            ("folder", bank.folder.path),
+            ("format", (bank.profile == nil ? Format.sunny : .iso20022).rawValue),
+        ]
+        guard let profile = bank.profile else { return .texts(texts) }
+        let others = ConfigurationTree.texts(Currency.all.map { ($0.code, profile.accounts[$0]) })
+        let account = ConfigurationTree.texts(
+            [
+                ("name", profile.name), ("iban", profile.account), ("bic", profile.bic),
+                ("town", profile.town), ("country", profile.country),
+            ], and: profile.accounts.isEmpty ? [:] : ["currencies": others])
+        let transfers = profile.payers.map {
+            ConfigurationTree.texts([("link", $0.link), ("account", $0.account), ("text", $0.text)])
+        }
+        return .texts(
+            texts,
+            and: [
+                "account": account, "order_version": .text(profile.version.rawValue),
+                "transfers": .list(transfers),
+            ])
+    }
+}
