@@ -284,10 +284,11 @@ def test_nodes_that_share_a_token_migrate_and_rotate_under_load(tmp_path: Path) 
 
             must("vault", "custodians", tmp_path / "new", "--next", *one)
             rotate = ["rotate", "--key", "key-encryption", *asked]
-            refusal("vault", *rotate, "--timeout", 0, code=75)
-            eventually(lambda: custodies()[1]["encryption_key"]["version"] == 2)
-            cluster.start_node("eu-3")
-            assert "wraps the keyring on all nodes" in must("vault", *rotate)
+            command = [binary(), "vault", *rotate, "--timeout", "60"]
+            with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as rotation:
+                eventually(lambda: custodies()[1]["encryption_key"]["version"] == 2)
+                cluster.start_node("eu-3")
+                assert "wraps the keyring on all nodes" in rotation.communicate()[0]
             before = labels(first)
             must("vault", "rotate", "--key", "hsm", *cluster.asked("eu-2"))
             shoppers.await_purchases(5)

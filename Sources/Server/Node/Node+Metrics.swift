@@ -116,7 +116,10 @@ extension Node {
         found.report("sunny_vault_key_version", "The version of the sealing key.", key.number)
         found.report(
             "sunny_vault_key_created_seconds", "Its creation, since 1970.", key.created.seconds)
-        found.report("sunny_vault_rotating", "Whether a rotation runs.", status.keyring.isRotating)
+        let isReplacing = status.custody.hasOldKeys || status.custody.trouble != nil
+        found.report(
+            "sunny_vault_rotating", "Whether a rotation runs.",
+            status.keyring.isRotating || isReplacing)
         found.report(
             "sunny_vault_info", "What protects the key-encryption key.", by: "mechanism",
             [status.custody.place.mechanism: 1])

@@ -43,8 +43,8 @@ final class CustodyKeeper {
     ///
     /// - Parameter peers: the other nodes of the jurisdiction, with their answers.
     func runRound(_ peers: [(id: MemberID, report: KeyReport?)]) async -> Bool {
-        guard keys != nil, cluster.time.isKnown else { return true }
-        guard await vault.failure == nil else { return true }
+        guard keys != nil, await vault.failure == nil else { return true }
+        guard cluster.time.isKnown else { return false }
         if let retry, cluster.loop.now < retry.at { return retry.pause > .seconds(8) }
         let before = keys
         var failure: String?

@@ -148,7 +148,7 @@ actor KeyRotation: LoopActor, AskHandler {
         }
         guard cluster.maySeal, await vault.noteVersion() else { return false }
         guard cluster.version.supports(.keyRotation), cluster.time.isKnown else {
-            return !keyring.isRotating
+            return isSettled && !keyring.isRotating
         }
         let now = cluster.time.timestamp
         let needed = keyring.versions.count > 1 ? await resealer.oldestKeyOfBackups(at: now) : .max
