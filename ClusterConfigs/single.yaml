@@ -64,6 +64,9 @@ vault:
   #   module: /usr/lib/softhsm/libsofthsm2.so
   #   token: sunny
   #   pin_file: ../data/node-1.pin    # or pin_variable: SUNNY_PIN
+  #   key: shop                       # only for a key from the maker's tool (docs/hsm.md)
+  #   probe_interval: 1s
+  #   timeout: 2s
   # The age at which the data key is replaced, and how long backups need the old one.
   rotation_days: 30
   backup_days: 35

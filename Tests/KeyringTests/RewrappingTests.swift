@@ -40,7 +40,8 @@ struct RewrappingTests {
                 let (peer, node) = (Int.random(in: 0..<3, using: &random), nodes[own])
                 switch Int.random(in: 0..<40, using: &random) {
                 case 0: nodes[own] = node.moved(under: step, version: node.wrappingVersion + 1)
-                case 1..<4: nodes[own] = node.staging(wrap(step, under: node.outer), at: now) ?? node
+                case 1..<4:
+                    nodes[own] = node.staging(wrap(step, under: node.outer), at: now) ?? node
                 case 4..<22: heard[own][peer] = nodes[peer]
                 case 22..<34: nodes[own] = node.following(heard[own][peer])
                 default:
@@ -54,7 +55,9 @@ struct RewrappingTests {
                     nodes.allSatisfy { $0.versions.contains { $0.wrappedKey[1] == sealing } },
                     "\(seed)")
             }
-            for own in [0, 1, 2, 0, 1, 2] { nodes[own] = nodes.reduce(nodes[own]) { $0.following($1) } }
+            for own in [0, 1, 2, 0, 1, 2] {
+                nodes[own] = nodes.reduce(nodes[own]) { $0.following($1) }
+            }
             #expect(Set(nodes).count == 1, "\(seed)")
             if nodes[0].wrappingVersion > 1, nodes[0].sealing.number > 1 { mixedCount += 1 }
         }
