@@ -225,7 +225,7 @@ extension NodeFile {
             "listen": effectiveListeners,
             "insecure_listen": .flag(allowsInsecure),
             "vault": vault.tree(node.keyPolicy),
-            "links": .list(node.links.map { Self.effective($0, node.gateway.sources) }),
+            "links": .list(node.links.map { Self.effective($0, node.gateway) }),
             "banks": .list(node.gateway.sources.filter(\.isBank).map(BankPart.effective)),
             "merchants": .list(merchants.map(Self.effective)),
             "fees": [
@@ -361,7 +361,7 @@ extension NodeFile {
         return .mapping(pairs)
     }
 
-    private static func effective(_ link: LinkOptions, _ sources: [ClearingSource])
+    private static func effective(_ link: LinkOptions, _ gateway: GatewayOptions)
         -> ConfigurationTree
     {
         let tree: ConfigurationTree = [
@@ -379,7 +379,7 @@ extension NodeFile {
                 ConfigurationTree.Pair(
                     key: "card_in_advices", value: .flag(link.wantsCardInAdvices))
             ]
-        if let source = sources.first(where: { $0.name == link.name }) {
+        if let source = gateway.sources.first(where: { $0.name == link.name }) {
             pairs.append(ConfigurationTree.Pair(key: "folder", value: .text(source.folder.path)))
         }
         if let dialect = link.dialect {
@@ -389,6 +389,7 @@ extension NodeFile {
         if let id = link.acquirerID {
             pairs.append(ConfigurationTree.Pair(key: "acquirer_id", value: .text("\(id)")))
         }
+        if let given = gateway.identities[link.name] { pairs.append(IdentityPart.effective(given)) }
         let exponents = link.currencies.exponents.sorted { $0.key < $1.key }
         if !exponents.isEmpty {
             pairs.append(
@@ -409,11 +410,11 @@ extension NodeFile {
             "secret_key_digests": .list(Array(repeating: "***", count: merchant.keyCount)),
             "publishable_key": .text(merchant.publishableKey),
         ]
-        guard let limit = merchant.balanceLimit, case .mapping(let pairs) = tree else {
-            return tree
+        guard case .mapping(var pairs) = tree else { return tree }
+        if let limit = merchant.balanceLimit {
+            pairs.append(ConfigurationTree.Pair(key: balanceLimitKey, value: effective(limit)))
         }
-        return .mapping(
-            pairs + [ConfigurationTree.Pair(key: balanceLimitKey, value: effective(limit))])
+        return .mapping(pairs + ProfilePart.effective(merchant.profile))
     }
 
     /// As the file writes times.

@@ -14,12 +14,13 @@ import Vault
 
 /// The part `links` of a node's file: the acquirers that it reaches.
 enum LinkPart {
-    private static let keys =
+    static let keys =
         [
             "name", "address", "mode", "answer_timeout", "quiet_period", "connect_timeout",
             "echo_interval", "currency_exponents", "folder", "kind",
         ] + isoKeys + WebLinkPart.keys
-    private static let isoKeys = ["acquirer_id", "card_in_advices", "dialect"] + HostLinkPart.keys
+    private static let isoKeys =
+        ["acquirer_id", "card_in_advices", "dialect", IdentityPart.key] + HostLinkPart.keys
 
     /// Such a host has to be done with a request before its reversal comes: as long again as the
     /// usual wait for an answer.

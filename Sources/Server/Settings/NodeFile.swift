@@ -26,6 +26,7 @@ public struct NodeFile: Sendable {
         public let publishableKey: String
         /// How far refunds may take the balance below zero; nil for no limit.
         public let balanceLimit: BalanceLimit?
+        public let profile: MerchantProfile
     }
 
     /// Where events may be sent.
@@ -159,6 +160,13 @@ public struct NodeFile: Sendable {
         var configuration = try Self.readNode(
             root, node, cluster.plan, merchants.entries, folder, environment, vault.setting)
         configuration.gateway.balanceLimits = merchants.limits
+        for merchant in merchants.list {
+            guard let id = MerchantID(merchant.id) else { continue }
+            if !merchant.name.isEmpty, configuration.gateway.names[id] == nil {
+                configuration.gateway.names[id] = merchant.name
+            }
+            if !merchant.profile.isEmpty { configuration.gateway.profiles[id] = merchant.profile }
+        }
         configuration.publishableKeys = merchants.list.compactMap { merchant in
             guard !merchant.publishableKey.isEmpty, let id = MerchantID(merchant.id) else {
                 return nil
@@ -319,6 +327,8 @@ public struct NodeFile: Sendable {
             links: try LinkPart.read(root, folder: folder, environment, vault), merchants: merchants
         )
         configuration.gateway.sources = try LinkPart.sources(root, folder: folder)
+        configuration.gateway.identities = try IdentityPart.read(
+            root, configuration.links, shardCount: configuration.shardCount)
         if root.has("routing") {
             var routing = try RoutingPart.read(root, links: configuration.links.map(\.name))
             routing.jurisdiction = configuration.jurisdiction
@@ -380,7 +390,7 @@ public struct NodeFile: Sendable {
             keys: [
                 "id", "name", "mode", "jurisdiction", "secret_key_digests", "publishable_key",
                 balanceLimitKey,
-            ])
+            ] + ProfilePart.keys)
         for section in sections {
             let id = try section.value("id", expecting: "an account, acct_ and 17 characters") {
                 MerchantID($0)
@@ -418,11 +428,18 @@ public struct NodeFile: Sendable {
                     remedy: "say the same in both, or make one of them")
             }
             limits[id, isLive: mode == .live] = limit
+            let profile = try ProfilePart.read(section)
+            let others = list.filter { $0.id == "\(id)" && !$0.profile.isEmpty }
+            guard profile.isEmpty || others.allSatisfy({ $0.profile == profile }) else {
+                throw section.failure(
+                    "id", "another entry of this merchant has another country, address or tax id",
+                    remedy: "say the same in both, or in only one")
+            }
             list.append(
                 Merchant(
                     id: "\(id)", name: name, mode: mode.rawValue, jurisdiction: jurisdiction,
                     keyCount: digests.count,
-                    publishableKey: publishable, balanceLimit: limit))
+                    publishableKey: publishable, balanceLimit: limit, profile: profile))
         }
         return (list, entries, limits)
     }
