@@ -381,6 +381,9 @@ extension NodeFile {
             ]
         if let source = gateway.sources.first(where: { $0.name == link.name }) {
             pairs.append(ConfigurationTree.Pair(key: "folder", value: .text(source.folder.path)))
+            if let mapping = source.mapping.map(SettlementPart.effective) {
+                pairs.append(ConfigurationTree.Pair(key: "settlement", value: mapping))
+            }
         }
         if let dialect = link.dialect {
             pairs.append(ConfigurationTree.Pair(key: "dialect", value: .text(dialect.name)))

@@ -20,7 +20,8 @@ enum LinkPart {
             "echo_interval", "currency_exponents", "folder", "kind",
         ] + isoKeys + WebLinkPart.keys
     private static let isoKeys =
-        ["acquirer_id", "card_in_advices", "dialect", IdentityPart.key] + HostLinkPart.keys
+        ["acquirer_id", "card_in_advices", "dialect", "settlement", IdentityPart.key]
+        + HostLinkPart.keys
 
     /// Such a host has to be done with a request before its reversal comes: as long again as the
     /// usual wait for an answer.
@@ -42,12 +43,15 @@ enum LinkPart {
                     "name", "a link or a bank is called \(name) already",
                     remedy: "name it differently")
             }
+            let mapping = try SettlementPart.mapping(
+                of: section, currencies(section, else: .standard))
             guard isBank || section.has("folder") else { continue }
-            let source = ClearingSource(
+            var source = ClearingSource(
                 name: name, isBank: isBank,
                 isLive: try section.choice("mode") == NodeFile.Mode.live,
                 folder: ClearingFolder(try section.path("folder", from: folder)),
                 profile: isBank ? try BankPart.profile(section, links: sources.map(\.name)) : nil)
+            source.mapping = mapping
             if let other = sources.first(where: { $0.folder == source.folder }) {
                 throw section.failure(
                     "folder", "\(other.name) has this folder too", remedy: "give each its own")
