@@ -236,6 +236,7 @@ bench: build setup ## Measure this machine.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" bench_iso8583.py
 
 .PHONY: bench-payments bench-allocations
+.PHONY: bench-statements
 .PHONY: bench-settlement bench-operations bench-search bench-console bench-operator-console
 bench-payments: build ## Measure clusters beside etcd, PostgreSQL and a bare echo.
 	@type -P etcd pgbench >/dev/null || { $(call install,$(RIVALS)); }
@@ -248,6 +249,10 @@ bench-allocations: build setup ## Count the allocations of a payment, and name t
 bench-settlement: build setup ## Measure a settlement file of a million lines, and reconcile.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_settlement.py $(ARGS)
+
+bench-statements: build setup ## Measure how a bank's statement of 500,000 entries is read.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  bench_statements.py $(ARGS)
 
 bench-operations: build setup ## Measure the cost of telemetry and backups, and a restore.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \

@@ -314,7 +314,8 @@ let simulation = layer(
             [
                 "Acquirer", "AdyenConnector", "Archive", "BackOffice", "Bank", "CSwiftHooks",
                 "Chaos", "Clearing", "Cluster", "Connectors", "Dialects", "Environment", "Gateway",
-                "ISO8583", "ISO8583Connector", "Keyring", "Linearizability", "Links", "MAC",
+                "ISO20022", "ISO8583", "ISO8583Connector", "Keyring", "Linearizability", "Links",
+                "MAC",
                 "MerchantAPI", "Node", "Packs", "Payments", "Primitives", "ProcessorHost",
                 "Processors", "Resilience", "Routing", "SQLiteDisk", "StateStore",
                 "StripeConnector", "Telemetry", "Topology", "Vault", "WebWire", deque, heap,
@@ -514,6 +515,7 @@ let package = Package(
                 "Connectors", "Dialects", "ISO8583", "Payments", "Primitives",
             ]),
         tests(of: "Dialects", ["ConfigText", "ISO8583", "Primitives"]),
+        tests(of: "BankFiles", ["Clearing", "ISO20022", "Payments", "Primitives"]),
         tests(of: "WebWire", ["Primitives"]),
         tests(of: "ProcessorHost", ["Acquirer", "Processors"]),
         tests(

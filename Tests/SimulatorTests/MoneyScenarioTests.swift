@@ -27,6 +27,17 @@ import Testing
         #expect(seen.isSuperset(of: ["fee", "repeat", "chargeback"]))
     }
 
+    @Test("a bank that would pay a repeated order again gets each once, in ISO 20022")
+    func iso20022() throws {
+        var seen: Set<String> = []
+        for seed in 1...4 as ClosedRange<UInt64> {
+            let verdict = try MoneyScenario.run(seed: seed, speaksISO20022: true)
+            #expect(verdict.violations == [], "seed \(seed)")
+            seen.formUnion(verdict.counts.filter { $0.value > 0 }.keys)
+        }
+        #expect(seen.isSuperset(of: ["payout_paid", "payout_returned", "order_resent"]))
+    }
+
     @Test("a seed goes the same way twice") func replay() throws {
         #expect(try MoneyScenario.run(seed: 1).traceHash == MoneyScenario.run(seed: 1).traceHash)
     }

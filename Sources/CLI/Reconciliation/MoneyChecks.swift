@@ -45,6 +45,15 @@ extension ReconciliationReport {
         func differ(_ kind: Break.Kind, _ detail: String) {
             add(kind, bank, reference: payout?.id ?? last?.reference ?? "", payment: nil, detail)
         }
+        // A bank's lines of two deliveries differ in their detail.
+        let deliveries = Set(issued.lines.filter { $0.kind == .payoutPaid }.map(\.detail))
+        let paidCount = deliveries.count - issued.lines.count { $0.kind == .payoutReturned }
+        if let last, paidCount > 1 {
+            for _ in (theirs == .paid ? 1 : 0)..<paidCount {
+                add(last.amount, last.currency, to: \.paidOutByBank)
+            }
+            differ(.duplicate, "the bank has paid it \(paidCount) times")
+        }
         guard let payout else {
             return differ(.missingWithUs, "the bank has a payout that we do not")
         }

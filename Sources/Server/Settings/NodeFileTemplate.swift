@@ -61,6 +61,8 @@ public struct NodeFileTemplate: Sendable {
     public var links: [Link]
     /// Whether each link, and a bank, has the folder `NAME.files` beside the file.
     public var hasFolders = false
+    /// Further lines of that bank.
+    public var bankSettings: [String] = []
     /// A merchant in test mode; nil for none.
     public var merchant: Merchant?
     /// Whether events may be sent to this machine, as of a demo.
@@ -258,7 +260,8 @@ public struct NodeFileTemplate: Sendable {
             }
             return (lines + link.settings).joined(separator: "\n    ")
         }.joined(separator: "\n")
-        let banks = hasFolders ? "\nbanks:\n  - {name: bank, mode: test, folder: bank.files}" : ""
+        let bank = ["name: bank", "mode: test", "folder: bank.files"] + bankSettings
+        let banks = hasFolders ? "\nbanks:\n  - \(bank.joined(separator: "\n    "))" : ""
         return """
             # Acquirers, in the order in which they are preferred; the same on every node.
             # With a part routing a policy chooses among them: see docs/routing.md.

@@ -130,6 +130,8 @@ package struct DemoSettings: Codable, Sendable {
     package var acquirers: [Acquirer]
     /// Nil for a node that is alone, and in a folder of a demo that had none.
     package var signer: Signer?
+    /// Nil for Sunny's own format.
+    package var bank: DemoBank?
     /// Whether the folder was made for this run only.
     package var isTemporary: Bool
     /// Nil in a folder of an older release, which has the software vault.

@@ -64,14 +64,15 @@ package struct DemoLauncher: Sendable {
 
     static let bankID = "bank"
 
-    package func startBank() throws(CommandFailure) -> DemoFile.Bank {
+    package func startBank(_ format: DemoBank?) throws(CommandFailure) -> DemoFile.Bank {
         let id = Self.bankID
         let (journal, ports) = (folder.journal(of: id), folder.portsFile(of: id))
         Files.remove(ports)
         Console.progress("starting \(id)")
         let process = try DemoProcess.start(
             id,
-            ["bank", "--journal", journal, "--folder", folder.files(of: id)] + supervision(ports),
+            ["bank", "--journal", journal, "--folder", folder.files(of: id)]
+                + (format?.arguments ?? []) + supervision(ports),
             mark: journal, log: folder.log(of: id))
         _ = try waitForAddresses(of: process, ports)
         return DemoFile.Bank(id: id, journal: journal, pid: process.pid)
@@ -298,6 +299,8 @@ enum DemoConfiguration {
         template.allowsPrivateWebhooks = true
         template.passkeyDomain = demo.passkeyDomain
         template.hasFolders = true
+        let hosts = demo.acquirers.filter { $0.processor == nil }.map(\.id)
+        template.bankSettings = demo.bank?.settings(confirming: hosts) ?? []
         template.peerListener = node.listenPort.map { local($0, node.host) }
         template.https = (local(node.httpsPort ?? 0, node.host), "https/node.crt", "https/node.key")
         template.operatorAuthorities = "authority/authority.crt"

@@ -68,7 +68,7 @@ struct DemoRestartCommand: ParsableCommand {
         let pid =
             if let index = settings.acquirers.firstIndex(where: { $0.id == id }) {
                 try launcher.startAcquirer(&settings.acquirers[index]).pid
-            } else { try launcher.startBank().pid }
+            } else { try launcher.startBank(settings.bank).pid }
         try launcher.folder.changeDemo { $0.setPID(pid, of: id) }
         return nil
     }

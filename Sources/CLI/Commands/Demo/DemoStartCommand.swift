@@ -50,6 +50,13 @@ struct DemoStartCommand: ParsableCommand {
             valueName: "name|file"), completion: .file())
     var dialect: String?
 
+    @Option(
+        help: """
+            The bank's format; iso20022-old has the versions of 2009, and books in batches. \
+            [default: sunny]
+            """)
+    var bank: DemoBank?
+
     @Option(help: SimulatedSettlement.help)
     var settlement: SimulatedSettlement?
 
@@ -189,6 +196,7 @@ struct DemoStartCommand: ParsableCommand {
                 settings.acquirers[index].dialect = dialect
                 settings.acquirers[index].settlement = settlement
             }
+            settings.bank = bank
             settings.nodes[0].httpPort = httpPort
             if softwareVault {
                 settings.usesHsm = false
@@ -226,6 +234,11 @@ struct DemoStartCommand: ParsableCommand {
                 .usage, "the demo was made with other settlement files", at: folder.path,
                 remedy: "leave --settlement out, or name another folder")
         }
+        if let bank, bank != settings.bank ?? .sunny {
+            throw CommandFailure(
+                .usage, "the demo was made with another bank", at: folder.path,
+                remedy: "leave --bank out, or name another folder")
+        }
         if httpPort != 0 { settings.nodes[0].httpPort = httpPort }
         return settings
     }
@@ -239,7 +252,7 @@ struct DemoStartCommand: ParsableCommand {
         var demo = DemoFile(keys: settings.keys)
         do throws(CommandFailure) {
             demo.signer = try launcher.startSigner(&settings)
-            demo.bank = try launcher.startBank()
+            demo.bank = try launcher.startBank(settings.bank)
             for index in settings.acquirers.indices {
                 demo.acquirers.append(try launcher.startAcquirer(&settings.acquirers[index]))
             }

@@ -7,6 +7,7 @@ import ConfigText
 import Glibc
 import Journal
 import Logging
+import Payments
 import Transport
 
 struct BankCommand: ParsableCommand {
@@ -15,10 +16,12 @@ struct BankCommand: ParsableCommand {
         discussion: """
             EXAMPLE:
               sunny bank --journal bank.sqlite --folder bank.files
+              sunny bank --journal bank.sqlite --folder bank.files --format iso20022
 
             Takes payout orders and acquirers' transfers from its folder, and answers with \
-            numbered files. A payout arrives on the next day, unless its account is one of \
-            these, behind any routing number:
+            numbered files; or, in ISO 20022, with pain.002, camt.054 and camt.053. In that format \
+            it pays an order again that comes again. A payout arrives on the next day, unless its \
+            account is one of these, behind any routing number:
 
               000111111116  returned: no_account
               000111111113  returned: account_closed
@@ -37,10 +40,44 @@ struct BankCommand: ParsableCommand {
     @Option(help: "Its name in the nodes' files.")
     var id = "bank"
 
+    enum Format: String, CaseIterable, ExpressibleByArgument {
+        case sunny, iso20022
+    }
+
+    enum Versions: String, CaseIterable, ExpressibleByArgument {
+        case new, old
+    }
+
+    @Option(help: "The format of its files.")
+    var format = Format.sunny
+
+    @Option(
+        help: """
+            In ISO 20022: new for pain.002.001.10 and camt .08 (the default), old for .03 and .02.
+            """)
+    var versions: Versions?
+
+    @Flag(help: "In ISO 20022: book the payouts of a day as one entry.")
+    var batch = false
+
+    @Option(help: "In ISO 20022: the gateway's account. (default: \(MessageStyle.defaultAccount))")
+    var iban: String?
+
     @OptionGroup var supervision: SupervisionOptions
 
     func validate() throws {
         guard id.isToken else { throw ValidationError("--id takes letters, digits, - and _") }
+        guard format == .iso20022 || versions == nil && !batch && iban == nil else {
+            throw ValidationError("--versions, --batch and --iban need --format iso20022")
+        }
+        guard iban.map(BankAccount.isNumber) ?? true else {
+            throw ValidationError("--iban takes an IBAN in capitals, with right check digits")
+        }
+    }
+
+    private var style: MessageStyle {
+        MessageStyle(
+            account: iban ?? MessageStyle.defaultAccount, isOld: versions == .old, batches: batch)
     }
 
     func run() throws {
@@ -60,7 +97,8 @@ struct BankCommand: ParsableCommand {
                 folder: ClearingFolder(folder), exchange: PosixExchange(),
                 worker: try WorkerThread(name: "journal", loop: loop), halt: ProcessHalt())
             let host = try BankHost(
-                name: id, parts, journal: FileJournal(path: journal), loop: loop)
+                name: id, parts, journal: FileJournal(path: journal), loop: loop,
+                iso20022: format == .sunny ? nil : style)
             Task { await host.run() }
         } catch {
             throw CommandFailure(

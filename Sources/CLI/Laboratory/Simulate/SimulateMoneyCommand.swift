@@ -17,12 +17,19 @@ struct SimulateMoneyCommand: ParsableCommand {
     @Flag(help: "The acquirer pays net, and writes its own CSV, which is read by a mapping.")
     var mapped = false
 
+    @Flag(
+        name: .customLong("iso20022"),
+        help: "The bank speaks ISO 20022, and pays a repeated order again.")
+    var speaksISO20022 = false
+
     @OptionGroup var player: SeedPlayer
 
     func run() throws {
+        let name = "money" + (mapped ? " --mapped" : "") + (speaksISO20022 ? " --iso20022" : "")
         try player.run(
-            SeededWorld(name: mapped ? "money --mapped" : "money") { [mapped] in
-                try MoneyScenario.run(seed: $0, isMapped: mapped, onTraceLine: $1)
+            SeededWorld(name: name) { [mapped, speaksISO20022] in
+                try MoneyScenario.run(
+                    seed: $0, isMapped: mapped, speaksISO20022: speaksISO20022, onTraceLine: $1)
             })
     }
 }

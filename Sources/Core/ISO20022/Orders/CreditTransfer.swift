@@ -2,7 +2,7 @@ public import Payments
 public import Primitives
 
 /// The reason why no order can be written for a payout.
-public struct OrderRefusal: Error, Hashable, Sendable, CustomStringConvertible {
+public struct TransferRefusal: Error, Hashable, Sendable, CustomStringConvertible {
     /// The payout's `failure_code`.
     public let code: String
     public let description: String
@@ -30,7 +30,7 @@ public struct CreditTransfer: Sendable {
     ///     the day of execution, as banks reject days in the past.
     public init(
         _ payout: Payout, from profile: BankProfile, address: TownAndCountry?, at now: Timestamp
-    ) throws(OrderRefusal) {
+    ) throws(TransferRefusal) {
         let (terms, reference) = (payout.terms, PayoutReference.text(of: payout.id))
         let (amount, isOld) = (BankAmount(terms.amount), profile.version == .v03)
         let (source, target) = (
@@ -40,7 +40,7 @@ public struct CreditTransfer: Sendable {
             amount.currency == "eur" && terms.amount.minorUnits <= Self.sepaAmountMax
             && [source, target].allSatisfy { Self.sepaCountries.contains($0.prefix(2)) }
         guard terms.amount == terms.amount.roundedDown else {
-            throw OrderRefusal(
+            throw TransferRefusal(
                 code: "could_not_process", description: "banks do not transfer \(amount)")
         }
         let transaction = XMLElement(
@@ -76,7 +76,7 @@ public struct CreditTransfer: Sendable {
     }
 
     /// Nil for the name of an account's holder that an order can have.
-    public static func refusal(ofName holder: String) -> OrderRefusal? {
+    public static func refusal(ofName holder: String) -> TransferRefusal? {
         do {
             _ = try name(holder)
             return nil
@@ -86,12 +86,12 @@ public struct CreditTransfer: Sendable {
     }
 
     /// Cut to SEPA's length, which is all that the payee's bank gets to compare.
-    private static func name(_ holder: String) throws(OrderRefusal) -> String {
+    private static func name(_ holder: String) throws(TransferRefusal) -> String {
         do {
             return try SEPAText.convert(holder).prefix(SEPAText.nameCountMax)
                 .split(separator: " ").joined(separator: " ")
         } catch {
-            throw OrderRefusal(
+            throw TransferRefusal(
                 code: "incorrect_account_holder_name",
                 description: "the holder's name \(error): give it in Latin letters")
         }

@@ -71,8 +71,7 @@ struct BankTransaction: Sendable {
         for profile: BankProfile?
     ) -> ForeignLine.Content {
         var id: String {
-            let entry = bankReference.map { [$0, day?.description ?? ""] } ?? place
-            return digest(of: entry + ["\(number)"])
+            digest(of: (bankReference.map { [$0] } ?? place) + ["\(day?.number ?? 0):\(number)"])
         }
         var words: String {
             "a \(isCredit ? "credit" : "debit")"

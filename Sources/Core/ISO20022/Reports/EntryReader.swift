@@ -60,6 +60,7 @@ struct EntryReader: Sendable {
     private var shared: BankTransaction
     private var batch = Batch()
     private var held: BankTransaction?
+    private var lastReference = ""
     private var count = 0
     /// Of the transactions that were given; nil once one has no amount in the entry's currency.
     private var sum: Int128? = 0
@@ -105,6 +106,9 @@ struct EntryReader: Sendable {
         case .batchAmount: batch.amount = try value.amount
         case .details: endBatch(at: value.line, into: &lines)
         case .reference:
+            // An order has one reference at all its levels.
+            guard held?.payout == nil || text != lastReference else { break }
+            lastReference = text
             if let payout = PayoutReference.payout(in: text) { held?.payout = payout }
             held?.add(text: text)
         case .ownBankReference:

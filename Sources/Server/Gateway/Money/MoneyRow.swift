@@ -23,6 +23,7 @@ public enum MoneyRow: Hashable, Sendable {
     case terminal(TerminalUse)
     case order(PayoutDelivery)
     case inbox(InboxRow)
+    case bookings(PayoutBookings)
 }
 
 public struct TransactionLine: Hashable, Sendable {
@@ -98,6 +99,7 @@ extension MoneyRow {
         case .piece(let file, let number, _): .piece(number, of: file, in: group)
         case .submission(let one): key(.submission, "\(one.payment):\(one.dispute):\(one.number)")
         case .inbox(let row): key(.progress, row.id)
+        case .bookings(let bookings): .bookings(of: bookings.payout, in: group)
         case .order(let delivery): key(.submission, "\(delivery.payout)")
         }
     }
@@ -109,7 +111,7 @@ extension MoneyRow {
             (line.list, line.created.milliseconds, line.awaitedLink != nil)
         case .purse(let purse): (purse.isUntold ? Purse.untoldList : "", 0, purse.hasFunds)
         case .inbox(let row): row.columns
-        case .cursor, .terminal, .order: ("", 0, false)
+        case .cursor, .terminal, .order, .bookings: ("", 0, false)
         case .account: (Self.accountList, 0, false)
         case .progress(let done): (done.file.header.source, Int64(done.file.header.number), false)
         case .break(let found):
@@ -138,6 +140,7 @@ extension MoneyRow: BinaryCodable {
         case .account(let account): writer.fields(8, account)
         case .inbox(let row): writer.fields(9, row)
         case .order(let delivery): writer.fields(12, delivery)
+        case .bookings(let bookings): writer.fields(13, bookings)
         case .terminal(let use): writer.fields(30, use)
         }
     }
@@ -156,6 +159,7 @@ extension MoneyRow: BinaryCodable {
         case 8: self = .account(try reader.field())
         case 9: self = .inbox(try reader.field())
         case 12: self = .order(try reader.field())
+        case 13: self = .bookings(try reader.field())
         case 30: self = .terminal(try reader.field())
         default: throw .invalid(what: "row about money", offset: start)
         }

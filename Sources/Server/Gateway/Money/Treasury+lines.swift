@@ -156,15 +156,15 @@ extension Treasury {
         guard let id = PayoutID(line.reference), let payout = await replica.payout(id),
             payout.terms.bank == intake.source.name
         else {
-            throw .broken(
-                .missingWithUs, "a \(line.kind.rawValue) of \(line.amount) \(line.currency)")
+            let amount = line.amount == 0 ? "" : " of \(line.amount) \(line.currency)"
+            throw .broken(.missingWithUs, "a \(line.kind.rawValue)\(amount)")
         }
         // An entry has one version of a payout.
         guard !intake.payouts.contains(id) else { throw .tooEarly }
-        let next = try payout.taking(line, at: intake.now)
-        guard next != payout else { return }
+        let facts = try await facts(of: line, from: intake.source, about: payout, at: intake.now)
+        guard !facts.isEmpty else { return }
         intake.payouts.insert(id)
-        intake.facts.append(next.fact(after: payout))
+        intake.facts += facts
     }
 
     func attempt(_ reference: String, at link: String) async -> PaymentIndexEntry? {

@@ -84,6 +84,8 @@ struct MoneyChecks {
     private func fault(of payout: JSONText) throws -> String? {
         let (id, amount) = (payout["id"]?.text ?? "", payout["amount"]?.integer ?? 0)
         let last = bank.last { $0.reference == id }
+        let orders = bank.filter { $0.reference == id && $0.kind == .payoutAccepted }
+        guard Set(orders.map(\.detail)).count <= 1 else { return "P2 \(id) was ordered twice" }
         let expected = last == nil ? "canceled" : last?.kind == .payoutPaid ? "paid" : "failed"
         guard payout["status"]?.text == expected, last?.amount ?? amount == amount else {
             return "P2 \(id) is \(payout["status"]?.text ?? ""), "

@@ -19,15 +19,18 @@ public enum MoneyScenario {
         public let violations: [String]
     }
 
-    /// - Parameter isMapped: whether the acquirer pays net, and writes its own CSV.
+    /// - Parameters:
+    ///   - isMapped: whether the acquirer pays net, and writes its own CSV.
+    ///   - speaksISO20022: whether the bank does, in a style that follows from the seed.
     public static func run(
-        seed: UInt64, isMapped: Bool = false, onTraceLine: (@Sendable (String) -> Void)? = nil
+        seed: UInt64, isMapped: Bool = false, speaksISO20022: Bool = false,
+        onTraceLine: (@Sendable (String) -> Void)? = nil
     ) throws -> Verdict {
         var parameters = WorldParameters()
         parameters.escapes = .failRun
         parameters.onTraceLine = onTraceLine
         return try World.simulate(seed: seed, parameters: parameters) {
-            try MoneyRun($0, isMapped: isMapped).play()
+            try MoneyRun($0, isMapped: isMapped, speaksISO20022: speaksISO20022).play()
         }
     }
 }
@@ -39,20 +42,26 @@ private final class MoneyRun: @unchecked Sendable {
     private let folders: SimulatedFolders
     private let bank: SimulatedProcess
     private let bankJournal: FileJournal
+    /// Nil for a bank with the gateway's own format.
+    private let style: MessageStyle?
     private let shop: MoneyShop
     private var desk: SimulatedOperator { SimulatedOperator(gateway: gateway) }
     private var dayCount: Int64 = 0
     private var aimedCount = 0
+    private var resentCount = 0
     /// The backups that were begun after the faults.
     private var lastBackups: Set<String> = []
 
     private static let faultMilliseconds: Int64 = 14_000
 
-    init(_ world: World, isMapped: Bool) throws {
+    init(_ world: World, isMapped: Bool, speaksISO20022: Bool) throws {
+        style =
+            speaksISO20022
+            ? MessageStyle(isOld: world.seed & 1 == 1, batches: world.seed & 2 == 2) : nil
         self.world = world
         // A host that forgets reversals settles sales that have failed here: a break, by design.
         gateway = try GatewayWorld(world, nodeCount: 3, grows: false, hostForgets: false)
-        folders = SimulatedFolders(world, isMapped: isMapped)
+        folders = try SimulatedFolders(world, isMapped: isMapped, speaksISO20022: speaksISO20022)
         gateway.folders = folders
         bank = world.addProcess("bank")
         bankJournal = try FileJournal(path: nil)
@@ -65,7 +74,7 @@ private final class MoneyRun: @unchecked Sendable {
             do {
                 let host = try BankHost(
                     name: "bank", folders.office(of: incarnation, isBank: true),
-                    journal: bankJournal, loop: incarnation.loop)
+                    journal: bankJournal, loop: incarnation.loop, iso20022: style)
                 incarnation.loop.start(host) { await $0.run() }
             } catch {
                 world.fail("the bank did not start: \(error)")
@@ -103,6 +112,7 @@ private final class MoneyRun: @unchecked Sendable {
                 if case .arrival(let file) = $0 { file.original != nil } else { false }
             }
         }
+        if style != nil { counts["order_resent"] = resentCount }
         counts["killed_amid_lines"] = aimedCount
         counts["fault"] = faults.counts.values.reduce(folders.faultCount, +)
         counts["sale_decided_by_file"] = books.payments.count {
@@ -112,7 +122,7 @@ private final class MoneyRun: @unchecked Sendable {
     }
 
     private func inboxRows() throws -> [InboxRow] {
-        guard folders.sources[0].mapping != nil else { return [] }
+        guard folders.sources[0].mapping != nil || style != nil else { return [] }
         let ask = ClearingAsk.inbox(source: "acquirer", .rows(count: 500))
         var all: [InboxRow] = []
         for case .inbox(.rows(let rows)) in try desk.operate({ try await $0.ask(ask) }) {
@@ -226,6 +236,7 @@ private final class MoneyRun: @unchecked Sendable {
             _ = try await $0.change(plan, schedule: .manual, account: nil)
             return []
         }
+        if style != nil { try resendLostOrders() }
         try pass(days: 17)
         try desk.wait("the payouts") {
             try shop.client.list("/v1/payouts", "status=in_transit").isEmpty
@@ -237,6 +248,24 @@ private final class MoneyRun: @unchecked Sendable {
             }
         }
         try pass(days: 1)
+    }
+
+    /// Orders again what the bank says it does not have, once the gateway has reported it.
+    private func resendLostOrders() throws {
+        // The wait for a new account, and then for a silent bank.
+        for _ in 0..<4 { try pass(days: 2) }
+        let known = Set(try bankJournal.files().flatMap(\.lines).map(\.reference))
+        let answers = try desk.operate { try await $0.ask(.breaks(areOpen: true)) }
+        for case .breaks(let breaks) in answers {
+            for found in breaks
+            where PayoutDelivery.parts(ofName: found.id) != nil && !known.contains(found.subject) {
+                _ = try desk.operate {
+                    try await $0.ask(.resend(id: found.id, note: "it has none"))
+                }
+                resentCount += 1
+            }
+        }
+        try pass(days: 0)
     }
 
     private func pass(days: Int64) throws {

@@ -1,8 +1,10 @@
 import Acquirer
 import BackOffice
+import Bank
 import Clearing
 import Environment
 import Gateway
+import ISO20022
 import Primitives
 
 /// The folders of a world's acquirer and bank, behind a transfer program that is not reliable.
@@ -20,10 +22,14 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
     private(set) var faultCount = 0
 
     /// - Parameter isMapped: whether the acquirer writes its own CSV.
-    init(_ world: World, isMapped: Bool) {
+    init(_ world: World, isMapped: Bool, speaksISO20022: Bool) throws {
+        let profile = try BankProfile(
+            name: "Sunny", account: MessageStyle.defaultAccount, bic: MessageStyle.bic,
+            payers: [BankProfile.Payer(link: "acquirer", account: nil, text: "acquirer")])
         sources = ["acquirer", "bank"].map {
             var source = ClearingSource(
-                name: $0, isBank: $0 == "bank", isLive: false, folder: ClearingFolder("/\($0)"))
+                name: $0, isBank: $0 == "bank", isLive: false, folder: ClearingFolder("/\($0)"),
+                profile: $0 == "bank" && speaksISO20022 ? profile : nil)
             if isMapped, !source.isBank { source.mapping = NetReport.mapping }
             return source
         }
@@ -75,6 +81,8 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
             return put(bytes, path)
         }
         faultCount += 1
+        // A program that delivered such an order twice would have it paid twice.
+        if isOrder, path.hasSuffix(".xml") { return world.note("fault: \(path) is lost") }
         switch Int.random(in: 0..<5, using: &random) {
         case 0 where isOrder: return world.note("fault: \(path) is lost")
         case 0: world.note("fault: \(path) is late")
@@ -82,7 +90,10 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
         case 2: put(bytes + bytes, path)
         case 3: put([0xEF, 0xBB, 0xBF] + bytes.flatMap { $0 == 0x0A ? [0x0D, 0x0A] : [$0] }, path)
         // A copy under another name.
-        default: put(bytes, path.contains("/settlement_") ? path + ".again" : path)
+        default:
+            put(
+                bytes,
+                path.contains("/settlement_") || path.hasSuffix(".xml") ? path + ".again" : path)
         }
         world.schedule(after: .milliseconds(Int64.random(in: 100...3000, using: &random))) {
             [self] in put(bytes, path)
