@@ -30,7 +30,8 @@ def main() -> None:
         [binary(), "bench", "--codec-only"], capture_output=True, text=True, check=True
     )
     # "encode 0100 548 ns 3031…", "decode 0100 466 ns"
-    rows = [line.split() for line in run.stdout.splitlines() if line.startswith("  ")]
+    lines = run.stdout.splitlines()
+    rows = [line.split() for line in lines if line.startswith(("  encode", "  decode"))]
     messages = {row[1]: bytes.fromhex(row[4]) for row in rows if row[0] == "encode"}
     print("ISO 8583, the same messages with pyiso8583")
     for kind, name, ours, *_ in rows:

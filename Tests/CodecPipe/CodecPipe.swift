@@ -1,3 +1,4 @@
+import Dialects
 import ISO8583
 
 /// The codec for a test in another language: decodes each message of its input.
@@ -9,15 +10,20 @@ import ISO8583
 /// the message encoded anew.
 @main
 enum CodecPipe {
-    static func main() {
+    static func main() throws {
+        let text = (Dialect.text(ofShipped: "sunny") ?? "").replacing(
+            "type: ascii, bitmap: hex, digits: ascii, text: ascii, bytes: hex, prefix: ascii",
+            with: "type: bcd, bitmap: binary, digits: bcd, text: ascii, "
+                + "bytes: binary, prefix: bcd")
+        let packed = try Dialect.read(text, file: "packed")
         while let line = readLine() {
             let words = line.split(separator: " ", omittingEmptySubsequences: false)
             guard words.count == 2, let bytes = bytes(words[1].utf8) else {
                 fatalError("not a line of this program")
             }
             switch words[0] {
-            case "ascii": print(answer(bytes, .sunny1987))
-            case "packed": print(answer(bytes, .packed1987))
+            case "ascii": print(answer(bytes, Dialect.standard.specification))
+            case "packed": print(answer(bytes, packed.specification))
             default: fatalError("not a line of this program")
             }
         }

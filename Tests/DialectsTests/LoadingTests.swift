@@ -37,6 +37,7 @@ struct LoadingTests {
             "$card_number"
         ),
         ("2: n..19", "2: LLVAR", "must be a format such as", "LLVAR"),
+        ("4-6: n12", "4-6: b6", "has bytes, and $amount characters", "$amount"),
         ("11: n6", "11: n4", "needs 6 characters", "$stan"),
         ("37: an12", "37: n12", "does not allow the value's characters", "$reference"),
         ("41: ans8", "41: { format: ans8, encoding: bcd }", "must be ascii or ebcdic037", "bcd"),

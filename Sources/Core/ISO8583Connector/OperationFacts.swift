@@ -41,14 +41,18 @@ struct OperationFacts: FactSource {
             bytes.append(digitsOf: UInt64(clamping: number), count: count)
             return true
         }
+        // A longer amount keeps all its digits, and fits no field.
+        func amount(_ units: Int64) -> Bool {
+            digits(units, count: units < 1_000_000_000_000 ? 12 : nil)
+        }
         return switch fact {
         case .cardNumber, .cvc, .acquirerID, .station: false
         case .stan: digits(operation.trace.stan, count: 6)
         case .terminal: text(operation.trace.terminal)
         case .reference: text(operation.authorization.reference)
-        case .amount: digits(operation.amount)
-        case .remainingAmount: digits(remainingAmount)
-        case .releasedAmount: digits(operation.amount - remainingAmount)
+        case .amount: amount(operation.amount)
+        case .remainingAmount: amount(remainingAmount)
+        case .releasedAmount: amount(operation.amount - remainingAmount)
         case .currency:
             digits(operation.currency.map { UInt64($0.number) } ?? Self.noCurrency, count: 3)
         case .currencyCode: text(operation.currency?.code.uppercased() ?? "XXX")

@@ -128,6 +128,16 @@ struct ValuePart {
                 key, "no answer has $\(fact.rawValue)",
                 remedy: "name its field under answers.\(fact.rawValue)")
         }
+        // Digits would be taken for hexadecimal ones, and padded on the wrong side.
+        if place.definition.content == .binary,
+            let fact = facts.first(where: {
+                $0 != .cryptogramHex && source(of: $0)?.definition.content != .binary
+            })
+        {
+            throw section.failure(
+                key, "field \(place) has bytes, and $\(fact.rawValue) characters",
+                remedy: "give it a format such as ans..20, or n12 with the encoding bcd")
+        }
         var sample = sample(pieces)
         guard sample.count <= place.room else {
             throw section.failure(

@@ -31,6 +31,9 @@ public struct Place: Hashable, Sendable, CustomStringConvertible {
         if definition.content == .binary { try decodeHexadecimal(&text) }
         let missing = definition.room - text.count
         guard missing > 0, case .fixed = definition.length else { return }
+        if definition.content == .signedNumeric, !text.isEmpty {
+            return text.insert(contentsOf: repeatElement(0x30, count: missing), at: 1)
+        }
         text.insert(
             contentsOf: repeatElement(definition.paddingByte, count: missing),
             at: definition.padding.isLeading ? 0 : text.count)

@@ -1,3 +1,4 @@
+import Dialects
 import Environment
 import ISO8583
 import Primitives
@@ -113,7 +114,7 @@ private final class WatchedStream: ByteStream, @unchecked Sendable {
         var decoder = FrameDecoder(.link)
         decoder.feed(bytes)
         guard case .message(let content)? = try? decoder.next(),
-            let message = try? Codec.decode(content, specification: .sunny1987),
+            let message = try? Codec.decode(content, specification: Dialect.standard.specification),
             let element = message.text(.privateData), element.hasPrefix("91")
         else { return nil }
         return String(element.dropFirst(4))
