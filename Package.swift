@@ -146,7 +146,9 @@ let system = layer(
         room(
             "Vault", ["CCipher", "Environment", "Keyring", "Primitives", crypto],
             settings: strictMemory),
-        room("MAC", ["CCipher", "ISO8583", "Primitives"], settings: strictMemory),
+        .systemLibrary(
+            name: "CBlockCipher", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
+        room("MAC", ["CBlockCipher", "ISO8583", "Primitives"], settings: strictMemory),
         .systemLibrary(name: "CPKCS11", providers: [.apt(["libsofthsm2-dev"])]),
         room(
             "HSM", ["CPKCS11", "Environment", "ISO8583", "Keyring", "MAC", "Primitives", "Vault"],
@@ -467,6 +469,12 @@ let package = Package(
         tests(of: "Keyring", ["Primitives"]),
         tests(of: "Vault", ["Environment", "Keyring", "PostQuantum", "Primitives", crypto]),
         tests(of: "PostQuantum", ["Environment", "NodeTLS", "Primitives"]),
+        tests(
+            of: "ISO8583Link",
+            [
+                "Connectors", "Dialects", "Environment", "ISO8583", "ISO8583Connector", "Links",
+                "MAC", "Payments", "Primitives", "Simulator", "Telemetry",
+            ]),
         tests(of: "MAC", ["ISO8583", "Primitives"]),
         tests(of: "Telemetry", ["Primitives"]),
         tests(

@@ -252,12 +252,12 @@ def test_custodians_type_a_new_key_and_the_link_changes_to_it(scene: Scene) -> N
     with subprocess.Popen(
         command, stdin=line, stdout=line, stderr=line, start_new_session=True
     ) as process:
+        os.close(line)
         shown = b""
         for number, text in enumerate([*components(NEXT_KEY), ""], 1):
             while f"component {number}".encode() not in shown:
                 shown += os.read(terminal, 4096)
             os.write(terminal, text.encode() + b"\n")
-    os.close(line)
     os.close(terminal)
     assert process.returncode == 0 and components(NEXT_KEY)[0].encode() not in shown
     scene.stop()

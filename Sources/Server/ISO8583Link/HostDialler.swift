@@ -1,5 +1,6 @@
 import Environment
 import Links
+import Primitives
 
 /// Opens streams to a host: at the link's address, and after a failure at its spare ones in turn.
 /// With TLS a stream is handed out only after the host's certificate was verified.

@@ -1,4 +1,4 @@
-import CCipher
+import CBlockCipher
 public import ISO8583
 public import Primitives
 
