@@ -29,7 +29,9 @@ class StrictSite(Site):
 
     def _start(self, name: str, *options: str | Path) -> subprocess.Popen[bytes]:
         if name == "acquirer":
-            options += ("--dialect", DIALECT, "--terminal", "0042", "--terminal", "T1..T9")
+            options += ("--dialect", DIALECT)
+            for terminal in ("0042", "T1", "T2", "T3", "T4"):
+                options += ("--terminal", terminal)
         return super()._start(name, *options)
 
 
