@@ -161,7 +161,7 @@ private struct JournalEntry {
         let record = AcquirerRecord(
             link: link,
             reference: !isAssigned && hostReference == reference ? madeUp ?? "" : reference,
-            merchant: heard.lazy.compactMap { $0["merchant"] }.first ?? "",
+            merchant: rows.compactMap { message($0)?["merchant"] as String? }.first ?? "",
             maskedNumber: first["pan_masked"] ?? "",
             currency: Int(UInt16(first["currency"] as String) ?? 0),
             movements: isAssigned ? movements : movements.sorted { $0.sequence < $1.sequence })

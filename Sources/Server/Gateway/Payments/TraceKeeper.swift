@@ -19,7 +19,7 @@ actor TraceKeeper: LoopActor {
     private var traces: TraceAllocator
     /// Those of the accounts that have any.
     private var assignments: [MerchantID: [IdentityAssignment]] = [:]
-    private var hasTerminals = false
+    private var hasTerminals: Bool
 
     init(
         _ replica: Replica<GatewayMachine>, links: [String: LinkIdentities],
@@ -29,23 +29,32 @@ actor TraceKeeper: LoopActor {
         self.links = links
         self.onNotice = onNotice
         loop = replica.host.loop
-        traces = TraceAllocator(shard: replica.group.rawValue, next: 0)
+        hasTerminals = !links.isEmpty
+        traces = Self.allocator(of: replica, links, next: 0, rows: [])
+    }
+
+    private static func allocator(
+        of replica: Replica<GatewayMachine>, _ links: [String: LinkIdentities], next: UInt64,
+        rows: [TerminalUse]
+    ) -> TraceAllocator {
+        let shard = replica.group.rawValue
+        let book = TerminalBook(
+            shard: Int(shard), of: replica.host.shardCount, stanMax: links.mapValues(\.stanMax),
+            rows: rows)
+        return TraceAllocator(shard: shard, next: next, terminals: book)
     }
 
     /// Continues the numbers of earlier terms.
-    func begin(at sequence: UInt64) async {
+    func resume(after facts: ShardFacts) async {
         var rows: [TerminalUse] = []
-        for case .money(.terminal(let row)) in await replica.allAggregates(.cursor) {
-            rows.append(row)
+        if facts.hasTerminals {
+            hasTerminals = true
+            replica.host.noteInUse(.acquirerIdentities)
+            for case .money(.terminal(let row)) in await replica.allAggregates(.cursor) {
+                rows.append(row)
+            }
         }
-        if !rows.isEmpty { replica.host.noteInUse(.acquirerIdentities) }
-        hasTerminals = !rows.isEmpty || !links.isEmpty
-        let shard = replica.group.rawValue
-        traces = TraceAllocator(
-            shard: shard, next: sequence,
-            terminals: TerminalBook(
-                shard: Int(shard), of: replica.host.shardCount,
-                stanMax: links.mapValues(\.stanMax), rows: rows))
+        traces = Self.allocator(of: replica, links, next: facts.nextTraceSequence, rows: rows)
         guard !links.isEmpty else { return }
         for case .record(let record) in await replica.allAggregates(.account) { note(record) }
     }

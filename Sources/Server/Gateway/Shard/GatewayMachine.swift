@@ -211,7 +211,10 @@ public enum GatewayMachine: ShardMachine {
         case .testClock(let lead):
             facts.testLead = lead
         case .stored(let rows):
-            for row in rows { store(row, group, &table) }
+            for row in rows {
+                store(row, group, &table)
+                if case .terminal = row { facts.hasTerminals = true }
+            }
         case .balanceAvailable(let balance):
             tell(balance, context, &table)
         case .backup(let row):

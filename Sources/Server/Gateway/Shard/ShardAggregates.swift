@@ -108,6 +108,8 @@ public struct ShardFacts: Hashable, Sendable {
     public var testLead: Int64?
     /// `EventID.era`.
     public var era: UInt8 = 0
+    /// Whether the shard has rows of assigned terminals.
+    public var hasTerminals = false
 
     public init() {}
 }
@@ -250,7 +252,8 @@ extension GatewayAggregate: ShardAggregate {
         case .shard(let facts):
             writer.fields(facts.nextTraceSequence, facts.stamp)
             if let lead = facts.testLead { writer.fields(lead) }
-            if facts.era > 0 { writer.fields(facts.era) }
+            if facts.era > 0 || facts.hasTerminals { writer.fields(facts.era) }
+            if facts.hasTerminals { writer.fields(true) }
             owner = ""
         case .attempt(let place), .place(let place):
             writer.fields(place.payment, UInt64(place.number), place.created)
@@ -316,6 +319,7 @@ extension GatewayAggregate: ShardAggregate {
             facts.stamp = try reader.field()
             if reader.remainingCount > 0 { facts.testLead = try reader.field(Int64.self) }
             if reader.remainingCount > 0 { facts.era = try reader.readByte() % EventID.eraCount }
+            if reader.remainingCount > 0 { facts.hasTerminals = try reader.field() }
             self = .shard(facts)
         case .attempt:
             self = .attempt(try PaymentIndexEntry(from: &reader))

@@ -102,14 +102,12 @@ actor ShardGateway: LoopActor {
     /// Takes up work that is open in the log. Commands are accepted once it returns.
     func begin() async {
         var stored = Timestamp(milliseconds: 0)
-        var sequence: UInt64 = 0
         if case .shard(let facts)? = await replica.fetch(.shard(group)) {
-            sequence = facts.nextTraceSequence
+            await traces.resume(after: facts)
             stored = facts.stamp
             await clock.raiseTestLead(to: facts.testLead ?? 0)
             if facts.testLead != nil { host.noteInUse(.testClock) }
         }
-        await traces.begin(at: sequence)
         if await replica.usesRecords { host.noteInUse(.records) }
         await clock.begin(after: stored) { self.hasEnded }
         await screener.use(replica.modelShelf())
