@@ -334,3 +334,33 @@ func readsProxies() throws {
         #expect(failure(of: "trusted_proxies: \(wrong)\n" + sound)?.place == "etc/node.yaml:1")
     }
 }
+
+private let withBank =
+    sound.replacing("1500ms", with: "1500ms\n    folder: acquirer.files") + """
+
+        banks:
+          - name: bank
+            mode: test
+            folder: bank.files
+            format: iso20022
+            account: {name: Sunny, iban: de89 3704 0044 0532 0130 00, bic: cobadeffxxx}
+            transfers: [{link: acquirer, text: ACQUIRER}]
+        """
+
+@Test("A bank's account is read as people type it, and shown as it is used")
+func readsBank() throws {
+    let shown = try NodeFile(path: "/etc/node.yaml", text: withBank).effective.yaml
+    #expect(shown.contains("DE89370400440532013000") && shown.contains("pain.001.001.09"))
+}
+
+@Test(
+    "A wrong bank is refused by its key",
+    arguments: [
+        ("0130 00", "0130 01", "iban"), ("cobadeffxxx", "coba", "bic"),
+        ("link: acquirer", "link: other", "link"), ("iso20022", "mt101", "format"),
+        ("iso20022", "sunny", "account"),
+    ])
+func refusesBank(part: String, other: String, key: String) throws {
+    let refusal = try #require(failure(of: withBank.replacing(part, with: other)))
+    #expect("\(refusal)".contains(key))
+}
