@@ -92,7 +92,8 @@ def test_a_wrong_mapping_is_refused(tmp_path: Path, old: str, new: str, words: s
 
 @pytest.fixture(scope="module")
 def demo(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Demo]:
-    demo = Demo(tmp_path_factory.mktemp("foreign") / "demo")
+    """The second acquirer keeps the node ready when the first is killed."""
+    demo = Demo(tmp_path_factory.mktemp("foreign") / "demo", acquirers=2)
     demo.shape += ["--settlement", "csv"]
     yield demo.start()
     demo.stop()
