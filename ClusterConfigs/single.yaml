@@ -78,6 +78,8 @@ links:
     address: 127.0.0.1:8583
     # test or live: keys of one mode never reach a link of the other.
     mode: test
+    # The host's ISO 8583: a shipped dialect's name, or a file (docs/dialects.md).
+    # dialect: iso1987
     # How long an answer may take. Then the outcome is unknown, and the payment is reversed.
     answer_timeout: 10s
     # How long after a connection's end its messages may still arrive at the host: a reversal waits
