@@ -53,6 +53,30 @@ struct DecodingTests {
             fields.map(\.value) == Array(repeating: "***", count: 6) + ["card 400005******5556***"])
     }
 
+    @Test("dumps of xxd, hexdump and Wireshark are read, and a line with blanks behind it")
+    func dumps() throws {
+        let message = "08000020000000000000123456"
+        let texts = [
+            """
+            00000000: 3038 3030 3030 3230 3030 3030 3030 3030  0800002000000000
+            00000010: 3030 3030 3132 3334 3536                 0000123456
+            """,
+            """
+            00000000  30 38 30 30 30 30 32 30  30 30 30 30 30 30 30 30  |0800002000000000|
+            00000010  30 30 30 30 31 32 33 34  35 36                    |0000123456|
+            0000001a
+            """,
+            """
+            0000   30 38 30 30 30 30 32 30 30 30 30 30 30 30 30 30   0800002000000000
+            0010   30 30 30 30 31 32 33 34 35 36                     0000123456
+            """,
+            message + "  \n",
+        ]
+        let expected = try read(Array(message.utf8))
+        #expect(expected.first?.fields.map(\.value) == ["123456"])
+        for text in texts { #expect(try read(Array(text.utf8)) == expected) }
+    }
+
     @Test("a damaged message is refused with its field and byte, and none of its content")
     func damaged() throws {
         let cut = try Self.shipped[2].bytes(of: .sale).prefix(25)

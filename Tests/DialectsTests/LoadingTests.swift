@@ -23,6 +23,7 @@ struct LoadingTests {
     func sameness() throws {
         let copy = try dialect("sunny", [("\"0100\"", "0100 # hold"), ("\n", "\r\n")])
         #expect(copy.isStandard && copy.digest == Dialect.standard.digest)
+        #expect(try dialect("sunny", [("\n", "\r")]).isStandard)
         #expect(try !dialect("sunny", [("\"012\"", "\"812\"")]).isStandard)
     }
 

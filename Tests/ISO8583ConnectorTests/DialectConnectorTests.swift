@@ -158,6 +158,16 @@ struct DialectConnectorTests {
         #expect(text.count == 99 && text.hasSuffix("xx\\Lodz\\") && text.contains("1871\\"))
     }
 
+    @Test("an amount keeps its places behind another fact, and behind a sign")
+    func amounts() throws {
+        let text = try #require(Dialect.text(ofShipped: "sunny")).replacing(
+            "    49: $currency",
+            with: "    49: $currency\n    60: $currency$amount\n    97: D$amount")
+        let connector = ISO8583Connector(try Dialect.read(text, file: "own.yaml"))
+        let hold = try connector.whole(Operations()["hold"])
+        #expect([60, 97].map(hold.text) == ["978000000002000", "D0000000000002000"])
+    }
+
     @Test("an owner sends nothing for a shard that has another dialect")
     func differentDialects() throws {
         let text = try #require(Dialect.text(ofShipped: "iso1987"))

@@ -143,6 +143,7 @@ private struct DialectFile {
         for byte in text.utf8 {
             switch Unicode.Scalar(byte) {
             case "\n": (line, dashes) = (line + 1, 0)
+            case "\r": dashes = 0
             case "[", "{": brackets += 1
             case "]", "}": brackets = max(0, brackets - 1)
             case " " where "-?:".utf8.contains(previous) && brackets == 0: dashes += 1

@@ -60,6 +60,7 @@ package enum MessageCapture {
         var forms: [[Chunk]] = [[(nil, bytes)]]
         guard !lines.isEmpty else { return forms }
         forms.append(lines.map { ($0.offset + 1, Array($0.element.utf8)) })
+        if let dumped = dump(lines.map(\.element)) { return [[(nil, dumped)]] }
         let digits = lines.map { line in
             line.element.replacing("0x", with: "").filter {
                 !$0.isWhitespace && $0 != ":" && $0 != ","
@@ -70,6 +71,24 @@ package enum MessageCapture {
             Hexadecimal.bytes(String(digits)).map { Chunk(line.offset + 1, $0) }
         }
         return each.count == lines.count ? forms + [each] : forms
+    }
+
+    /// The bytes in a dump of xxd, `hexdump -C` or Wireshark: lines of an offset, up to 16 bytes,
+    /// and their characters. Nil for another text.
+    private static func dump(_ lines: [Substring]) -> [UInt8]? {
+        var bytes: [UInt8] = []
+        for line in lines {
+            let offset = line.prefix { $0.isHexDigit }
+            let rest = line[offset.endIndex...]
+            guard 4...8 ~= offset.count, Int(offset, radix: 16) == bytes.count else { return nil }
+            let gap = rest.first == ":" ? "  " : "   "
+            let columns = rest.drop { $0 == ":" || $0 == " " }.prefix { $0 != "|" }
+            let digits = (columns.split(separator: gap).first ?? "").filter { $0 != " " }.prefix(32)
+            guard let more = Hexadecimal.bytes(String(digits)) else { return nil }
+            bytes += more
+        }
+        // One line with a whole message may begin with zeros too.
+        return lines.count > 1 ? bytes : nil
     }
 
     private static func messages(_ chunks: [Chunk], _ dialect: Dialect) throws(Mistake) -> [Message]
@@ -123,6 +142,12 @@ package enum MessageCapture {
         do {
             return try Codec.decode(bytes, specification: dialect.specification)
         } catch {
+            // Editors add blanks and line ends.
+            if case .trailingBytes(let count) = error.reason,
+                bytes.suffix(count).allSatisfy(" \t\r\n".utf8.contains)
+            {
+                return try message(bytes.dropLast(count), dialect)
+            }
             let why =
                 switch error.reason {
                 case .truncated: "the message ends within it"
