@@ -1,3 +1,4 @@
+import AdminPages
 import ArgumentParser
 import CommandKit
 import ConfigText
