@@ -105,6 +105,13 @@ struct DialectTests {
         #expect(talk.host.lines == ["sale 1000 captured captured 1000 refunded 0 reversed 0"])
     }
 
+    @Test("A reversal that names its original by the reference alone is remembered")
+    func tombstoneByReference() {
+        var host = AcquirerInstance()
+        #expect(host.code(Messages.request(.reversalAdvice, card: nil, trace: 2)) == "00")
+        #expect(host.code(Messages.request(trace: 1)) == "12")
+    }
+
     @Test("An assigned terminal's STAN is free again after a day")
     func stanOfADay() throws {
         var talk = try Conversation("sunny", terminals: ["TERM0001"])

@@ -88,6 +88,12 @@ struct TransactionBook: Sendable {
     /// The authorization or sale with this key, or the tombstone that is set up for it.
     func request(_ key: TransactionKey) -> AcquirerTransaction? {
         if let id = idByKey[key] { return self[id] }
+        // A reversal may have named its original by the reference alone.
+        if let ids = idsByReference[key.reference], ids.count == 1,
+            self[ids[0]].outcome == .tombstone, self[ids[0]].transmissionTime == nil
+        {
+            return self[ids[0]]
+        }
         let anyReference = TransactionKey(
             terminal: key.terminal, trace: key.trace, reference: "")
         guard let id = idByKey[anyReference], self[id].outcome == .tombstone else { return nil }

@@ -70,8 +70,9 @@ def elements(decoded: Message) -> Message:
 def bitmapped(values: dict[str, str | None], fields: dict[str, Field]) -> str | None:
     """Subfields behind a bitmap, in hexadecimal; None without any."""
     present = {key: value for key, value in values.items() if value is not None}
-    specification = {"h": text(0), "t": text(0), **BINARY_BITMAPS, **fields}
-    return iso8583.encode({"t": "", **present}, specification)[0].hex().upper() if present else None
+    specification = {"h": text(0), "t": text(4), **BINARY_BITMAPS, **fields}
+    content = iso8583.encode({"t": "0000", **present}, specification)[0][4:]
+    return content.hex().upper() if present else None
 
 
 @dataclass(frozen=True)
@@ -141,6 +142,7 @@ class Dialect:
     unlisted: str | None = None
     has_mac = False
     assigns_references = False
+    wants_card_in_advices = False
     terminal = "TERM0001"
 
     # Frames
@@ -214,7 +216,7 @@ class Dialect:
 
     def common(self, facts: Facts) -> dict[str, str | None]:
         return {
-            "2": facts.card if facts.has_card else None,
+            "2": facts.card if facts.has_card or self.wants_card_in_advices else None,
             "3": "200000" if facts.operation == "refund" else "000000",
             "4": f"{facts.amount:012}",
             "14": facts.expiry if facts.has_card else None,
@@ -261,6 +263,7 @@ class BinaryBitmap(Dialect):
         "128": binary(8),
     }
     unlisted = "Q7"
+    wants_card_in_advices = True
     has_mac = True
 
     def mac(self, key: bytes, content: bytes, parts: dict[str, Any]) -> bytes:
@@ -360,6 +363,7 @@ class Of1993(Dialect):
     echoed = ("3", "4", "7", "11", "12", "32", "37", "41", "42", "49", "56")
     insufficient_funds = "116"
     unlisted = "199"
+    wants_card_in_advices = True
     has_mac = True
 
     def frame(self, content: bytes, is_answer: bool) -> bytes:
@@ -423,7 +427,7 @@ class Switch(Dialect):
     unlisted = "51"
     has_mac = True
     assigns_references = True
-    terminal = "SAO PAULO 000017"
+    terminal = "SAOPAULO00000017"
 
     def header(self, is_answer: bool) -> bytes:
         """The last digit says who has answered."""

@@ -5,6 +5,8 @@ import ConfigText
 import Dialects
 import ISO8583
 import MAC
+import Payments
+import Primitives
 
 /// The options of `sunny acquirer` that only an ISO 8583 host has.
 struct ISO8583HostOptions: ParsableArguments {
@@ -18,18 +20,17 @@ struct ISO8583HostOptions: ParsableArguments {
     var macKeyFile: String?
 
     @Option(
-        name: .customLong("merchant"),
+        name: .customLong("merchant-number"),
         help: ArgumentHelp(
             "A merchant number that the host has assigned; it refuses others. Repeatable.",
             valueName: "number"))
     var merchants: [String] = []
 
     @Option(
-        name: .customLong("terminal"),
         help: ArgumentHelp(
-            "An assigned terminal; the host refuses others, and a STAN that one has used within "
-                + "a day. Repeatable.", valueName: "id"))
-    var terminals: [String] = []
+            "The assigned terminals, such as T0000001..T0000004,T0000009. The host refuses "
+                + "others, and a STAN that one has used within a day.", valueName: "ids"))
+    var terminals: String?
 
     @Flag(help: "Acknowledge and forget reversals of unknown originals, as some hosts do.")
     var forgetUnknownReversals = false
@@ -41,7 +42,7 @@ struct ISO8583HostOptions: ParsableArguments {
     var firstFlag: String? {
         [
             ("--dialect", dialect != nil), ("--mac-key-file", macKeyFile != nil),
-            ("--merchant", !merchants.isEmpty), ("--terminal", !terminals.isEmpty),
+            ("--merchant-number", !merchants.isEmpty), ("--terminals", terminals != nil),
             ("--forget-unknown-reversals", forgetUnknownReversals), ("--one-session", oneSession),
         ].first { $0.1 }?.0
     }
@@ -50,20 +51,24 @@ struct ISO8583HostOptions: ParsableArguments {
     func apply(to options: inout AcquirerHost.Options) throws(CommandFailure) {
         if let dialect { options.dialect = try Dialect.load(dialect) }
         options.macKey = try key(of: options.dialect)
-        for (flag, fact, values) in [
-            ("--merchant", Fact.merchantNumber, merchants), ("--terminal", .terminal, terminals),
-        ] {
-            let room = options.dialect.longest(fact) ?? .max
-            guard let wrong = values.first(where: { !(1...room).contains($0.utf8.count) }) else {
-                continue
-            }
-            throw CommandFailure(
-                .usage, "`\(wrong)` does not have 1 to \(room) characters, as the dialect needs",
-                at: flag, remedy: "give one value with each \(flag)")
-        }
-        options.assignments = Assignments(merchants: Set(merchants), terminals: Set(terminals))
+        options.assignments = try assignments(in: options.dialect)
         options.forgetsUnknownReversals = forgetUnknownReversals
         options.takesOneSession = oneSession
+    }
+
+    private func assignments(in dialect: Dialect) throws(CommandFailure) -> Assignments {
+        var link = LinkIdentities(common: AcquirerIdentity())
+        link.terminalLengthMax = dialect.longest(.terminal) ?? link.terminalLengthMax
+        link.merchantNumberLengthMax =
+            dialect.longest(.merchantNumber) ?? link.merchantNumberLengthMax
+        do throws(TypingError) {
+            return Assignments(
+                merchants: Set(try merchants.map(link.merchantNumber(typed:))),
+                terminals: Set(try terminals.map(link.terminals(typed:)) ?? []))
+        } catch {
+            throw CommandFailure(
+                .usage, "\(error)", remedy: "give the values of the link's `identity`")
+        }
     }
 
     private func key(of dialect: Dialect) throws(CommandFailure) -> SoftwareMACKey? {

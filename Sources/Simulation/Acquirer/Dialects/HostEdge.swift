@@ -94,7 +94,8 @@ package struct HostEdge: Sendable {
         _ standard: Message, to request: Message, _ operation: Dialect.Operation,
         _ book: TransactionBook
     ) -> Message? {
-        guard let code = standard.responseCode, let own = dialect[operation]?.codes.code(for: code),
+        guard let code = standard.responseCode,
+            let own = dialect[operation]?.codes.code(for: code, width: dialect.answers.code.room),
             var answer = dialect.response(to: request, code: own)
         else { return nil }
         func set(_ place: Place?, _ text: String?) {
@@ -126,27 +127,31 @@ package struct HostEdge: Sendable {
 extension CodeTable {
     /// The host's code for one of the card schemes: one that means it, or else one that has the
     /// same effect.
-    fileprivate func code(for code: ResponseCode) -> String? {
-        func first(_ meaning: Meaning) -> String? { entries.first { $0.meaning == meaning }?.code }
+    ///
+    /// - Parameter width: of a code that has to be made up.
+    fileprivate func code(for code: ResponseCode, width: Int) -> String? {
         let text = code.description
         let literal = meaning(of: code.bytes[...])
         if code.isApproved { return literal == .approved ? text : approval }
         if literal == .declined(as: text) { return text }
-        if let own = first(.declined(as: text)) { return own }
-        if literal != nil,
-            literal != .approved || code.verifiesCard || code == .unableToLocateRecord
-        {
-            return text
+        if let own = entries.first(where: { $0.meaning == .declined(as: text) }) { return own.code }
+        let mayApprove = code.verifiesCard || code == .unableToLocateRecord
+        if literal == .approved ? mayApprove : literal != nil, width == 2 { return text }
+        // Patterns and unlisted codes have no entry.
+        func first(_ fits: (ArraySlice<UInt8>) -> Bool) -> String? {
+            entries.first { fits(ArraySlice($0.code.utf8)) }?.code
+                ?? (0..<10_000).lazy.map { String(String(19_999 - $0).suffix(min(width, 4))) }
+                .first { fits(ArraySlice($0.utf8)) }
         }
-        if code == .partialApproval, let own = first(.partial) { return own }
-        let unknown = entries.filter { $0.meaning == .unknown }.map(\.code)
-        if code.isPassing || code == .duplicateTransmission,
-            let own = unknown.first(where: { approvesRepeat(ArraySlice($0.utf8)) != code.isPassing }
-            )
-        {
-            return own
+        if code == .partialApproval, let own = first({ meaning(of: $0) == .partial }) { return own }
+        if code.isPassing || code == .duplicateTransmission || code == .partialApproval {
+            let isDuplicate = code == .duplicateTransmission
+            let duplicate = entries.first { approvesRepeat(ArraySlice($0.code.utf8)) }?.code
+            return (isDuplicate ? duplicate : nil)
+                ?? first { (meaning(of: $0) ?? .unknown) == .unknown && !approvesRepeat($0) }
         }
-        return first(.declined(as: "05")) ?? refusal ?? unknown.first
+        return first { meaning(of: $0) == .declined(as: "05") } ?? refusal
+            ?? first { meaning(of: $0) != .approved }
     }
 }
 
