@@ -21,6 +21,7 @@ import Testing
                 + "412.345.000;\"412 345 999\";40;Debit; Gold ;;\r\n;;;;;;\r\n"
                 + "Range low;Range high;Country;Funding;Product\r\nTotal;1\r\n",
             "bin\tcountry\tfunding\tproduct\n412345.0\t40.0\tdebit\tGold\n",
+            "bin;country;funding;product\n4,12345E+05;AT;debit;Gold\n",
             "bin,country,funding,product\n\"=\"\"412345\"\"\",at,R,Gold\n'412345,AT,D,Gold\n",
         ])
     func layouts(text: String) throws {

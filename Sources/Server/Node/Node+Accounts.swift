@@ -121,6 +121,14 @@ extension Node {
         return found
     }
 
+    /// Of the accounts that have one; none while a shard does not answer.
+    package func merchantCountries() async -> [MerchantID: Country] {
+        guard cluster.version.supports(.merchantProfiles) else { return [:] }
+        return (await accounts() ?? []).reduce(into: [:]) {
+            $0[$1.id] = $1.settings.profile.country
+        }
+    }
+
     // MARK: The audit log
 
     /// Adds a line to the audit log; nil when that is not certain.

@@ -194,9 +194,17 @@ public struct RangeReader {
         return found
     }
 
-    /// Of `4571 73`, `457,173`, `457173.0`, `'457173` and `="457173"`.
+    /// Of `4571 73`, `457,173`, `457173.0`, `'457173`, `="457173"` and `4.57173E+05`.
     private func digits(_ column: RangeColumn) -> [UInt8]? {
         let text = field(column).drop { "='\"".utf8.contains($0) }.filter { $0 != 34 && $0 != 32 }
+        if let mark = text.firstIndex(where: { $0 | 32 == 101 }) {
+            let digits = text[..<mark].filter { !".,".utf8.contains($0) }
+            let exponent = Int(String(decoding: text[(mark + 1)...], as: UTF8.self))
+            // Only where no digit was rounded away.
+            let isWhole = exponent == digits.count - 1 && mark == digits.count + 1 && mark > 1
+            return isWhole && ".,".utf8.contains(text[1]) && digits.allSatisfy { $0 &- 48 < 10 }
+                ? digits : nil
+        }
         var groups = text.split(omittingEmptySubsequences: false) { ".,'".utf8.contains($0) }
         guard groups.allSatisfy({ !$0.isEmpty && $0.allSatisfy { $0 &- 48 < 10 } }) else {
             return nil

@@ -1,4 +1,3 @@
-import Cluster
 import Gateway
 import Links
 package import Node
@@ -35,11 +34,7 @@ package struct RoutedAttempt: Codable, Sendable {
     package static func lines(
         of node: Node, _ configuration: NodeConfiguration
     ) async -> (@Sendable () async -> [UInt8]?)? {
-        let hasProfiles = await node.cluster.version.supports(.merchantProfiles)
-        let accounts = hasProfiles ? await node.accounts() ?? [] : []
-        let countries = accounts.reduce(into: [MerchantID: Country]()) {
-            $0[$1.id] = $1.settings.profile.country
-        }
+        let countries = await node.merchantCountries()
         let lines = await node.paymentLines { payment in
             let found = payment.attempts.compactMap {
                 RoutedAttempt($0, of: payment, configuration, countries[payment.merchant])
