@@ -43,6 +43,24 @@ struct EncodingTests {
         try fuzz(encoded, dialect)
     }
 
+    @Test("the owner puts the card number before the shard's part of a keyed track")
+    func keyedTrack() throws {
+        let dialect = try dialect(
+            "iso1987-bcd", [("2: $card_number", "35: $card_number=$expiry.YYMM")])
+        var ofShard = Facts.sample
+        ofShard.texts[.cardNumber] = nil
+        let sent = try Codec.encode(
+            #require(try dialect.message(.capture, ofShard, isWhole: false)),
+            specification: dialect.specification)
+        for (facts, track) in [
+            (Facts([.cardNumber: "4242424242424242"]), "4242424242424242=2607"), (Facts(), nil),
+        ] {
+            var message = try Codec.decode(sent, specification: dialect.specification)
+            try dialect.complete(&message, of: .capture, with: facts)
+            #expect(message.text(35) == track)
+        }
+    }
+
     @Test("type and bitmap may be EBCDIC")
     func head() throws {
         let dialect = try dialect(

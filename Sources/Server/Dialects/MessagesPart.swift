@@ -128,11 +128,13 @@ struct MessagesPart {
                 remedy: "set the field only in messages that have it, or list it under omit")
         }
         guard !operation.isNetwork, let late = facts.first(where: \.isOfOwner) else { return }
-        guard clocks.isEmpty, facts.allSatisfy(\.isOfOwner) else {
+        guard clocks.isEmpty && facts.allSatisfy(\.isOfOwner) || line.entry.continuesCardNumber
+        else {
             throw line.section.failure(
                 line.key,
                 "$\(late.rawValue) is added last, and cannot share a value with other facts",
-                remedy: "split the field into positional subfields")
+                remedy: "split the field into subfields; only $card_number may begin a longer value"
+            )
         }
     }
 

@@ -105,7 +105,7 @@ public final class Dialect: Sendable {
         let entries = plan.entries
         for index in entries.indices {
             let place = entries[index].place
-            if isWhole || !entries[index].isOfOwner,
+            if isWhole || !entries[index].isOfOwner || entries[index].continuesCardNumber,
                 entries[index].value.write(facts, zone, room: place.room, to: &text)
             {
                 try place.fit(&text)
@@ -136,7 +136,14 @@ public final class Dialect: Sendable {
         }
         for index in entries.indices where entries[index].isOfOwner {
             let place = entries[index].place
-            guard entries[index].value.write(facts, zone, room: place.room, to: &text) else {
+            if entries[index].continuesCardNumber {
+                text.removeAll(keepingCapacity: true)
+                guard facts.append(.cardNumber, to: &text) else {
+                    fields.remove(place, from: &message)
+                    continue
+                }
+                text += value(at: place, in: message) ?? []
+            } else if !entries[index].value.write(facts, zone, room: place.room, to: &text) {
                 continue
             }
             try place.fit(&text)

@@ -5,6 +5,9 @@ public struct MessagePlan: Sendable {
         public let value: FieldValue
         /// Whether it has a fact that only the link's owner knows.
         public let isOfOwner: Bool
+        /// Whether it is the card number before facts of the shard, as in a keyed track 2. The
+        /// shard writes the rest, and the owner puts the number in front.
+        public let continuesCardNumber: Bool
 
         /// Whether it may write a fact that is never shown.
         public var isSecret: Bool {
@@ -15,6 +18,16 @@ public struct MessagePlan: Sendable {
             self.place = place
             self.value = value
             isOfOwner = value.facts.contains(where: \.isOfOwner)
+            guard case .pieces(let pieces) = value, pieces.first == .fact(.cardNumber),
+                place.definition.length != .fixed
+            else {
+                continuesCardNumber = false
+                return
+            }
+            let rest = FieldValue.pieces(Array(pieces.dropFirst()))
+            continuesCardNumber =
+                pieces.dropFirst().contains { if case .text = $0 { false } else { true } }
+                && !rest.facts.contains { $0.isOfOwner || $0.mayBeCut }
         }
     }
 
