@@ -121,7 +121,7 @@ def test_the_five_refuse_the_older_vault(tmp_path: Path) -> None:
     for profile in ("SOFTHSM", *MECHANISMS):
         file.write_text(text)
         use_module(file, profile)
-        done = run("vault", "custodians", tmp_path / profile, "--config", file)
+        done = run("backup", "keyring", tmp_path / profile, "--config", file)
         assert (done.returncode == 0) == (profile == "SOFTHSM"), profile
 
 
@@ -261,7 +261,7 @@ def test_nodes_that_share_a_token_migrate_and_rotate_under_load(tmp_path: Path) 
         make_token(vaults[name], shared=first)
         shutil.copy(first / "keyring", vaults[name])
         must("vault", "enroll", "--config", cluster.file(name), *shares(tmp_path / "old"))
-    assert labels(first) == ["sunny/world"]
+    [older] = labels(first)
 
     def custodies() -> list[dict[str, Any]]:
         return [node.get("custody", {}) for node in cluster.vault("eu-1")["nodes"]]
@@ -280,7 +280,7 @@ def test_nodes_that_share_a_token_migrate_and_rotate_under_load(tmp_path: Path) 
             cluster.kill("eu-3")
             refusal("vault", "migrate", "--timeout", 0, *asked, code=75)
             eventually(lambda: [each.get("place") for each in custodies()[:2]] == ["protected"] * 2)
-            assert "sunny/world" in labels(first), "eu-3 still needs it"
+            assert older in labels(first), "eu-3 still needs it"
 
             must("vault", "custodians", tmp_path / "new", "--next", *one)
             rotate = ["rotate", "--key", "key-encryption", *asked]

@@ -47,14 +47,19 @@ static void step(void) {
     fclose(file);
 }
 
+static long changed(const char *name) {
+    struct stat file = {0};
+    stat(name, &file);
+    return file.st_mtim.tv_sec * 1000000000L + file.st_mtim.tv_nsec;
+}
+
 /* Each newly stored file is a step, and so is each key that was made or destroyed. */
 static void note(const char *call) {
     static long seen;
-    struct stat keys = {0}, keyring = {0};
-    stat("protected-keys", &keys), stat("keyring", &keyring);
-    long stamp = keys.st_mtim.tv_nsec + keys.st_ino + keyring.st_mtim.tv_nsec + keyring.st_ino;
-    if (seen && stamp != seen) step();
-    seen = stamp;
+    long keys = changed("protected-keys"), keyring = changed("keyring");
+    long stored = keys > keyring ? keys : keyring;
+    if (stored > seen && stored > changed("dies")) step();
+    seen = stored;
     if (is_there("calls")) append("calls", call);
 }
 
