@@ -105,6 +105,15 @@ struct DialectTests {
         #expect(talk.host.lines == ["sale 1000 captured captured 1000 refunded 0 reversed 0"])
     }
 
+    @Test("Subfields that do not add up are a format error")
+    func brokenSubfields() throws {
+        var talk = try Conversation("iso1993")
+        var request = try talk.message(.sale)
+        request.set(48, text: "001009123")
+        #expect(talk.answer(try talk.bytes(request))?.text(.responseCode) == "904")
+        #expect(talk.host.transactions.isEmpty)
+    }
+
     @Test("A reversal that names its original by the reference alone is remembered")
     func tombstoneByReference() {
         var host = AcquirerInstance()

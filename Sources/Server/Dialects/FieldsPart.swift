@@ -90,7 +90,7 @@ struct FieldsPart {
     private mutating func read(_ key: String, _ section: ConfigurationSection)
         throws(CommandFailure)
     {
-        let moreKeys = ["secret"] + SubfieldsPart.keys
+        let moreKeys = ["secret", "bitmap"] + SubfieldsPart.keys
         let definition = try FieldFormat.definition(section, key, usual, moreKeys: moreKeys)
         var (parts, isSecret): (SubfieldsPart?, Bool) = (nil, false)
         if section.isMapping(key) {

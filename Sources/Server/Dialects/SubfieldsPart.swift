@@ -17,6 +17,11 @@ struct SubfieldsPart {
         _ options: ConfigurationSection, in field: FieldDefinition, _ encodings: Encodings
     ) throws(CommandFailure) {
         let kinds = Self.keys.filter(options.has)
+        guard !options.has("bitmap") || kinds == ["bitmapped"] && field.content == .binary else {
+            throw options.failure(
+                "bitmap", "only a bitmapped field of class b has a choice of bitmaps",
+                remedy: "remove it")
+        }
         guard let kind = kinds.first else { return nil }
         guard kinds.count == 1 else {
             throw options.failure(kinds[1], "the field has \(kind) already", remedy: "keep one")
@@ -44,7 +49,9 @@ struct SubfieldsPart {
         switch kind {
         case "positional": format = SubfieldFormat(.positional, [])
         case "ber_tlv": format = SubfieldFormat(.berTLV, [])
-        case "bitmapped": format = SubfieldFormat(.bitmapped(usual.bitmap), [])
+        case "bitmapped":
+            format = SubfieldFormat(
+                .bitmapped(try options.choice("bitmap", else: usual.bitmap)), [])
         default:
             let section = try options.section(kind, keys: nil)
             let (tag, form) = try Self.tagged(section, field, usual)

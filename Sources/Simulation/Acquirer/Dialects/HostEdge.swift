@@ -66,7 +66,11 @@ package struct HostEdge: Sendable {
                 rule.matches(key.mac(of: covered), request)
             else { return .failure(.init(.securityViolation)) }
         }
-        guard let operation, let plan = dialect[operation] else {
+        let hasBrokenSubfields = request.fieldNumbers.contains {
+            dialect.fields.format(of: $0) != nil
+                && dialect.fields.elements(of: $0, in: request) == nil
+        }
+        guard !hasBrokenSubfields, let operation, let plan = dialect[operation] else {
             return .failure(.init(.formatError))
         }
         // There is no transport key here under which a key could be taken.
