@@ -66,6 +66,8 @@ def test_inspect_names_a_refusal_and_the_columns(tmp_path: Path) -> None:
     columns = {it["name"]: it["values"] for it in inspect(path)["columns"]}
     assert columns["Type"][:3] == ["Balancetransfer", "Settled", "Refunded"]
     assert inspect(SAMPLES / "paypal.csv")["header_line"] == 4
+    path.write_bytes(bytes(range(1, 256)) * 100)
+    assert "expected CSV" in run("settlement", "inspect", path).stderr
 
     own = "header,1,east,7,2026-12-24,\nsale,1E,1-2,1099,usd\ntrailer,1,1099\n"
     command = [binary(), "settlement", "inspect", "-"]
@@ -92,9 +94,9 @@ def test_a_wrong_mapping_is_refused(tmp_path: Path, old: str, new: str, words: s
 
 @pytest.fixture(scope="module")
 def demo(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Demo]:
-    """The second acquirer keeps the node ready when the first is killed."""
+    """Its hosts assign references. The second keeps the node ready when the first is killed."""
     demo = Demo(tmp_path_factory.mktemp("foreign") / "demo", acquirers=2)
-    demo.shape += ["--settlement", "csv"]
+    demo.shape += ["--settlement", "csv", "--dialect", "iso1987-bcd"]
     yield demo.start()
     demo.stop()
 
@@ -130,10 +132,9 @@ def test_days_settle_net_of_fees_and_the_bank_confirms_them(demo: Demo) -> None:
 def test_each_statement_acts_once_however_it_arrives(demo: Demo) -> None:
     """Writes the files in the place of the acquirer, which has been killed."""
     shop = Merchant(demo, "manual")
-    sales = [shop.pay(1030, currency="eur").id for _ in range(4)]
+    sales = [shop.pay(1030, currency="eur", expand=["latest_charge"]) for _ in range(4)]
     demo.kill_acquirer()
-    records = {it["id"]: it for it in map(json.loads, demo.page("/admin/payments")[2].splitlines())}
-    references = [records[sale]["attempts"][0]["trace"]["reference"] for sale in sales]
+    references = [it.latest_charge.payment_method_details.card.acquirer_reference for it in sales]
     folder = demo.folder / "acquirer-1.files/in"
     (folder / "archive").mkdir()
     day = time.strftime("%F", time.gmtime())
@@ -184,6 +185,6 @@ def test_each_statement_acts_once_however_it_arrives(demo: Demo) -> None:
     operate(demo, "clock", "advance", "8d", "--wait", 0)
     eventually(lambda: len(breaks(demo)) == 3)
     missing = {(it["kind"], it["subject"]) for it in breaks(demo)}
-    assert missing == {("missing_with_them", sales[3]), ("missing_with_them", "transfer")}
+    assert missing == {("missing_with_them", sales[3].id), ("missing_with_them", "transfer")}
     deliver("late.csv", text(903, references[3]))
     assert {it["subject"] for it in breaks(demo)} == {"transfer"}

@@ -176,6 +176,24 @@ extension Result where Failure == ClearingError {
         #expect(refusedCount > bytes.count * 5)
     }
 
+    @Test("has its end mark in any column") func endMark() throws {
+        var mapping = SettlementMapping.plain
+        mapping.kinds[.total] = ["End"]
+        #expect(
+            try mapping.lines("Net;Fee;Gross;Date;Ref;Type\n1;;1;;A1;Sale\nEnd").get().count == 1)
+    }
+
+    @Test("is the same when a spreadsheet has rewritten its numbers") func rewritten() throws {
+        var mapping = SettlementMapping.plain
+        mapping.columns[.batch] = ["Batch"]
+        let labels = try ["0411;Sale;000000000017;;1.00;;1.00", "411.0;Sale;17;;1;;1"].map {
+            try mapping.scan(Array("Batch;\(header)\($0)\n".utf8)).scan.file(
+                named: "", revision: []
+            ).label
+        }
+        #expect(labels[0] == labels[1])
+    }
+
     // MARK: The register
 
     private let now = CivilDay("2026-12-03")!.start

@@ -34,7 +34,8 @@ public struct CSVSurvey: Sendable {
                 if count > best.count { best = (table.line, delimiter, names, count) }
             }
         }
-        guard best.line > 0 else {
+        let isBinary = head.count { (1...8).contains($0) } > head.count / 100 + 8
+        guard best.line > 0, !isBinary else {
             throw ClearingError("no line names columns; expected CSV with a header, or ISO 20022")
         }
         (headerLine, byte) = (best.line, best.delimiter)

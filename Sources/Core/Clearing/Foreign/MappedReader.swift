@@ -92,7 +92,9 @@ public struct MappedReader: ForeignReader {
         switch found {
         case .ignored: return .ignored("its kind is ignored")
         case .total:
-            try check(total: row)
+            var total = row
+            total.marker = kind(of: value) == nil ? table.firstFilled() : nil
+            try check(total: total)
             return .ignored("a total")
         case .line(let kind):
             try check(shapeOf: row)
@@ -127,7 +129,7 @@ public struct MappedReader: ForeignReader {
     private mutating func note(_ line: AcquirerLine, _ row: MappedRow) throws(ClearingError)
         -> ForeignLine.Content
     {
-        let (batch, net) = (row[.batch], line.net)
+        let (batch, net) = (row.batch, line.net)
         endsWithTotal = false
         sums[net.currency, default: 0] += Int128(net.units)
         if let day = line.day { facts.day = max(day, facts.day ?? day) }

@@ -52,14 +52,35 @@ struct MappedRow {
     let table: CSVTable
     let header: MappedHeader
     let mapping: SettlementMapping
+    /// The field with the word that marks a total, in whichever column it stands.
+    var marker: Int?
 
     private static let debits: Set = ["d", "dr", "db", "dbit", "debit", "-"]
     private static let credits: Set = ["c", "cr", "crdt", "credit", "+"]
 
     /// The values of the role's columns, with blanks between.
     subscript(role: Role) -> String {
-        header.columns[role, default: []].map { table[$0.place] }.filter { !$0.isEmpty }
-            .joined(separator: " ")
+        header.columns[role, default: []].map(text).filter { !$0.isEmpty }.joined(separator: " ")
+    }
+
+    private func text(in column: MappedHeader.Column) -> String {
+        column.place == marker ? "" : table[column.place]
+    }
+
+    /// The same in a copy that a spreadsheet has saved.
+    var batch: String {
+        header.columns[.batch, default: []].map { Self.number(text(in: $0), width: 1) }
+            .filter { !$0.isEmpty }.joined(separator: " ")
+    }
+
+    /// A whole number without `.0`, and with zeros only up to the width; other texts as they are.
+    private static func number(_ text: String, width: Int) -> String {
+        let digits = text.utf8.dropLast(text.hasSuffix(".0") ? 2 : 0)
+        guard !digits.isEmpty, digits.allSatisfy({ (0x30...0x39).contains($0) }) else {
+            return text
+        }
+        let own = String(decoding: digits.drop { $0 == 0x30 }, as: UTF8.self)
+        return String(repeating: "0", count: max(0, width - own.utf8.count)) + own
     }
 
     func fault(_ role: Role, _ text: String) -> ClearingError {
@@ -144,7 +165,7 @@ struct MappedRow {
     }
 
     private func addNames(to line: inout AcquirerLine) throws(ClearingError) {
-        line.reference = self[.reference]
+        line.reference = Self.number(self[.reference], width: 12)
         let isRounded = line.reference.contains("E+") || line.reference.contains("e+")
         guard line.reference.utf8.count <= 128, !isRounded else {
             throw fault(
@@ -212,7 +233,7 @@ struct MappedRow {
         let isWhole = mapping.units != .major
         var sum: Int64?
         for column in header.columns[role, default: []] {
-            let text = table[column.place]
+            let text = text(in: column)
             guard !text.isEmpty, text != "-" else { continue }
             let amount: WrittenAmount
             do {
