@@ -3,6 +3,7 @@
 import json
 import subprocess
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -30,7 +31,7 @@ class StrictSite(Site):
     def _start(self, name: str, *options: str | Path) -> subprocess.Popen[bytes]:
         if name == "acquirer":
             options += ("--dialect", DIALECT)
-            for terminal in ("0042", "T1", "T2", "T3", "T4"):
+            for terminal in ("0042", "T1", "T2", "T3", "00000000"):
                 options += ("--terminal", terminal)
         return super()._start(name, *options)
 
@@ -147,7 +148,7 @@ def test_a_pool_that_runs_out_takes_captures_and_no_new_payment(cluster):
 def test_lines_with_the_hosts_references_reach_their_shards(cluster):
     shops = [Shop(cluster, "--basis-points", "0") for _ in range(5)]
     for number, shop in enumerate(shops):
-        shop.assign("--merchant-number", f"5{number}", "--terminals", "T4")
+        shop.assign("--merchant-number", f"5{number}", "--terminals", "00000000")
         shop.v1.refunds.create({"payment_intent": shop.pay(1330).id, "amount": 300})
         shop.pay(1331, "createDispute")
     for shop in shops:
@@ -157,6 +158,21 @@ def test_lines_with_the_hosts_references_reach_their_shards(cluster):
         assert [funds.amount for funds in shop.v1.balance.retrieve().pending] == [0]
     assert must("settlement", "breaks", *cluster.asked[:2]) == []
     cluster.assert_reconciled()
+
+
+def test_a_sale_whose_approval_is_lost_learns_its_reference_from_the_file(cluster):
+    shop = Shop(cluster)
+    shop.assign("--merchant-number", "44", "--terminals", "00000000")
+    cluster.site.tell_acquirer("refuse reversal 96")
+    cluster.site.tell_acquirer("disconnect after authorization count 1")
+    with ThreadPoolExecutor() as pool:
+        answer = pool.submit(shop.pay, 1350)
+        eventually(lambda: '"reversing"' in cluster.read("/admin/payments"))
+        must("clock", "advance", "1d", *cluster.asked)
+        sale = answer.result()
+    cluster.site.tell_acquirer("reset")
+    assert reference_of(sale) == cluster.journal.movement(1350)["rrn"]
+    assert shop.v1.refunds.create({"payment_intent": sale.id}).status == "succeeded"
 
 
 def test_a_merchant_has_a_country_an_address_and_a_tax_id(cluster):

@@ -37,7 +37,15 @@ struct MerchantsAssignCommand: ParsableCommand {
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
 
+    /// The request is a line of the audit log, where a separator takes three bytes.
+    private static let terminalsLengthMax = 2000
+
     func validate() throws {
+        guard terminals?.utf8.count ?? 0 <= Self.terminalsLengthMax else {
+            throw ValidationError(
+                "--terminals takes up to \(Self.terminalsLengthMax) characters: write ranges as "
+                    + "FIRST..LAST, or put the pool under identity in the nodes' files")
+        }
         guard remove != [merchantNumber, category, terminals].contains(where: { $0 != nil }) else {
             throw ValidationError(
                 "name --merchant-number, --category or --terminals; or else --remove alone")

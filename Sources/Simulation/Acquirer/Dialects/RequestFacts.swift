@@ -87,8 +87,9 @@ struct RequestFacts {
     }
 
     private mutating func note(_ fact: Fact, _ text: Substring) {
-        // Zeros fill the position of an absent fact.
-        let mayBeZero = [.amount, .remainingAmount, .releasedAmount, .cvc].contains(fact)
+        // Zeros fill the position of an absent fact; the first shard's first names are zeros too.
+        let mayBeZero = [.amount, .remainingAmount, .releasedAmount, .cvc, .terminal, .reference]
+            .contains(fact)
         guard !text.isEmpty, mayBeZero || text.contains(where: { $0 != "0" }) else { return }
         texts[fact] = String(text)
     }
