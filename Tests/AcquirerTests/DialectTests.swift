@@ -105,6 +105,12 @@ struct DialectTests {
         #expect(talk.host.lines == ["sale 1000 captured captured 1000 refunded 0 reversed 0"])
     }
 
+    @Test("The first shard's terminal, all zeros, is one", arguments: Dialect.shippedNames)
+    func zeros(name: String) throws {
+        var talk = try Conversation(name)
+        #expect(try talk.meaning(.sale, [.terminal: "00000000"]) == .approved)
+    }
+
     @Test("Subfields that do not add up are a format error")
     func brokenSubfields() throws {
         var talk = try Conversation("iso1993")

@@ -30,9 +30,7 @@ class StrictSite(Site):
 
     def _start(self, name: str, *options: str | Path) -> subprocess.Popen[bytes]:
         if name == "acquirer":
-            options += ("--dialect", DIALECT)
-            for terminal in ("0042", "T1", "T2", "T3", "00000000"):
-                options += ("--terminal", terminal)
+            options += ("--dialect", DIALECT, "--terminals", "0042,T1..T3,00000000")
         return super()._start(name, *options)
 
 

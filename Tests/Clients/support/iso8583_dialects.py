@@ -197,7 +197,10 @@ class Dialect:
         return {"41": "CONTROL ", "48": "9104eu-1", "70": "001"}
 
     def payment(self, facts: Facts) -> dict[str, str | None]:
-        return self.payment_of_1987(facts) | {"48": facts.cvc and f"920{len(facts.cvc)}{facts.cvc}"}
+        return self.payment_of_1987(facts) | {
+            "43": None if facts.operation == "verify" else NAME.ljust(40),
+            "48": facts.cvc and f"920{len(facts.cvc)}{facts.cvc}",
+        }
 
     def payment_of_1987(self, facts: Facts) -> dict[str, str | None]:
         fields = self.common(facts) | {
