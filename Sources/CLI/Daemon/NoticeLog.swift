@@ -210,7 +210,7 @@ final class NoticeLog: Sendable {
                 return
             }
             logger.error(
-                "link skipped: its identity needs version 11 of the cluster",
+                "link skipped: assigned identities and references need cluster version 11",
                 metadata: ["link": "\(link)", "remedy": "upgrade all nodes: sunny status"])
         case .endpointDisabled(let endpoint, let merchant):
             logger.warning(

@@ -18,6 +18,6 @@ public enum GatewayNotice: Hashable, Sendable {
     case archiveFailed(reason: String)
     /// A link is skipped, as the merchant's terminals have no STAN for a new payment.
     case terminalsExhausted(link: String, MerchantID)
-    /// A link with identities is skipped until the cluster's version is raised.
+    /// A link with identities or host references is skipped until the cluster's version is raised.
     case identitiesWait(link: String)
 }

@@ -50,6 +50,11 @@ package actor LinkDirectory: LoopActor {
         parts.options.filter { parts.connector(of: $0.name) is any ProcessorBooks }
     }
 
+    /// The links whose hosts answer with references of their own.
+    package nonisolated var linksWithHostReferences: [String] {
+        parts.options.map(\.name).filter { parts.connector(of: $0).abilities.assignsReferences }
+    }
+
     /// Whether this node owns the links of any region.
     package var ownsAnyLinks: Bool { regions.contains { $0.host.servingTerm != nil } }
 

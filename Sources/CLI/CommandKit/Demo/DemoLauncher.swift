@@ -157,6 +157,20 @@ package struct DemoLauncher: Sendable {
         return obstacle
     }
 
+    /// A cluster begins in the first version, in which some links and routes wait. One that is held
+    /// back is left so after some seconds.
+    package func waitForNewestVersion(_ nodes: [StartedNode]) {
+        let line = Array("\nsunny_cluster_version \(ClusterVersion.newest.rawValue)\n".utf8)
+        var behind = nodes
+        for _ in 0..<100 {
+            behind.removeAll {
+                (try? LocalHTTP.get("/metrics", from: $0.admin))?.body.contains(line) ?? true
+            }
+            if behind.isEmpty { return }
+            usleep(50_000)
+        }
+    }
+
     private func supervision(_ ports: String) -> [String] {
         let lock = isSupervised ? ["--supervisor-lock", folder.supervisorLock] : []
         return ["--ports-file", ports] + lock

@@ -266,6 +266,7 @@ struct DemoStartCommand: ParsableCommand {
             }
             try launcher.connectProcessors(settings)
             try launcher.waitUntilReady(started)
+            launcher.waitForNewestVersion(started)
             try folder.write(settings)
             try folder.write(demo)
         } catch {

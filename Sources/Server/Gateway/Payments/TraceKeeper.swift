@@ -15,6 +15,8 @@ actor TraceKeeper: LoopActor {
     private let replica: Replica<GatewayMachine>
     /// By link.
     private let links: [String: LinkIdentities]
+    /// The links that take no payment before version 11 of the cluster, sorted.
+    private let linksOfNewVersion: [String]
     private let onNotice: @Sendable (GatewayNotice) -> Void
     private var traces: TraceAllocator
     /// Those of the accounts that have any.
@@ -23,10 +25,11 @@ actor TraceKeeper: LoopActor {
 
     init(
         _ replica: Replica<GatewayMachine>, links: [String: LinkIdentities],
-        onNotice: @escaping @Sendable (GatewayNotice) -> Void
+        withHostReferences: [String], onNotice: @escaping @Sendable (GatewayNotice) -> Void
     ) {
         self.replica = replica
         self.links = links
+        linksOfNewVersion = Set(links.keys).union(withHostReferences).sorted()
         self.onNotice = onNotice
         loop = replica.host.loop
         hasTerminals = !links.isEmpty
@@ -85,13 +88,14 @@ actor TraceKeeper: LoopActor {
     /// The links at which the merchant can begin no payment now, and why.
     nonisolated func obstacles(of merchant: MerchantID) -> [String: Route.Standing] {
         var found: [String: Route.Standing] = [:]
-        for link in links.keys.sorted() {
+        for link in linksOfNewVersion {
             guard replica.host.clusterVersion.supports(.acquirerIdentities) else {
                 found[link] = .unfit
                 onNotice(.identitiesWait(link: link))
                 continue
             }
-            guard let identity = identity(of: merchant, at: link), identity.isComplete else {
+            guard let identity = identity(of: merchant, at: link) else { continue }
+            guard identity.isComplete else {
                 found[link] = .noIdentity
                 continue
             }

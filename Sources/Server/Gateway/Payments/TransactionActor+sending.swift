@@ -166,14 +166,7 @@ extension TransactionActor {
             await shard.codes.drop(of: method.id)
         }
         return outcome(of: reply, to: request, sendBy: sendBy) { answer in
-            var reading = connector.read(answer, to: operation)
-            // No later message could name the approval: it is reversed.
-            if case .approved(_, _, _?) = reading, operation.arrangement == nil,
-                !shard.host.clusterVersion.supports(.acquirerIdentities)
-            {
-                reading = .unknown
-            }
-            return reading.input(
+            connector.read(answer, to: operation).input(
                 for: request, operation, sentVerificationCode: code != nil,
                 acceptedFor: connector.abilities.acceptedLifetime)
         }

@@ -82,7 +82,9 @@ actor ShardGateway: LoopActor {
         predecessorSilentFrom =
             replica.host.hasPeers ? loop.now + LinkTiming.silence(options.sendWithin) : loop.now
         clock = ShardClock(replica.host)
-        traces = TraceKeeper(replica, links: options.identities, onNotice: onNotice)
+        traces = TraceKeeper(
+            replica, links: options.identities, withHostReferences: links.linksWithHostReferences,
+            onNotice: onNotice)
         routing = LinkChooser(
             replica.host, directory: links, traces: traces, hasPolicy: options.routing != nil)
         screener = Screener(replica, clock: clock)
