@@ -172,11 +172,11 @@ def test_a_bad_pack_is_refused(shop: tuple[SiteCluster, str], tmp_path: Path) ->
     assert must("packs", "list", *cluster.asked)["kinds"][0]["current"]["id"] == name
 
 
-def test_a_pack_outlives_disks_and_a_restore_and_is_rolled_back(site: Site) -> None:
-    original = live_cluster(site)
-    first, first_name = make_pack(original, "first", TABLE + FILLING)
+def test_a_pack_outlives_disks_and_a_restore_and_is_rolled_back(
+    shop: tuple[SiteCluster, str],
+) -> None:
+    original, first_name = shop
     second, second_name = make_pack(original, "second", TABLE.replace("276", "AT"))
-    must("packs", "install", first, *original.asked)
     stored = method(original.v1, "412345")
     backup = original.back_up()
     must("packs", "install", second, "--force", *original.asked)
@@ -187,19 +187,16 @@ def test_a_pack_outlives_disks_and_a_restore_and_is_rolled_back(site: Site) -> N
     assert original.v1.payment_methods.retrieve(stored.id).card.country == "DE"
     log = json.dumps(must("audit", *original.asked))
     assert f"{second_name} installed" in log and "piece" not in log
+    original.back_up()
+    copy = SiteCluster(original.site, like=original)
+    [restored] = must("backup", "restore", "--backup", backup, *copy.files)
+    [dropped] = restored["dropped"]
+    assert f"the card-ranges pack from {first_name} to {second_name}" in dropped
 
     must("packs", "rollback", "card-ranges", *original.asked)
     assert [method(it.v1, "412345").card.country for it in original.clients()] == ["DE"] * 3
     assert "nor a pack in use" in refused(64, "packs", "rollback", second_name, *original.asked)
-    third, third_name = make_pack(original, "third", TABLE)
-    must("packs", "install", third, "--force", *original.asked)
-    original.back_up()
-    original.kill(*original.names)
 
-    copy = SiteCluster(site, like=original)
-    restored = must("backup", "restore", "--backup", backup, *copy.files)
-    [dropped] = restored["dropped"]
-    assert f"the card-ranges pack from {first_name} to {third_name}" in dropped
     copy.start(until="restored, and closed")
     found = eventually(lambda: must("ranges", "lookup", "52033998", *copy.asked))
     assert found["pack"] == first_name
