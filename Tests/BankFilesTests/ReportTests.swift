@@ -251,6 +251,12 @@ struct BookingTests {
         #expect(try ends(Self.rejected("AC04"), Self.paid, Self.returned("AC04")) == ["failed"])
     }
 
+    @Test("the names of bookings are stored, and never change")
+    func stored() throws {
+        let items = try [Self.paid, Self.notified].flatMap { try Reading($0).bankLines.map(\.item) }
+        #expect(items == ["statement-be8d5760f3e124d3", "notification-56f5cf6b72ac0f4f"])
+    }
+
     @Test("a second debit is a break, until it is returned")
     func paidTwice() throws {
         #expect(try ends(Self.notified, Self.paid, Self.paidAgain) == ["paid duplicate"])

@@ -55,6 +55,11 @@ class Week:
                 os.kill(bank, signal.SIGCONT)
                 day.result()
 
+    def disagreement(self) -> str | None:
+        """The kind of the open break about the bookings of the payout to `IBAN`."""
+        kinds = {it["id"]: it["kind"] for it in breaks(self.demo)}
+        return kinds.get(f"{self.ids[IBAN]}:bank")
+
     def deliver(self, name: str, order: bytes) -> None:
         part = self.files / "out/part"
         part.write_bytes(order)
@@ -136,16 +141,15 @@ def test_the_bank_rejects_a_wrong_order(week: Week) -> None:
         assert "<GrpSts>RJCT" in answer.read_text()
         assert_valid(answer.read_bytes())
     # The payout is paid, and a rejection brings no money back.
-    (found,) = eventually(lambda: breaks(week.demo))
-    assert (found["id"], found["kind"]) == (f"{week.ids[IBAN]}:bank", "state")
+    eventually(lambda: week.disagreement() == "state")
+    eventually(lambda: any("names no payout" in it["detail"] for it in breaks(week.demo)))
     assert week.shops[IBAN].v1.payouts.retrieve(week.ids[IBAN]).status == "paid"
 
 
 def test_an_order_that_is_delivered_again_is_paid_again_and_found(week: Week) -> None:
     week.deliver("again.xml", week.orders[IBAN])
     advance(week.demo, 1)
-    (found,) = breaks(week.demo)
-    assert (found["id"], found["kind"]) == (f"{week.ids[IBAN]}:bank", "duplicate")
+    assert week.disagreement() == "duplicate"
     assert week.shops[IBAN].balance("eur") == (0, 3950)
     done = run("reconcile", "--dir", week.demo.folder)
     assert done.returncode == 1
