@@ -19,6 +19,7 @@ from support.node import write_configuration
 from support.vault import (
     HardwareGateway,
     OperatedCluster,
+    edit,
     must,
     refusal,
     setting,
@@ -179,7 +180,20 @@ def test_the_last_try_of_a_pin_is_left_to_the_operator(tmp_path: Path) -> None:
     assert (tmp_path / "vault/tries").read_text().split() == ["x", "x"]
 
 
-# Crashes
+def test_an_operator_replaces_their_own_key(tmp_path: Path) -> None:
+    with closing(HardwareGateway(tmp_path, profile="GOOGLE")) as gateway:
+        for label in ("first", "second"):
+            make_keys(gateway.vault, label)
+        setting(gateway.configuration, "key: first")
+        must("vault", "init", "--config", gateway.configuration)
+        edit(gateway.configuration, "key: first", "key: second")
+        gateway.start()
+        told = must("vault", "rotate", "--key", "hsm", *gateway.asked)
+        assert "keeps the operator's key second" in told
+    assert labels(gateway.vault) == ["first", "first-mac", "second", "second-mac"]
+
+
+# Migration, and crashes
 
 
 @pytest.fixture
@@ -220,6 +234,7 @@ def test_a_crash_at_any_step_loses_no_key_and_leaves_none(older_gateway: Hardwar
         [node] = json.loads(read_page(gateway.admin + "/admin/vault")[2])["nodes"]
         return not node["custody"]["has_old_keys"]
 
+    assert not (gateway.vault / "protected-keys").exists()
     assert "sunny vault migrate" in must("vault", "status", *gateway.asked)
     told = refusal("vault", "custodians", folder / "early", "--next", "--config", file, code=64)
     assert "migrate first" in told
@@ -249,7 +264,9 @@ def test_a_crash_at_any_step_loses_no_key_and_leaves_none(older_gateway: Hardwar
 
 def test_nodes_that_share_a_token_migrate_and_rotate_under_load(tmp_path: Path) -> None:
     cluster = OperatedCluster(tmp_path, "eu-1@eu", "eu-2@eu", "eu-3@eu", replicas=3)
-    cluster.version_min = 11
+    cluster.version_min = 1
+    for name in cluster.ports:
+        edit(cluster.file(name), "\ncluster:\n", "\ncluster:\n  upgrade: manual\n")
     vaults = {name: use_hsm(cluster.file(name)).parent / "vault" for name in cluster.ports}
     first, one = vaults["eu-1"], ["--config", cluster.file("eu-1")]
     make_token(first)
@@ -269,6 +286,9 @@ def test_nodes_that_share_a_token_migrate_and_rotate_under_load(tmp_path: Path) 
     try:
         cluster.start()
         asked = cluster.asked("eu-1")
+        assert "version" in refusal("vault", "migrate", *asked, code=75)
+        eventually(lambda: must("cluster", "version", "--raise", *asked))
+        eventually(lambda: all(cluster.page(name)["version"] >= 11 for name in vaults))
         method = cluster.clients()[0].v1.payment_methods.create(
             {"type": "card", "card": cards.card()}
         )

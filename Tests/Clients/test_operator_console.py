@@ -293,6 +293,12 @@ def test_the_log_shows_names_as_text(page: Page, cluster: Cluster, console) -> N
     expect(page.get_by_text(f"no node {SCRIPT}")).to_be_visible()
 
 
+def test_a_node_shows_how_its_keys_are_kept(console: OperatorConsole, page: Page) -> None:
+    page.goto(f"{console.base}/nodes/one?name=eu-1")
+    facts = "Vault’s mechanismAES-256-GCMAge of the HSM key0 days"
+    expect(page.locator("dl.facts")).to_contain_text(facts, timeout=20_000)
+
+
 def test_the_log_has_pages_and_a_cut_end_is_found(cluster: Cluster, tmp_path: Path) -> None:
     for _ in range(110):
         wire.send(cluster.node["admin"], "POST", "/admin/cluster/resume?node=eu-1", "")
