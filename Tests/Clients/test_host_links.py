@@ -7,6 +7,7 @@ import signal
 import socket
 import ssl
 import subprocess
+import sys
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -19,6 +20,7 @@ import stripe
 from support import cards
 from support.amounts import next_amount
 from support.demo import START_SECONDS, binary, read_page, run
+from support.formats import SOFTHSM
 from support.guarded_host import DIALECT, Authority, GuardedHost, context_of, encode
 from support.memory import find_in_memory
 from support.node import write_configuration
@@ -29,6 +31,18 @@ KEY = bytes.fromhex("0123456789ABCDEFFEDCBA9876543210")
 NEXT_KEY = bytes.fromhex("2B7E151628AED2A6ABF7158809CF4F3C")
 MASK = bytes.fromhex("A1B2C3D4E5F60718293A4B5C6D7E8F90")
 TLS = "{authorities: hosts.crt, server_name: host.test, certificate: link.crt, key: link.key}"
+# In a process of its own, as a module reads its configuration once.
+READ_ATTRIBUTES = """
+import pkcs11, sys
+token = pkcs11.lib(sys.argv[1]).get_token(token_label="sunny")
+with token.open(user_pin=open("pin").read().strip()) as session:
+    for label in ("aes", "first", "first:left"):
+        key = session.get_key(label=label)
+        print(key[pkcs11.Attribute.SENSITIVE], key[pkcs11.Attribute.EXTRACTABLE])
+"""
+
+# psec warns of triple DES at each use.
+pytestmark = pytest.mark.filterwarnings("ignore:.*TripleDES")
 
 
 def check_value(key: bytes) -> str:
@@ -69,8 +83,8 @@ class Scene(HardwareGateway):
 
     @property
     def link(self) -> dict[str, Any]:
-        [region] = json.loads(read_page(self.admin + "/admin/links")[2])["regions"]
-        return dict(region.get("links", [{}])[0])
+        regions = json.loads(read_page(self.admin + "/admin/links")[2])["regions"]
+        return next((link for region in regions for link in region.get("links", [])), {})
 
     def await_link(self, session: str, trouble: str | None = None) -> None:
         def is_so() -> bool:
@@ -243,6 +257,28 @@ def test_a_key_is_imported_once_and_only_with_its_check_value(scene: Scene) -> N
     assert "still names" in scene.keys("remove", "--label", "first").stderr
     done = scene.keys("import", "--component", KEY.hex(), "--check-value", "08D7B4")
     assert done.returncode == 78 and KEY.hex() not in done.stderr
+
+
+def test_the_hsm_computes_aes_cmac_and_never_gives_the_key_out(scene: Scene) -> None:
+    file, component = scene.folder / "aes.yaml", scene.folder / "aes.txt"
+    text = scene.configuration.read_text().replace("host.yaml", "iso1993")
+    file.write_text(text.replace("mac_key: first", "mac_key: aes"))
+    component.write_text(NEXT_KEY.hex())
+    words = ["links", "mac-key", "import", "other", "--config", file, "--component", component]
+    # A block of zeros under AES, and its CMAC, by Python's cryptography.
+    assert "check value 7AD386" in must(*words, "--check-value", "7DF76B")
+    assert (
+        "is not for aes_cmac" in run(*words, "--check-value", "7AD386", "--label", "first").stderr
+    )
+    found = subprocess.run(
+        [sys.executable, "-c", READ_ATTRIBUTES, SOFTHSM],
+        cwd=scene.vault,
+        env={"SOFTHSM2_CONF": "softhsm2.conf"},
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+    assert found.stdout.splitlines() == ["True False"] * 3
 
 
 def test_custodians_type_a_new_key_and_the_link_changes_to_it(scene: Scene) -> None:

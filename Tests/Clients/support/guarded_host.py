@@ -53,7 +53,12 @@ messages:
   key_change: { like: sign_on, fields: { 70: "161" } }
   cut_over: { like: sign_on, fields: { 70: "201" } }
   echo: { like: sign_on, fields: { 70: "301" } }
-answers: { match: [11, 41], echoed: [3, 4, 7, 11, 37, 41, 49, 70], code: 39, approval_code: 38 }
+answers:
+  match: [11, 41]
+  echoed: [3, 4, 7, 11, 37, 41, 49, 70]
+  confirm: [4, 37, 49]
+  code: 39
+  approval_code: 38
 codes: { approved: ["00"], declined: { "05": "05", "40": "40" } }
 reversals: { host_remembers: true }
 mac: { algorithm: retail, covers: message, network: true }

@@ -46,7 +46,8 @@ extension LinkChannels {
         SecureListening(UVNetwork(loop: loop), loop: loop) {
             self.server()
         } onRefusal: {
-            logger.warning("TLS handshake failed", metadata: ["reason": "\($0)"])
+            let reason = if case .channel(let error) = $0 { "\(error)" } else { "timed out" }
+            logger.warning("TLS handshake failed", metadata: ["reason": "\(reason)"])
         }
     }
 }
