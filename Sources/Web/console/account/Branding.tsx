@@ -66,11 +66,11 @@ function BusinessCard({ account }: { account: Account }): JSX.Element {
     ["Country", account.country ?? "Not set"],
     ["Address", lines.join(", ") || "Not set"],
     ["Tax ID", account.company?.tax_id_provided ? "On file" : "Not set"],
+    ["To change these", "Ask the operator of this gateway"],
   ];
   return (
     <Card title="Business">
       <Facts facts={facts} />
-      <p>The operator of this gateway changes these for you.</p>
     </Card>
   );
 }
