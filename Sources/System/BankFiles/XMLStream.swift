@@ -37,6 +37,9 @@ public import ISO20022
 
     public init() {
         unsafe parser = XML_ParserCreateNS(nil, CChar(Self.separator))
+        // Expat would ask the machine for a salt, which the simulator forbids. Colliding names do
+        // little harm, as their number is bounded.
+        unsafe XML_SetHashSalt(parser, 1)
         unsafe XML_SetUserData(parser, Unmanaged.passUnretained(self).toOpaque())
         unsafe cexpat_read_further_encodings(parser)
         unsafe XML_SetElementHandler(
