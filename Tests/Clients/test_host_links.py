@@ -279,6 +279,9 @@ def test_the_hsm_computes_aes_cmac_and_never_gives_the_key_out(scene: Scene) -> 
         check=True,
     )
     assert found.stdout.splitlines() == ["True False"] * 3
+    edit(file, "  pkcs11:\n", "  pkcs11:\n    key: own\n")
+    done = run("links", "mac-key", "remove", "other", "--config", file, "--label", "own-mac")
+    assert "a key of the vault" in done.stderr
 
 
 def test_custodians_type_a_new_key_and_the_link_changes_to_it(scene: Scene) -> None:

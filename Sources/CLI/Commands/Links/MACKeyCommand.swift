@@ -42,6 +42,8 @@ private struct LinkKeys {
     let previous: String?
     /// Those of all links.
     let labelsInUse: [String]
+    /// Those of a vault whose keys an operator has made. One of them may compute CMACs too.
+    let vaultLabels: [String]
 
     init(_ options: MACKeyOptions) throws(CommandFailure) {
         let (file, hsm) = try options.hsm.read()
@@ -59,6 +61,7 @@ private struct LinkKeys {
                     : "those with one are \(links.map(\.name).joined(separator: ", "))")
         }
         (store, algorithm, self.current) = (MACKeyStore(hsm), rule.algorithm, current)
+        vaultLabels = hsm.key.map { [$0, $0 + "-mac"] } ?? []
         previous = label(link.host.previousMACKey)
         labelsInUse = links.flatMap { [$0.host.macKey, $0.host.previousMACKey] }.compactMap(label)
     }
@@ -257,6 +260,9 @@ private struct MACKeyRemoveCommand: ParsableCommand {
 
     func run() throws {
         let keys = try LinkKeys(options)
+        guard !keys.vaultLabels.contains(label) else {
+            throw CommandFailure(.usage, "\(label) is a key of the vault", remedy: "check --label")
+        }
         guard !keys.labelsInUse.contains(label) else {
             throw CommandFailure(
                 .usage, "a link still names the key \(label)", at: options.hsm.config,
