@@ -131,7 +131,8 @@ struct StatementReader: MessageReader {
             let end = account.suffix(4).filter { $0.isASCII }
             let text =
                 "it is about the account …\(end), which "
-                + "the bank's settings lack: add it, or have its files sent elsewhere"
+                + "the bank's settings lack: add it and append a blank line to the file, so that "
+                + "it is read again; or have its files sent elsewhere"
             return lines.append(ForeignLine(row: report.line, .unclear(text)))
         }
         try report.sums.check(report.page, at: report.line)
