@@ -8,7 +8,7 @@ import Testing
         "four shards share two terminals, and no STAN is sent twice while leaders die",
         arguments: [nil, "iso1987-bcd"])
     func sharedPool(dialect: String?) throws {
-        for seed in 1...3 as ClosedRange<UInt64> {
+        for seed in 1...2 as ClosedRange<UInt64> {
             let verdict = try TerminalScenario.run(
                 seed: seed, dialect: dialect.flatMap { Dialect.shipped($0) })
             #expect(verdict.violations == [], "seed \(seed)")

@@ -84,6 +84,8 @@ struct LinkChooser {
 
     private func refusal(of needs: LinkNeeds) -> CommandReply {
         let standings = obstacles(in: needs).values
+        // The version rises by itself, in a new cluster within seconds.
+        if standings.contains(.unfit) { return .failure(.unavailable) }
         let refusal: Refusal =
             standings.contains(.terminalsExhausted)
             ? .object(.unserved(.terminalsExhausted))
