@@ -211,7 +211,7 @@ final class NoticeLog: Sendable {
             }
             logger.error(
                 "link skipped: assigned identities and references need cluster version 11",
-                metadata: ["link": "\(link)", "remedy": "upgrade all nodes: sunny status"])
+                metadata: ["link": "\(link)", "remedy": "see sunny cluster version"])
         case .endpointDisabled(let endpoint, let merchant):
             logger.warning(
                 "webhook endpoint disabled after days of failures",
