@@ -78,10 +78,11 @@ extension ModelMember {
     private func write(_ intake: Intake, to writer: inout ModelWriter) {
         switch intake {
         case .none: writer.write(UInt64(1))
-        case .receiving(let descriptor, let leader, let storedByteCount, let isStoring):
+        case .receiving(let descriptor, let leader, let term, let storedByteCount, let isStoring):
             writer.write(UInt64(2))
             writer.write(descriptor)
             writer.write(leader)
+            writer.write(term)
             writer.write(storedByteCount)
             // Parts are stored at once.
             precondition(!isStoring && storedByteCount == UInt64(received.count))

@@ -47,7 +47,7 @@ extension Instance {
     mutating func becomeLeader(_ moment: Moment, _ directives: inout [Directive]) {
         release = nil
         recoveringPeers = []
-        if case .receiving(let descriptor, _, _, _) = intake {
+        if case .receiving(let descriptor, _, _, _, _) = intake {
             directives.append(.discardSnapshot(id: descriptor.id))
             intake = .none
         }

@@ -12,6 +12,7 @@ public import Primitives
 //   none        offer of something newer      receiving   onSnapshotOffer
 //   receiving   offer of the same             receiving   onSnapshotOffer
 //   receiving   offer of another, as new      receiving   onSnapshotOffer
+//   receiving   offer in a later term         receiving   onSnapshotOffer
 //   receiving   chunk in order                receiving   onSnapshotChunk
 //   receiving   the last chunk is stored      installing  onSnapshotStored
 //   receiving   the log has caught up         none        onSnapshotOffer
@@ -122,21 +123,22 @@ extension Instance {
             acknowledge(through: commitIndex, to: leader, &directives)
             return .taken
         }
-        if case .receiving(let current, let source, let stored, let isStoring) = intake {
+        if case .receiving(let current, _, let term, let stored, let isStoring) = intake {
             if current == descriptor {
                 intake = .receiving(
-                    current, from: leader, storedByteCount: stored, isStoring: isStoring)
+                    current, from: leader, term: hardState.term, storedByteCount: stored,
+                    isStoring: isStoring)
                 if !isStoring { replyStored(descriptor, stored, to: leader, &directives) }
                 return .taken
             }
-            // A late offer. From another leader an older snapshot counts too, as the rest of the
-            // newer one will not arrive any more.
-            guard leader != source || descriptor.position.index >= current.position.index else {
-                return .ignored(.staleSnapshot)
-            }
+            // A late offer. In another term an older snapshot counts too, as the rest of the newer
+            // one will not arrive: even the same leader's store is behind after a power loss.
+            guard term != hardState.term || descriptor.position.index >= current.position.index
+            else { return .ignored(.staleSnapshot) }
             dropIntake(&directives)
         }
-        intake = .receiving(descriptor, from: leader, storedByteCount: 0, isStoring: false)
+        intake = .receiving(
+            descriptor, from: leader, term: hardState.term, storedByteCount: 0, isStoring: false)
         guard descriptor.byteCount > 0 else {
             install(descriptor, from: leader, &directives)
             return .taken
@@ -146,7 +148,7 @@ extension Instance {
     }
 
     private mutating func dropIntake(_ directives: inout [Directive]) {
-        guard case .receiving(let descriptor, _, _, _) = intake else { return }
+        guard case .receiving(let descriptor, _, _, _, _) = intake else { return }
         directives.append(.discardSnapshot(id: descriptor.id))
         intake = .none
     }
@@ -162,14 +164,15 @@ extension Instance {
     mutating func onSnapshotChunk(
         _ chunk: Message.SnapshotChunk, from leader: MemberID, _ directives: inout [Directive]
     ) -> Reception {
-        guard case .receiving(let descriptor, _, let stored, let isStoring) = intake,
+        guard case .receiving(let descriptor, _, let term, let stored, let isStoring) = intake,
             descriptor.id == chunk.id
         else { return .ignored(.staleSnapshot) }
         guard UInt64(chunk.bytes.count) <= descriptor.byteCount,
             chunk.offset <= descriptor.byteCount - UInt64(chunk.bytes.count)
         else { return .refused(.oversizedSnapshot) }
         guard !isStoring, chunk.offset == stored else { return .ignored(.snapshotIsBehind) }
-        intake = .receiving(descriptor, from: leader, storedByteCount: stored, isStoring: true)
+        intake = .receiving(
+            descriptor, from: leader, term: term, storedByteCount: stored, isStoring: true)
         directives.append(
             .storeSnapshot(id: chunk.id, offset: chunk.offset, bytes: chunk.bytes))
         return .taken
@@ -179,14 +182,14 @@ extension Instance {
     public mutating func onSnapshotStored(
         id: UInt64, byteCount: UInt64, _ directives: inout [Directive]
     ) {
-        guard case .receiving(let descriptor, let leader, let stored, isStoring: true) = intake,
+        guard case .receiving(let descriptor, let leader, let term, let stored, true) = intake,
             descriptor.id == id
         else { return }
         // A candidate does not replace its log by another member's.
         guard case .follower = role else { return dropIntake(&directives) }
         let total = stored + byteCount
         intake = .receiving(
-            descriptor, from: leader, storedByteCount: total, isStoring: false)
+            descriptor, from: leader, term: term, storedByteCount: total, isStoring: false)
         if total == descriptor.byteCount {
             install(descriptor, from: leader, &directives)
         }

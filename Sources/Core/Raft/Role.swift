@@ -108,7 +108,8 @@ package struct PendingRead: Hashable, Sendable {
 /// A snapshot that is being received.
 package enum Intake: Hashable, Sendable {
     case none
-    case receiving(SnapshotDescriptor, from: MemberID, storedByteCount: UInt64, isStoring: Bool)
+    case receiving(
+        SnapshotDescriptor, from: MemberID, term: Term, storedByteCount: UInt64, isStoring: Bool)
     case installing(SnapshotDescriptor, from: MemberID)
 }
 
