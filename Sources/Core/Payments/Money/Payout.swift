@@ -13,7 +13,8 @@ public import Primitives
 //  paid              return   failed    bank       → available
 //
 // A bank that repeats itself changes nothing. Every other pair is a refusal. An unknown payout is
-// ordered again under the same id, and never given up: the bank may have paid it.
+// never given up: the bank may have paid it. In Sunny's own format it is ordered again under the
+// same id, in ISO 20022 only by an operator (`PayoutDelivery`).
 
 /// The direction of a payout's money.
 public enum PayoutStep: UInt8, Hashable, Sendable {
