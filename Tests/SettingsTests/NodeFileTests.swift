@@ -1,3 +1,4 @@
+import Cluster
 import ConfigText
 import Connectors
 import Environment
@@ -363,4 +364,21 @@ func readsBank() throws {
 func refusesBank(part: String, other: String, key: String) throws {
     let refusal = try #require(failure(of: withBank.replacing(part, with: other)))
     #expect("\(refusal)".contains(key))
+}
+
+@Test("A new node's file has no default that an older release refuses")
+func joinsWithoutNewKeys() throws {
+    func joined(_ settings: String) throws -> String {
+        let text =
+            sound.replacing("software:\n    key_file: /keys/node.key", with: "pkcs11: \(settings)")
+            + "\nbanks: [{name: bank, mode: test, folder: bank.files}]"
+        let address = try #require(SocketAddress("127.0.0.1:7000"))
+        return try NodeFile(path: "/etc/node.yaml", text: text).joined(
+            by: ClusterPlan.Node(id: nil, name: "new", region: "eu-1", address: address),
+            asking: [], http: address, admin: address
+        ).yaml
+    }
+    let usual = try joined("{folder: vault}")
+    for key in ["probe_interval:", " timeout:", "format:"] { #expect(!usual.contains(key)) }
+    #expect(try joined("{folder: vault, probe_interval: 5s}").contains("probe_interval:"))
 }

@@ -84,7 +84,8 @@ enum BankPart {
         let texts = [
             ("name", bank.name), ("mode", bank.isLive ? "live" : "test"),
             ("folder", bank.folder.path),
-            ("format", (bank.profile == nil ? Format.sunny : .iso20022).rawValue),
+            // A new node's file is made of this, and older releases refuse the key.
+            ("format", bank.profile == nil ? nil : Format.iso20022.rawValue),
         ]
         guard let profile = bank.profile else { return .texts(texts) }
         let others = ConfigurationTree.texts(Currency.all.map { ($0.code, profile.accounts[$0]) })

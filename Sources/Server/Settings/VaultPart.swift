@@ -99,12 +99,16 @@ extension VaultSetting {
                 case .file(let path): ("pin_file", isForNewNode ? "vault/pin" : path)
                 case .variable(let name): ("pin_variable", name)
                 }
+            // Older releases refuse these keys, and a new node may have to go back to one.
+            let usual = HSMOptions(folder: "", cluster: "", jurisdiction: "", node: "")
+            func time(_ part: (HSMOptions) -> Duration) -> String? {
+                isForNewNode && part(options) == part(usual) ? nil : NodeFile.text(part(options))
+            }
             name = "pkcs11"
             section = .texts([
                 ("folder", isForNewNode ? "vault" : options.folder), ("module", options.module),
                 ("token", options.token), (source, pin), ("key", options.key),
-                ("probe_interval", NodeFile.text(options.probeInterval)),
-                ("timeout", NodeFile.text(options.timeout)),
+                ("probe_interval", time { $0.probeInterval }), ("timeout", time { $0.timeout }),
             ])
         }
         return [
