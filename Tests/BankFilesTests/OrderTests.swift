@@ -34,13 +34,14 @@ struct OrderTests {
             ("Weiß  Łódź Ærø", "Weiss Lodz Aero"), ("Nguyễn Đức", "Nguyen Duc"),
             ("O’Brien <Ltd>", "O'Brien (Ltd)"), ("Θεόδωρος ΨΑΡΑΣ", "Theodoros PSARAS"),
             ("Щастие ЕООД", "Shtastie EOOD"), ("İstanbul\u{A0}Işık", "Istanbul Isik"),
-            ("Shop® a=b", "Shop a.b"),
+            ("Shop® a=b", "Shop a.b"), ("Сыр Эльфёнок", "Syr Elyfenok"),
+            ("Ґанок Євгенії", "Ganok Yevgenii"),
         ])
     func names(given: String, expected: String) throws {
         #expect(try SEPAText.convert(given) == expected)
     }
 
-    @Test("a name without a conversion is refused", arguments: ["山田商店", "Shop 🙂", "Сыр", "!!"])
+    @Test("a name without a conversion is refused", arguments: ["山田商店", "Shop 🙂", "متجر", "!!"])
     func refusedNames(name: String) throws {
         #expect(CreditTransfer.refusal(ofName: name)?.code == "incorrect_account_holder_name")
         #expect(throws: TransferRefusal.self) { try text(Sample.payout(holder: name)) }

@@ -119,7 +119,7 @@ struct StatementTests {
             ])
     }
 
-    @Test("acquirers' transfers have one name in a notification and in the statement")
+    @Test("acquirers' transfers count in the statement alone, whatever a notification calls them")
     func transfers() throws {
         let account = "<DbtrAcct><Id><IBAN>NL91ABNA0417164300</IBAN></Id></DbtrAcct>"
         let text = "<RmtInf><Ustrd>FROM WEST CA</Ustrd><Ustrd>RDS LTD</Ustrd></RmtInf>"
@@ -130,7 +130,7 @@ struct StatementTests {
         ].joined()
         let statement = try Reading(Sample.statement(closing: "75", entries))
         #expect(statement.words == ["transfer east 10000", "transfer west -3000", "ignored"])
-        #expect(try Reading(Sample.notification(entries)).bankLines == statement.bankLines)
+        #expect(try Reading(Sample.notification(entries)).bankLines.isEmpty)
     }
 
     @Test("a statement has to add up, from either opening balance and on each page")
@@ -172,9 +172,7 @@ struct StatementTests {
             Sample.balance("OPBD", "0") + Sample.balance("CLBD", "-10.5")
             + Sample.entry("-10.5", Sample.transaction())
         let other = Sample.report(content, of: "NL91ABNA0417164300")
-        let alone = try Reading(Sample.statements(other))
-        #expect(alone.words == ["unclear"])
-        #expect(!alone.facts.closesDay)
+        #expect(Reading.refusal(of: Sample.statements(other)).contains("settings lack: add it"))
         let both = try Reading(Sample.statements(other, Sample.report(content)))
         #expect(both.words == ["unclear", "payout_paid 1050"])
         #expect(both.facts.closesDay)
@@ -223,10 +221,11 @@ struct BookingTests {
     }
 
     /// The status and the kind of break after the files, each of which is read twice.
-    private func end(_ files: [String]) throws -> String {
+    private func end(_ files: [String], isResent: Bool = false) throws -> String {
         var (payout, bookings) = (try Sample.payout(), PayoutBookings(of: Sample.id))
         for line in try (files + files).flatMap({ try Reading($0).bankLines }) {
-            payout = try bookings.take(line, about: payout, at: Sample.day.start)
+            payout = try bookings.take(
+                line, about: payout, isResent: isResent, at: Sample.day.start)
             bookings = try PayoutBookings(encoded: bookings.encoded)
         }
         return payout.status.name
@@ -240,7 +239,7 @@ struct BookingTests {
                 orders(files.filter { $0 != first }).map { [first] + $0 }
             }
         }
-        return Set(try orders(files).map(end))
+        return Set(try orders(files).map { try end($0) })
     }
 
     @Test("in any order of the files")
@@ -273,6 +272,15 @@ struct BookingTests {
     func duplicates(code: String, words: String) throws {
         #expect(try ends(Self.rejected(code, words: words)) == ["in_transit duplicate"])
         #expect(try ends(Self.rejected(code, words: words), Self.paid) == ["paid"])
+    }
+
+    @Test("the rejection of an order that was sent again fails nothing")
+    func resent() throws {
+        let rejected = Self.rejected("DT01")
+        #expect(try end([rejected], isResent: true) == "in_transit state")
+        #expect(try end([rejected, Self.paid], isResent: true) == "paid")
+        #expect(try end([Self.paid, rejected], isResent: true) == "paid")
+        #expect(try end([rejected, Self.paid, Self.returned("AC04")], isResent: true) == "failed")
     }
 
     @Test("a rejection beside a debit, and another amount, are breaks")

@@ -46,8 +46,9 @@ struct SampleTests {
         // The batch of salaries.
         #expect(statement.words.count { $0 == "unclear" } == 1)
         #expect(statement.facts.day?.description == "2013-04-02")
-        #expect(
-            try reading("abn-amro-camt.053.001.02", profile: Sample.profile()).words == ["unclear"])
+        #expect(throws: ClearingError.self) {
+            try reading("abn-amro-camt.053.001.02", profile: Sample.profile())
+        }
     }
 
     @Test("Goldman Sachs's statement does not add up")

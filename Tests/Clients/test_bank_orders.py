@@ -92,6 +92,27 @@ def test_only_an_operator_sends_an_order_again(bank: SilentBank) -> None:
     assert "the bank has none" in str(must("audit", *bank.cluster.asked))
 
 
+def test_only_an_operator_fails_a_payout_that_was_sent_again(bank: SilentBank) -> None:
+    payout = bank.payout()
+    bank.advance(1)
+    order = bank.folder / f"out/{payout}.xml"
+    eventually(order.exists)
+    reference = order.read_text().split("<MsgId>")[1].split("<")[0]
+    bank.advance(6)
+    must(*bank.resend(f"{payout}:order-1"))
+    assert "no such break" in refused(64, *bank.resend(f"{payout}:bank"))
+
+    (bank.folder / "in").mkdir(exist_ok=True)
+    (bank.folder / "in/status.xml").write_text(
+        f"<Document><CstmrPmtStsRpt><OrgnlGrpInfAndSts><OrgnlMsgId>{reference}</OrgnlMsgId>"
+        "<GrpSts>RJCT</GrpSts></OrgnlGrpInfAndSts></CstmrPmtStsRpt></Document>"
+    )
+    eventually(lambda: f"{payout}:bank" in str(must("settlement", "breaks", *bank.cluster.asked)))
+    assert bank.cluster.v1.payouts.retrieve(payout).status == "in_transit"
+    must(*bank.resend(f"{payout}:bank"))
+    assert bank.cluster.v1.payouts.retrieve(payout).status == "failed"
+
+
 def test_a_restored_cluster_orders_no_payout_again(site: Site, bank: SilentBank) -> None:
     original = bank.cluster
     known = bank.payout()

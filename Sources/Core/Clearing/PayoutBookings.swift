@@ -12,6 +12,7 @@ public import Primitives
 ///     acceptance              is accepted
 ///     debit                   is paid
 ///     rejection               fails, unless it is paid: then only a credit brings money back
+///     the same, sent again    stays until an operator fails it: both orders have the same ids
 ///     credit                  fails, unless another debit stands
 ///     either, of a duplicate  stays: the first order may be paid, and a failure is paid again
 public struct PayoutBookings: Hashable, Sendable {
@@ -38,15 +39,26 @@ public struct PayoutBookings: Hashable, Sendable {
     private var credits: [String] = []
     private var isRejected = false
     private var isRejectedAsDuplicate = false
+    /// The code of a rejection that may concern only one of several orders.
+    public private(set) var withheldFailure: String?
 
     public init(of payout: PayoutID) {
         self.payout = payout
     }
 
+    /// The id of the break that stands during a disagreement.
+    public var name: String { "\(payout):bank" }
+
+    /// The payout of a `name`; nil for the id of another break.
+    public static func payout(ofName name: String) -> PayoutID? {
+        name.hasSuffix(":bank") ? PayoutID(String(name.dropLast(":bank".count))) : nil
+    }
+
     /// Returns the payout after the line.
-    public mutating func take(_ line: ClearingLine, about payout: Payout, at now: Timestamp)
-        throws(LineFault) -> Payout
-    {
+    /// - Parameter isResent: whether the bank may have more than one order for it.
+    public mutating func take(
+        _ line: ClearingLine, about payout: Payout, isResent: Bool, at now: Timestamp
+    ) throws(LineFault) -> Payout {
         if line.amount != 0 { try payout.checkAmount(of: line) }
         guard payout.state != .pending, payout.state != .canceled else {
             throw .broken(.state, "\(payout.status.name) with us, \(line.kind.rawValue) with them")
@@ -58,6 +70,8 @@ public struct PayoutBookings: Hashable, Sendable {
         case .payoutPaid:
             Self.note(line.item, in: &debits)
             command = .arrive
+        case .payoutReturned where line.item.isEmpty && isResent && !isDuplicate:
+            withheldFailure = withheldFailure ?? line.detail
         case .payoutReturned where line.item.isEmpty:
             if isDuplicate { isRejectedAsDuplicate = true } else { isRejected = true }
             if !isDuplicate, payout.isOpen { command = .return(code: line.detail) }
@@ -84,6 +98,11 @@ public struct PayoutBookings: Hashable, Sendable {
             found(.state, "paid with us, and the bank has returned it as a duplicate")
         case .paid where isRejected && credits.isEmpty:
             found(.state, "the bank has paid it, and rejected an order for it")
+        case .inTransit where withheldFailure != nil:
+            found(
+                .state,
+                "the bank has rejected one of its orders, and may pay another; if it has none, "
+                    + "sunny settlement resend \(name) fails the payout")
         case .inTransit where isRejectedAsDuplicate || !credits.isEmpty:
             found(.duplicate, "the bank takes its order for a duplicate, and has not paid it yet")
         case .pending, .inTransit, .paid, .failed, .canceled: nil
@@ -106,7 +125,7 @@ public struct PayoutBookings: Hashable, Sendable {
 extension PayoutBookings: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(payout, debits, credits, isRejected)
-        writer.fields(isRejectedAsDuplicate)
+        writer.fields(isRejectedAsDuplicate, withheldFailure)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -115,5 +134,6 @@ extension PayoutBookings: BinaryCodable {
         credits = try reader.field()
         isRejected = try reader.field()
         isRejectedAsDuplicate = try reader.field()
+        withheldFailure = try reader.field()
     }
 }

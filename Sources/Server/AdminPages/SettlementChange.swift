@@ -109,6 +109,7 @@ package enum SettlementChange {
         case .ordered: (200, "the payout of \(id) is ordered again\n", nil)
         case .repeated:
             (200, "the payout of \(id) was ordered again before; nothing is sent\n", nil)
+        case .failed: (200, "the payout of \(id) has failed; its amount is available again\n", nil)
         case .knownToBank: (409, "the bank has answered this payout; nothing is sent\n", nil)
         case .noSuchBreak: (404, "there is no such break of an order, such as po_…:order-1\n", nil)
         }

@@ -2,7 +2,8 @@
 /// and the space.
 ///
 /// Latin letters lose their marks, and Greek and Cyrillic ones follow the EPC's conversion table
-/// (EPC217-08). That table cuts `ß` to `s`, and drops or dots what it lacks; here ligatures keep
+/// (EPC217-08), with the further letters of Russian, Ukrainian and Belarusian.
+/// That table cuts `ß` to `s`, and drops or dots what it lacks; here ligatures keep
 /// both letters, and a letter without a conversion is an error, since banks compare payees' names.
 public enum SEPAText {
     public enum Fault: Error, Hashable, Sendable, CustomStringConvertible {
@@ -74,7 +75,7 @@ public enum SEPAText {
             αά=a β=v γ=g δ=d εέ=e ζ=z ηήιίϊΐ=i θ=th κ=k λ=l μ=m ν=n ξ=x οόωώ=o π=p ρ=r σς=s τ=t \
             υύϋΰ=y φ=f χ=ch ψ=ps \
             аъ=a б=b в=v г=g д=d е=e ж=zh з=z и=i йь=y к=k л=l м=m н=n о=o п=p р=r с=s т=t у=u \
-            ф=f х=h ц=ts ч=ch ш=sh щ=sht ю=yu я=ya
+            ф=f х=h ц=ts ч=ch ш=sh щ=sht ю=yu я=ya ы=y эё=e ії=i є=ye ґ=g ў=u
             """
         var table: [Unicode.Scalar: String] = [:]
         for row in rows.split(separator: " ") {

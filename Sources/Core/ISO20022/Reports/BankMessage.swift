@@ -9,6 +9,7 @@ public struct BankMessage: Sendable {
     private var reader: (any MessageReader)?
     private var found: ForeignFacts?
     private var firstLine: Int?
+    private var otherAccount: ClearingError?
     private var unclearCount = 0
 
     /// More have one cause, and would bury the other breaks.
@@ -25,6 +26,8 @@ public struct BankMessage: Sendable {
         for event in events {
             if reader == nil { try begin(at: event) }
             guard let ended = try reader?.take(event, into: &lines) else { continue }
+            // Kept only while every message has one.
+            if found == nil || otherAccount != nil { otherAccount = reader?.otherAccount }
             found = found?.joined(with: ended) ?? ended
             reader = nil
         }
@@ -41,6 +44,8 @@ public struct BankMessage: Sendable {
     }
 
     public func end() throws(ClearingError) {
+        // A refused file is not registered, so it is read again with new settings.
+        if let otherAccount { throw otherAccount }
         guard found == nil else { return }
         throw ClearingError(
             line: firstLine ?? 1, "it is no pain.002, camt.053 or camt.054",
@@ -71,6 +76,12 @@ protocol MessageReader: Sendable {
     /// Returns the message's facts at its end.
     mutating func take(_ event: XMLEvent, into lines: inout [ForeignLine]) throws(ClearingError)
         -> ForeignFacts?
+    /// The fault of a message that has no account of the gateway.
+    var otherAccount: ClearingError? { get }
+}
+
+extension MessageReader {
+    var otherAccount: ClearingError? { nil }
 }
 
 extension ForeignFacts {

@@ -97,9 +97,9 @@ struct BankTransaction: Sendable {
             let link = profile?.link(
                 payingFrom: isCredit ? debtorAccount : creditorAccount, text: text)
         {
-            guard channel == .statement || bankReference != nil else {
-                return .ignored(
-                    "\(words) of \(link) without AcctSvcrRef: the statement confirms it")
+            // The statement may have another reference for it, and it would count twice.
+            guard channel == .statement else {
+                return .ignored("\(words) of \(link): the statement confirms it")
             }
             guard let money = booked?.signed(isCredit: isCredit).money else {
                 return unclear("\(words) of \(link) has no amount in a known currency")

@@ -56,6 +56,7 @@ struct StatementReader: MessageReader {
     private var balance = Balance()
     private var entry: EntryReader?
     private var facts: ForeignFacts?
+    private var stranger: ClearingError?
 
     init(_ channel: PayoutBookings.Channel, format: String, profile: BankProfile?) {
         self.channel = channel
@@ -82,6 +83,8 @@ struct StatementReader: MessageReader {
         guard paths.isOutside else { return nil }
         return facts ?? ForeignFacts(format: format, day: day)
     }
+
+    var otherAccount: ClearingError? { facts == nil ? stranger : nil }
 
     private var day: CivilDay? { CivilDay(String(created.prefix(10))) }
 
@@ -129,10 +132,10 @@ struct StatementReader: MessageReader {
         let account = try account
         guard report.isOurs else {
             let end = account.suffix(4).filter { $0.isASCII }
-            let text =
-                "it is about the account …\(end), which "
-                + "the bank's settings lack: add it and append a blank line to the file, so that "
-                + "it is read again; or have its files sent elsewhere"
+            let fault = "it is about the account …\(end), which the bank's settings lack"
+            stranger = ClearingError(
+                line: report.line, "\(fault): add it, or have its files sent elsewhere")
+            let text = "\(fault): if it is yours, add it and ask the bank for its statement alone"
             return lines.append(ForeignLine(row: report.line, .unclear(text)))
         }
         try report.sums.check(report.page, at: report.line)

@@ -132,6 +132,7 @@ struct PayoutCourier {
     /// An operator's decision about the break of an order. The break's id names the order, so a
     /// repeated request changes nothing. In the lane; nil when a change was not committed.
     func resend(_ name: String, note: String) async -> Resending? {
+        if let id = PayoutBookings.payout(ofName: name) { return await fail(id, note: note) }
         guard let (id, number) = PayoutDelivery.parts(ofName: name), number > 0,
             var found = await replica.clearingBreak(name), let payout = await replica.payout(id)
         else { return .noSuchBreak }
@@ -143,6 +144,22 @@ struct PayoutCourier {
         guard await treasury.store([.break(found), .order(next)]) else { return nil }
         await treasury.wake()
         return .ordered
+    }
+
+    /// Lets a withheld rejection act: the operator knows that the bank has no other order.
+    private func fail(_ id: PayoutID, note: String) async -> Resending? {
+        let bookings = await replica.bookings(of: id)
+        guard let code = bookings.withheldFailure, let payout = await replica.payout(id),
+            var found = await replica.clearingBreak(bookings.name)
+        else { return .noSuchBreak }
+        let now = shard.clock.now(isLive: payout.terms.owner.isLive)
+        guard payout.isOpen, case .success(let failed) = payout.decide(.return(code: code), at: now)
+        else { return .knownToBank }
+        found.resolution = "failed, to be paid out anew: \(note)"
+        guard await shard.proposeCertainly([failed.fact(after: payout), .stored([.break(found)])])
+        else { return nil }
+        await treasury.wake()
+        return .failed
     }
 
     /// Resolves the breaks of orders that no longer need an operator.
@@ -174,6 +191,8 @@ package enum Resending: String, Hashable, Sendable, BinaryCodable {
     /// This break was answered by a later order already.
     case repeated
     case knownToBank
+    /// The bank has rejected it: its amount is available for a new payout.
+    case failed
 }
 
 extension Replica where Machine == GatewayMachine {

@@ -10,6 +10,15 @@ extension AggregateKey {
     }
 }
 
+extension Replica where Machine == GatewayMachine {
+    func bookings(of id: PayoutID) async -> PayoutBookings {
+        guard case .money(.bookings(let found))? = await fetch(.bookings(of: id, in: group)) else {
+            return PayoutBookings(of: id)
+        }
+        return found
+    }
+}
+
 extension Treasury {
     /// The facts of a bank's line: the payout; in ISO 20022 also its bookings, and the break that
     /// stands while the two disagree. None for a line that repeats what is known.
@@ -20,16 +29,12 @@ extension Treasury {
             let next = try payout.taking(line, at: now)
             return next == payout ? [] : [next.fact(after: payout)]
         }
-        var before = PayoutBookings(of: payout.id)
-        if case .money(.bookings(let found))? = await replica.fetch(
-            .bookings(of: payout.id, in: group))
-        {
-            before = found
-        }
+        let before = await replica.bookings(of: payout.id)
+        let isResent = await replica.delivery(of: payout.id)?.number ?? 1 > 1
         var bookings = before
-        let next = try bookings.take(line, about: payout, at: now)
+        let next = try bookings.take(line, about: payout, isResent: isResent, at: now)
         var rows: [MoneyRow] = bookings == before ? [] : [.bookings(bookings)]
-        let (id, found) = ("\(payout.id):bank", bookings.disagreement(with: next))
+        let (id, found) = (bookings.name, bookings.disagreement(with: next))
         if let found, found != before.disagreement(with: payout) {
             rows.append(
                 .break(

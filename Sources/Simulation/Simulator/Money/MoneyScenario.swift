@@ -239,7 +239,8 @@ private final class MoneyRun: @unchecked Sendable {
         if style != nil { try resendLostOrders() }
         try pass(days: 17)
         try desk.wait("the payouts") {
-            try shop.client.list("/v1/payouts", "status=in_transit").isEmpty
+            if resentCount > 0 { try failRejectedOrders() }
+            return try shop.client.list("/v1/payouts", "status=in_transit").isEmpty
         }
         // Late approvals and expired holds bring further reversals.
         try desk.wait("the last reversals") {
@@ -266,6 +267,19 @@ private final class MoneyRun: @unchecked Sendable {
             }
         }
         try pass(days: 0)
+    }
+
+    /// Only lost orders were sent again, so the bank has no other than the rejected one.
+    private func failRejectedOrders() throws {
+        for case .breaks(let breaks) in try desk.operate({
+            try await $0.ask(.breaks(areOpen: true))
+        }) {
+            for found in breaks where PayoutBookings.payout(ofName: found.id) != nil {
+                _ = try desk.operate {
+                    try await $0.ask(.resend(id: found.id, note: "it has none"))
+                }
+            }
+        }
     }
 
     private func pass(days: Int64) throws {
