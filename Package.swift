@@ -174,8 +174,7 @@ let server = layer(
         .target(
             name: "CDialects",
             exclude: [
-                "module.modulemap", "sunny.yaml", "iso1987.yaml", "iso1987-bcd.yaml",
-                "iso1993.yaml",
+                "sunny.yaml", "iso1987.yaml", "iso1987-bcd.yaml", "iso1993.yaml",
             ]),
         room(
             "Dialects",

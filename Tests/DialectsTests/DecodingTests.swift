@@ -53,6 +53,25 @@ struct DecodingTests {
             fields.map(\.value) == Array(repeating: "***", count: 6) + ["card 400005******5556***"])
     }
 
+    @Test("a card number within a longer run of digits is masked", arguments: [2, 35, 45])
+    func longRuns(source: Int) throws {
+        let number = "4000056655665556"
+        var message = Message(.financialRequest)
+        switch source {
+        case 2: message.set(2, text: number)
+        case 35: message.set(35, text: number + "=3012")
+        default: message.set(45, text: "B\(number)^A^3012")
+        }
+        message.set(42, text: "123456789012345")
+        message.set(43, text: "A 01\(number)3012987 B")
+        message.set(60, text: "016424242424242424230 123456789012")
+        #expect(
+            MessageReport(message, .standard).fields.filter {
+                ["42", "43", "60"].contains($0.field)
+            }
+            .map(\.value) == ["123456789012345", "A *** B", "*** 123456789012"])
+    }
+
     @Test("dumps of xxd, hexdump and Wireshark are read, and a line with blanks behind it")
     func dumps() throws {
         let message = "08000020000000000000123456"

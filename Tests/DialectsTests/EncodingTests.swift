@@ -122,7 +122,7 @@ struct EncodingTests {
 
     @Test(
         "mutated messages are refused, or shown and encoded again", arguments: Dialect.shippedNames)
-    func shipped(name: String) throws {
+    func messageFuzz(name: String) throws {
         let dialect = try Dialect.load(name)
         for operation in [Dialect.Operation.sale, .release] {
             try fuzz(dialect.bytes(of: operation), dialect)
@@ -131,7 +131,7 @@ struct EncodingTests {
 
     private func fuzz(_ original: [UInt8], _ dialect: Dialect) throws {
         var random = SeededRandom(seed: 1993)
-        for _ in 0..<200 {
+        for _ in 0..<max(200, fuzzCount / 100) {
             var mutant = original
             let place = Int.random(in: mutant.indices, using: &random)
             switch Int.random(in: 0..<4, using: &random) {

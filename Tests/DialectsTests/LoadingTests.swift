@@ -70,6 +70,14 @@ struct LoadingTests {
         ("{ host_remembers: true }", "{}", "host_remembers is missing", "reversals"),
         ("  128: b8 # MAC\n", "", "field 128 cannot hold a MAC", "algorithm"),
         ("38, 39, 41", "38, 41", "an approval could be forged", "covers"),
+        ("38, 39, 41", "38, 39", "without field 41", "covers"),
+        ("[2, 3, 4, 7", "[2, 3, 7", "without field 4,", "covers"),
+        ("  code: 39", "  code: 39\n  host_reference: 2", "has card data", "host_reference"),
+        ("  code: 39", "  code: 39\n  host_reference: 127.2", "has card data", "host_reference"),
+        ("  code: 39", "  code: 39\n  host_reference: 127", "has card data", "host_reference"),
+        ("  code: 39", "  code: 39\n  network_transaction_id: 45", "has card data", "_id: 45"),
+        ("approval_code: 38", "approval_code: 127.2", "has card data", "_code: 127.2"),
+        ("match: [11, 41]", "match: [11, 41, 48]", "has card data", "match"),
         ("length: binary2", "length: binary2, tpdu: \"6000\"", "must be 5 bytes", "tpdu"),
         ("time_zone: UTC", "time_zone: CST", "Europe/Berlin", "CST"),
         ("time_zone: UTC", "time_zone: " + String(repeating: "[", count: 99_999), "nested", "[["),
@@ -135,10 +143,10 @@ struct LoadingTests {
     @Test(
         "a mutated file is refused, or makes messages that it reads",
         arguments: Dialect.shippedNames)
-    func fuzz(name: String) throws {
+    func fileFuzz(name: String) throws {
         var random = SeededRandom(seed: 8583)
-        let count =
-            ProcessInfo.processInfo.environment["SUNNY_FUZZ_COUNT"].flatMap { Int($0) } ?? 60
+        // A file costs as much as a thousand messages.
+        let count = max(60, fuzzCount / 1000)
         let words = try text(name).split(separator: " ", omittingEmptySubsequences: false)
         let odd = "0 -1 999999 b.1 b1 n1 z3 x+n1 {} [] $ ${ . 2. 55.00 ~ é".split(separator: " ")
         for _ in 0..<count {

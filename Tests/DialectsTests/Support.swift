@@ -1,8 +1,12 @@
 import ConfigText
 import Dialects
+import Foundation
 import ISO8583
 import Primitives
 import Testing
+
+/// From `make fuzz`, which runs the tests that have Fuzz in their names.
+let fuzzCount = ProcessInfo.processInfo.environment["SUNNY_FUZZ_COUNT"].flatMap { Int($0) } ?? 0
 
 /// A shipped file with replacements, each of a text that it has.
 func text(_ name: String = "iso1987", _ edits: [(String, String)] = []) throws -> String {

@@ -108,6 +108,16 @@ struct DialectConnectorTests {
         }
     }
 
+    @Test("a late answer may hold money unless it is a listed decline")
+    func lateAnswers() throws {
+        let connector = try ISO8583Connector("iso1993")
+        let request = try connector.whole(Operations()["hold"])
+        for code in ["000", "002", "199", "911", "116"] {
+            let answer = try #require(connector.dialect.response(to: request, code: code))
+            #expect(connector.dialect.mayHoldMoney(answer) == (code != "116"), "\(code)")
+        }
+    }
+
     @Test("the host's reference is required, returned, and sent in what follows")
     func hostReferences() throws {
         let connector = try ISO8583Connector("iso1987-bcd")

@@ -31,6 +31,7 @@ struct DialectChecks {
             }
         }
         try checkReversal()
+        try checkKept()
         for (one, other) in [(Operation.authorize, Operation.sale), (.capture, .refund)]
         where plans[one]?.type == plans[other]?.type && plans[one]?.entries == plans[other]?.entries
         {
@@ -61,11 +62,12 @@ struct DialectChecks {
                 remedy: "set $stan\(operation.isNetwork ? "" : " and $terminal") in fields that "
                     + "answers.match lists")
         }
-        if let entry = plan.entries.first(where: {
-            $0.isSecret && answers.matching.contains($0.place.field)
+        // The matcher passes over sensitive fields, and would take answers by the rest alone.
+        if let field = answers.matching.first(where: { field in
+            field.isSensitive || plan.entries.contains { $0.isSecret && $0.place.field == field }
         }) {
             throw try root.section("answers", keys: nil).failure(
-                "match", "field \(entry.place.field) has card data, which is not kept",
+                "match", "field \(field) has card data, which is not kept",
                 remedy: "match by STAN and terminal")
         }
         let types = [plan.type.first, plan.repeatType.first]
@@ -117,6 +119,28 @@ struct DialectChecks {
             throw section.failure(
                 "confirm", "field \(entry.place) is not known where the answer is read",
                 remedy: "remove it: card data and $acquirer_id cannot be confirmed")
+        }
+    }
+
+    /// These values of an answer are stored and shown, and a host may repeat what it was sent.
+    private func checkKept() throws(CommandFailure) {
+        let secrets = plans.values.flatMap(\.entries).filter(\.isSecret).map(\.place)
+        let kept: [(String, Place?)] = [
+            ("code", answers.code), ("approval_code", answers.approvalCode),
+            ("host_reference", answers.hostReference),
+            ("network_transaction_id", answers.networkTransactionID),
+        ]
+        for case (let key, let place?) in kept {
+            let isFilled = secrets.contains {
+                $0.field == place.field
+                    && ($0.subfield == place.subfield || $0.subfield == nil
+                        || place.subfield == nil)
+            }
+            // DE 48 has what the parties put into it.
+            guard isFilled || place.field.isSensitive && place.field != 48 else { continue }
+            throw try root.section("answers", keys: nil).failure(
+                key, "field \(place) has card data, which is not kept",
+                remedy: "name the field or subfield that has only this value")
         }
     }
 

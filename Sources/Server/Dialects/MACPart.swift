@@ -43,11 +43,15 @@ enum MACPart {
             }
         }
         let numbers = try fields.numbers(section, "covers")
-        let stan = plans[.authorize]?.entries.first { $0.value.facts.contains(.stan) }?.place
-        for place in [answers.code, stan].compactMap({ $0 }) where !numbers.contains(place.field) {
+        let amounts = plans.values.flatMap(\.entries).filter {
+            answers.confirmed.contains($0.place) && $0.value.facts.contains(.amount)
+        }
+        let needed = [answers.code.field] + answers.matching + amounts.map(\.place.field).sorted()
+        for number in needed where !numbers.contains(number) {
             throw section.failure(
-                "covers", "without field \(place.field), an approval could be forged",
-                remedy: "add it: the MAC has to cover the response code and the STAN")
+                "covers", "without field \(number), an approval could be forged",
+                remedy: "add it: a MAC has to cover the response code, the amount and answers.match"
+            )
         }
         return .fields(numbers)
     }

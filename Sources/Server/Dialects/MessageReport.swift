@@ -39,12 +39,30 @@ package struct MessageReport: Encodable, Hashable, Sendable {
             case .unknown, nil: "unknown"
             }
         }
-        fields = message.fieldNumbers.flatMap { Self.fields($0, message, dialect) }
+        let known =
+            Dialect.Operation.allCases.flatMap { dialect[$0]?.entries.map(\.place) ?? [] }
+            + dialect.answers.places
+        let cards = Self.cardNumbers(message, dialect)
+        fields = message.fieldNumbers.flatMap {
+            Self.fields($0, message, dialect, known: known, cards: cards)
+        }
     }
 
-    private static func fields(_ number: FieldNumber, _ message: Message, _ dialect: Dialect)
-        -> [Field]
-    {
+    /// The message's own: the first digits of its tracks, and of the places of a card number.
+    private static func cardNumbers(_ message: Message, _ dialect: Dialect) -> [String] {
+        let standard = ([2, 35, 45] as [FieldNumber]).compactMap { number in
+            dialect.specification.fields[number].map { Place(number, $0) }
+        }
+        let own = Dialect.Operation.allCases.compactMap { dialect[$0]?.place(of: .cardNumber) }
+        return Set(standard + own).compactMap { dialect.text(at: $0, in: message) }
+            .map { String($0.drop { !$0.isNumber }.prefix { $0.isNumber }) }
+            .filter { $0.count >= 12 }
+    }
+
+    private static func fields(
+        _ number: FieldNumber, _ message: Message, _ dialect: Dialect, known: [Place],
+        cards: [String]
+    ) -> [Field] {
         guard let definition = dialect.specification.fields[number], let value = message[number]
         else { return [] }
         let secrets = dialect.secretPlaces.filter { $0.field == number }
@@ -57,25 +75,26 @@ package struct MessageReport: Encodable, Hashable, Sendable {
             let isSecret = isPrivate || dialect.fields.secrets.contains(number)
             let isNumber = number == .primaryAccountNumber && definition.content != .binary
             let text = text(value, definition)
+            let isFree = definition.length != .fixed && !known.contains(Place(number, definition))
             return [
                 Field(
                     "\(number)", names[number], text,
-                    shown: !isSecret ? withoutCardNumbers(text) : isNumber ? masked(text) : mask)
+                    shown: !isSecret
+                        ? withoutCardNumbers(text, cards, isFree: isFree)
+                        : isNumber ? masked(text) : mask)
             ]
         }
         // In a private field, only what the dialect knows to be something else is shown.
-        let known =
-            Dialect.Operation.allCases.flatMap { dialect[$0]?.entries.map(\.place) ?? [] }
-            + dialect.answers.places
         return elements.map { element in
             let subfield = format.subfield(element.key)
             let isKnown = known.contains { $0.field == number && $0.subfield == element.key }
             let isSecret = secrets.contains { $0.subfield == element.key } || isPrivate && !isKnown
             let text = text(element.value, subfield?.definition ?? definition)
+            let isFree = !isKnown && subfield?.definition.length != .fixed
             return Field(
                 "\(number).\(subfield?.name ?? name(ofTag: element.key, definition))",
                 names[number],
-                text, shown: isSecret ? mask : withoutCardNumbers(text))
+                text, shown: isSecret ? mask : withoutCardNumbers(text, cards, isFree: isFree))
         }
     }
 
@@ -96,18 +115,27 @@ package struct MessageReport: Encodable, Hashable, Sendable {
     }
 
     /// Hosts also put card numbers into fields of their own, and behind one a track's rest.
-    private static func withoutCardNumbers(_ text: String) -> String {
+    ///
+    /// - Parameter isFree: Whether nothing is known of the text: any long run may hide a number.
+    private static func withoutCardNumbers(
+        _ text: String, _ cards: [String], isFree: Bool
+    ) -> String {
         var (shown, rest) = ("", Substring(text))
         while !rest.isEmpty {
             let digits = rest.prefix { $0.isNumber }
             let other = rest[digits.endIndex...].prefix { !$0.isNumber }
             rest = rest[other.endIndex...]
-            guard 13...19 ~= digits.count, CardNumber.passesLuhn(digits.utf8.map { $0 & 0xF })
+            let isNumber =
+                13...19 ~= digits.count && CardNumber.passesLuhn(digits.utf8.map { $0 & 0xF })
+            let hidesOwn = cards.contains { digits != $0 && digits.contains($0) }
+            guard
+                isNumber || hidesOwn || cards.contains(String(digits))
+                    || isFree && digits.count >= 13
             else {
                 shown += digits + other
                 continue
             }
-            shown += masked(String(digits))
+            shown += isNumber && !hidesOwn ? masked(String(digits)) : mask
             if let next = other.first, "=D^".contains(next) { return shown + mask }
             shown += other
         }

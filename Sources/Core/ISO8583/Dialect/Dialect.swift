@@ -215,7 +215,9 @@ public final class Dialect: Sendable {
             guard self[operation]?.answerType == answer.type.first else { return false }
             switch meaning(of: answer, to: operation) {
             case .approved, .partial, nil: return true
-            case .declined, .unknown: return false
+            case .declined: return false
+            // Links without a dialect keep the behaviour of the releases before dialects.
+            case .unknown: return !isStandard
             }
         }
     }
