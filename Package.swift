@@ -252,9 +252,9 @@ let server = layer(
             "Settings",
             [
                 "Clearing", "Cluster", "ConfigText", "Connectors", "Dialects", "Environment",
-                "Gateway", "ISO20022", "ISO8583", "ISO8583Connector", "ISO8583Link", "Keyring",
+                "Gateway", "ISO20022", "ISO8583", "ISO8583Link", "Keyring",
                 "Links", "MAC",
-                "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives", "Renewal", "Routing",
+                "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives", "Routing",
                 "Telemetry", "Topology", "Vault", "WebWire",
             ]),
         room(
