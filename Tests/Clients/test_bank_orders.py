@@ -42,6 +42,9 @@ class SilentBank:
     def resend(self, order: str) -> list[object]:
         return ["settlement", "resend", order, "--note", "the bank has none", *self.cluster.asked]
 
+    def fail(self, rejection: str) -> list[object]:
+        return ["settlement", "fail", rejection, "--note", "it pays none", *self.cluster.asked]
+
     def payout(self) -> str:
         """Makes one by hand, which leaves tomorrow."""
         return self.cluster.v1.payouts.create({"amount": 1000, "currency": "usd"}).id
@@ -100,7 +103,7 @@ def test_only_an_operator_fails_a_payout_that_was_sent_again(bank: SilentBank) -
     reference = order.read_text().split("<MsgId>")[1].split("<")[0]
     bank.advance(6)
     must(*bank.resend(f"{payout}:order-1"))
-    assert "no such break" in refused(64, *bank.resend(f"{payout}:bank"))
+    assert "no such break" in refused(64, *bank.fail(f"{payout}:bank"))
 
     (bank.folder / "in").mkdir(exist_ok=True)
     (bank.folder / "in/status.xml").write_text(
@@ -109,7 +112,8 @@ def test_only_an_operator_fails_a_payout_that_was_sent_again(bank: SilentBank) -
     )
     eventually(lambda: f"{payout}:bank" in str(must("settlement", "breaks", *bank.cluster.asked)))
     assert bank.cluster.v1.payouts.retrieve(payout).status == "in_transit"
-    must(*bank.resend(f"{payout}:bank"))
+    assert "no such break" in refused(64, *bank.resend(f"{payout}:bank"))
+    must(*bank.fail(f"{payout}:bank"))
     assert bank.cluster.v1.payouts.retrieve(payout).status == "failed"
 
 

@@ -102,7 +102,7 @@ public struct PayoutBookings: Hashable, Sendable {
             found(
                 .state,
                 "the bank has rejected one of its orders, and may pay another; if it has none, "
-                    + "sunny settlement resend \(name) fails the payout")
+                    + "sunny settlement fail \(name) fails the payout")
         case .inTransit where isRejectedAsDuplicate || !credits.isEmpty:
             found(.duplicate, "the bank takes its order for a duplicate, and has not paid it yet")
         case .pending, .inTransit, .paid, .failed, .canceled: nil

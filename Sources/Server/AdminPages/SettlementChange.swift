@@ -46,7 +46,7 @@ package enum SettlementChange {
             case "clock": try await setClock(parameters, node)
             case "resolve": try await resolve(parameters, node)
             case "correct": try await correct(parameters, node)
-            case "resend": try await resend(parameters, node)
+            case "resend", "fail": try await decideOrder(parameters, fails: name == "fail", node)
             case "skip": try await skip(parameters, node)
             case "plan": try await plan(parameters, node)
             default: wrong("no such change")
@@ -99,19 +99,24 @@ package enum SettlementChange {
         return (200, "\(id) \(isChanged ? "is corrected" : "needs no correction")\n", nil)
     }
 
-    private static func resend(_ parameters: [String: String], _ node: Node)
+    private static func decideOrder(_ parameters: [String: String], fails: Bool, _ node: Node)
         async throws(MoneyObstacle) -> Result
     {
         guard let id = parameters["id"], let note = parameters["note"], !note.isEmpty,
             note.isShortLine
         else { return wrong("a note is one line of up to 100 characters") }
+        let unknown = "there is no such break, such as po_…:\(fails ? "bank" : "order-1")\n"
+        // The shard goes by the kind of break, which has to be the kind that the operator meant.
+        guard fails == (PayoutBookings.payout(ofName: id) != nil) else {
+            return (404, unknown, nil)
+        }
         return switch try await node.resend(id, note: note) {
         case .ordered: (200, "the payout of \(id) is ordered again\n", nil)
         case .repeated:
             (200, "the payout of \(id) was ordered again before; nothing is sent\n", nil)
         case .failed: (200, "the payout of \(id) has failed; its amount is available again\n", nil)
         case .knownToBank: (409, "the bank has answered this payout; nothing is sent\n", nil)
-        case .noSuchBreak: (404, "there is no such break of an order, such as po_…:order-1\n", nil)
+        case .noSuchBreak: (404, unknown, nil)
         }
     }
 

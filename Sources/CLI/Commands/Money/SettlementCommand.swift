@@ -15,7 +15,8 @@ struct SettlementCommand: ParsableCommand {
         subcommands: [
             SettlementListCommand.self, SettlementShowCommand.self, SettlementBreaksCommand.self,
             SettlementResolveCommand.self, SettlementCorrectCommand.self,
-            SettlementResendCommand.self, SettlementSkipCommand.self, SettlementInspectCommand.self,
+            SettlementResendCommand.self, SettlementFailCommand.self, SettlementSkipCommand.self,
+            SettlementInspectCommand.self,
         ])
 
 }

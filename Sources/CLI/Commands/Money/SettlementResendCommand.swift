@@ -12,9 +12,6 @@ struct SettlementResendCommand: ParsableCommand {
 
             Ask the bank first: if it has the earlier order, it may pay both. Each break is \
             answered by one order, so a repeated command sends nothing. sunny audit shows the note.
-
-            If the bank rejects an order that was sent again, the break is po_…:bank. Given that \
-            one, the command fails the payout, so that its amount can be paid out anew.
             """)
 
     @Argument(help: "The order's break, as `sunny settlement breaks` names it.")
