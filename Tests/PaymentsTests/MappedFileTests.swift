@@ -277,7 +277,7 @@ extension Result where Failure == ClearingError {
         arguments: [
             ([.fundsWithdrawn, .fundsReinstated], [.won]),
             ([.fundsReinstated, .fundsWithdrawn], [.won]),
-            ([.chargeback, .dispute], [.lost]), ([.inquiry, .dispute, .chargeback], [.lost]),
+            ([.chargeback, .dispute], [.lost]), ([.dispute, .chargeback], [.lost]),
             ([.fundsWithdrawn, .disputeLost], [.lost]),
             ([.inquiry, .disputeClosed], [.warningClosed]),
             ([.fundsWithdrawn, .fundsReinstated, .chargeback], [.won, .lost]),
@@ -288,5 +288,14 @@ extension Result where Failure == ClearingError {
             let (payment, outcomes) = taking(lines, Walk.paid.payment)
             #expect(payment.disputes.map(\.status) == statuses, "\(outcomes)")
         }
+    }
+
+    @Test("keeps an inquiry and a dispute of one amount apart by their numbers") func twoCases() {
+        let (payment, _) = taking(
+            [(.inquiry, "b"), (.dispute, "a"), (.disputeClosed, "b"), (.chargeback, "a")],
+            Walk.paid.payment)
+        #expect(payment.disputes.map(\.status) == [.warningClosed, .lost])
+        let one = taking([(.inquiry, "a"), (.dispute, "a"), (.chargeback, "a")], Walk.paid.payment)
+        #expect(one.payment.disputes.map(\.status) == [.lost])
     }
 }

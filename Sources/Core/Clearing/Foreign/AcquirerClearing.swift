@@ -112,10 +112,10 @@ extension PaymentClearing {
             guard !line.caseNumber.isEmpty, !dispute.caseNumber.hasSuffix(Self.unnamed) else {
                 return true
             }
-            // A new number may be a second dispute.
+            // An opening under a new number is a second case: the end of either one would
+            // otherwise close both.
             return switch line.kind {
-            case .inquiry: dispute.status.holdsMoney
-            case .dispute: dispute.status.isOpen && !dispute.status.holdsMoney
+            case .inquiry, .dispute: false
             case .fundsWithdrawn: dispute.status.isOpen
             default: true
             }

@@ -90,11 +90,10 @@ final class SimulatedFolders: FileExchange, @unchecked Sendable {
         case 2: put(bytes + bytes, path)
         case 3: put([0xEF, 0xBB, 0xBF] + bytes.flatMap { $0 == 0x0A ? [0x0D, 0x0A] : [$0] }, path)
         // A copy under another name.
-        default:
-            put(
-                bytes,
-                path.contains("/settlement_") || path.hasSuffix(".xml") ? path + ".again" : path)
+        default: put(bytes, path.hasSuffix(".xml") ? path + ".again" : path)
         }
+        // There is only one of these a day, so each fault brings a copy.
+        if path.contains("/settlement_") { put(bytes, path + ".again") }
         world.schedule(after: .milliseconds(Int64.random(in: 100...3000, using: &random))) {
             [self] in put(bytes, path)
         }
