@@ -172,7 +172,8 @@ struct StatementTests {
             Sample.balance("OPBD", "0") + Sample.balance("CLBD", "-10.5")
             + Sample.entry("-10.5", Sample.transaction())
         let other = Sample.report(content, of: "NL91ABNA0417164300")
-        #expect(Reading.refusal(of: Sample.statements(other)).contains("settings lack: add it"))
+        let refusal = #expect(throws: ClearingError.self) { try Reading(Sample.statements(other)) }
+        #expect(refusal?.description.contains("settings lack: add it") == true)
         let both = try Reading(Sample.statements(other, Sample.report(content)))
         #expect(both.words == ["unclear", "payout_paid 1050"])
         #expect(both.facts.closesDay)

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import stripe
 from pkcs11 import Attribute, KeyType, Mechanism, MechanismFlag
 from support import cards
 from support.cluster import Shoppers, pay
@@ -283,6 +284,12 @@ def test_nodes_that_share_a_token_migrate_and_rotate_under_load(tmp_path: Path) 
     def custodies() -> list[dict[str, Any]]:
         return [node.get("custody", {}) for node in cluster.vault("eu-1")["nodes"]]
 
+    def takes_payments() -> bool:
+        try:
+            return pay(cluster.clients()[0]).status == "succeeded"
+        except stripe.StripeError:
+            return False
+
     try:
         cluster.start()
         asked = cluster.asked("eu-1")
@@ -292,12 +299,12 @@ def test_nodes_that_share_a_token_migrate_and_rotate_under_load(tmp_path: Path) 
         method = cluster.clients()[0].v1.payment_methods.create(
             {"type": "card", "card": cards.card()}
         )
-        # A node without leaderships, whose end loses no answer of the acquirer.
-        must("cluster", "drain", "eu-3", *asked)
+        # Before the load: the end of the links' owner would lose an answer of the acquirer.
+        cluster.kill("eu-3")
+        eventually(takes_payments)
         shoppers = Shoppers(cluster, ["eu-1", "eu-2"], thread_count=1)
         try:
             shoppers.await_purchases(5)
-            cluster.kill("eu-3")
             refusal("vault", "migrate", "--timeout", 0, *asked, code=75)
             eventually(lambda: [each.get("place") for each in custodies()[:2]] == ["protected"] * 2)
             assert older in labels(first), "eu-3 still needs it"

@@ -19,8 +19,9 @@ from support.waiting import eventually
 
 TEST_CARDS = Path(__file__).parents[2] / "Sources/Core/Payments/Instruments/TestCards.swift"
 # 24 different cards: the ends of their tokens, and their numbers.
+COUNTRY_TABLE = TEST_CARDS.read_text().partition("static let countries")[2]
 COUNTRIES, NUMBERS = zip(
-    *re.findall(r'\("([a-z]{2})", "(\d{16})"\)', TEST_CARDS.read_text())[1:25], strict=True
+    *re.findall(r'\("([a-z]{2})", "(\d{16})"\)', COUNTRY_TABLE)[1:25], strict=True
 )
 
 

@@ -21,6 +21,7 @@ struct FreeTextTests {
             "RefundFailure.refused.responseCode", "State.refused.responseCode",
             "PaymentMethod.networkTransactionID", "Status.succeeded.networkTransactionID",
             "StoredCredential.networkTransactionID", "Import", "ProcessorFacts",
+            "AssignedTerminal",
         ],
         "a processor's page, which ends within an hour": ["CustomerAction"],
         "figures of a model, without a name or an address": ["RiskDecision.evidence"],
@@ -89,6 +90,16 @@ struct FreeTextTests {
         payment.refunds += Samples.refunds
         payment.effects += Samples.effects
         payment.disputes[0].metadata = Samples.metadata
+        let card = CardFacts(
+            brand: .visa, lastFour: "4242", expiry: Fixture.visa.instrument.card!.expiry,
+            funding: .credit, fingerprint: "f", hasVerificationCode: false,
+            issuance: CardIssuance(product: "Visa Classic"))
+        let ranged = AttemptStarted(
+            number: 0, trace: Samples.trace,
+            method: PaymentMethodSnapshot(
+                id: Samples.method.id, instrument: .card(card), billing: Samples.billing),
+            presence: presence, at: Samples.at, route: route)
+        payment.attempts.append(Attempt(ranged, amount: 1099, capture: .automatic, state: .pending))
         let payments = Samples.statuses.map { status in
             payment.status = status
             return Outcome.payment(payment)

@@ -53,13 +53,21 @@ static long changed(const char *name) {
     return file.st_mtim.tv_sec * 1000000000L + file.st_mtim.tv_nsec;
 }
 
+/* Tells apart two files that were stored within one tick of the clock. */
+static long identity(const char *name) {
+    struct stat file = {0};
+    stat(name, &file);
+    return changed(name) + (long)file.st_ino;
+}
+
 /* Each newly stored file is a step, and so is each key that was made or destroyed. */
 static void note(const char *call) {
     static long seen;
     long keys = changed("protected-keys"), keyring = changed("keyring");
     long stored = keys > keyring ? keys : keyring;
-    if (stored > seen && stored > changed("dies")) step();
-    seen = stored;
+    long both = identity("protected-keys") + identity("keyring");
+    if (both != seen && stored > changed("dies")) step();
+    seen = both;
     if (is_there("calls")) append("calls", call);
 }
 
