@@ -20,10 +20,16 @@ extension Dialect.Operation {
     }
 }
 
-/// The facts that a payment's shard knows of an operation.
-struct OperationFacts: FactSource {
+/// The facts that a payment's shard knows of an operation. A class, as each copy of an operation
+/// counts dozens of references.
+final class OperationFacts: FactSource {
     let operation: LinkOperation
     let dialect: Dialect
+
+    init(operation: LinkOperation, dialect: Dialect) {
+        self.operation = operation
+        self.dialect = dialect
+    }
 
     /// "No currency" in ISO 4217, for a verification.
     private static let noCurrency: UInt64 = 999

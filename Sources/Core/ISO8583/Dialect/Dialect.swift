@@ -99,9 +99,12 @@ public final class Dialect: Sendable {
         isWhole: Bool = true
     ) throws(EncodingError) -> Message? {
         guard let plan = self[operation] else { return nil }
-        var message = Message(isRepeat ? plan.repeatType : plan.type)
-        var text = Self.scratch()
+        // Whole fields go into one array: setting each in a message costs several times as much.
+        var layout = MessageLayout(isRepeat ? plan.repeatType : plan.type)
+        var (bytes, text) = ([UInt8](), Self.scratch())
+        bytes.reserveCapacity(Self.messageByteCount)
         var elements: [SubfieldFormat.Element] = []
+        var composed: [(field: FieldNumber, elements: [SubfieldFormat.Element])] = []
         let entries = plan.entries
         for index in entries.indices {
             let place = entries[index].place
@@ -110,17 +113,20 @@ public final class Dialect: Sendable {
             {
                 try place.fit(&text)
                 guard let key = place.subfield else {
-                    message.set(place.field, text)
+                    layout.set(place.field, MessageLayout.Slot(bytes.count, count: text.count))
+                    bytes += text
                     continue
                 }
                 elements.append(SubfieldFormat.Element(key: key, value: text[...]))
             }
             let isLast = index + 1 == entries.count || entries[index + 1].place.field != place.field
             if isLast, !elements.isEmpty {
-                try fields.set(place.field, to: elements, in: &message)
-                elements.removeAll(keepingCapacity: true)
+                composed.append((place.field, elements))
+                elements = []
             }
         }
+        var message = Message(layout, in: (consume bytes)[...])
+        for one in composed { try fields.set(one.field, to: one.elements, in: &message) }
         return message
     }
 
@@ -156,6 +162,9 @@ public final class Dialect: Sendable {
     public func operation(of request: Message) -> Operation? {
         marks.operation(of: request, in: self)
     }
+
+    /// Room for the fields of a usual request.
+    private static let messageByteCount = 512
 
     /// Room for the usual values, so that a card number is not left behind in a grown array.
     private static func scratch() -> [UInt8] {
