@@ -30,7 +30,8 @@ import Testing
     @Test("a bank that would pay a repeated order again gets each once, in ISO 20022")
     func iso20022() throws {
         var seen: Set<String> = []
-        for seed in 6...9 as ClosedRange<UInt64> {
+        // In 23 an operator fails a payout that is overdue.
+        for seed in [6, 7, 8, 9, 23] as [UInt64] {
             let verdict = try MoneyScenario.run(seed: seed, speaksISO20022: true)
             #expect(verdict.violations == [], "seed \(seed)")
             seen.formUnion(verdict.counts.filter { $0.value > 0 }.keys)

@@ -156,8 +156,15 @@ struct PayoutCourier {
         guard payout.isOpen, case .success(let failed) = payout.decide(.return(code: code), at: now)
         else { return .knownToBank }
         found.resolution = "failed, to be paid out anew: \(note)"
-        guard await shard.proposeCertainly([failed.fact(after: payout), .stored([.break(found)])])
-        else { return nil }
+        var rows = [MoneyRow.break(found)]
+        // No line of the bank will come to end the break of an overdue payout.
+        if var late = await replica.clearingBreak("\(id)"), late.resolution == nil {
+            late.resolution = found.resolution
+            rows.append(.break(late))
+        }
+        guard await shard.proposeCertainly([failed.fact(after: payout), .stored(rows)]) else {
+            return nil
+        }
         await treasury.wake()
         return .failed
     }
