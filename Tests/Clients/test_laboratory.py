@@ -1,13 +1,16 @@
 """`sunny` leaves simulate, chaos and bench to `sunny-lab`, and does all else without it."""
 
 import json
+import os
 import re
 import shutil
+import signal
 import subprocess
 from pathlib import Path
 
 import pytest
 from support.demo import Demo, binary, run
+from support.waiting import eventually
 
 COMMANDS = ["simulate", "chaos", "bench"]
 MODULES = ["Laboratory", "Simulator", "CoreSimulator", "SQLiteDisk", "Linearizability", "Histogram"]
@@ -44,6 +47,25 @@ def test_a_mistyped_command_is_corrected(words: str, nearest: str) -> None:
     done = run(*words.split(), "--output", "json")
     assert done.returncode == 64
     assert json.loads(done.stderr)["error"]["remedy"] == f"did you mean {nearest}?"
+
+
+def test_many_seeds_hand_their_flags_to_each_process() -> None:
+    command = [binary(), "simulate", "money", "--iso20022", "--seeds", "1..60"]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL, start_new_session=True) as player:
+
+        def plays_the_first_part() -> bool:
+            found = []
+            for file in Path("/proc").glob("[0-9]*/cmdline"):
+                try:
+                    found.append(file.read_bytes())
+                except OSError:
+                    continue
+            return any(b"\0money\0--iso20022\0--seeds\x001..50\0" in it for it in found)
+
+        try:
+            eventually(plays_the_first_part)
+        finally:
+            os.killpg(player.pid, signal.SIGKILL)
 
 
 def test_a_symbolic_link_finds_the_laboratory(tmp_path: Path) -> None:

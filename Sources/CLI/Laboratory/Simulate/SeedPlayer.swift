@@ -7,6 +7,9 @@ import Simulator
 struct SeededWorld {
     let name: String
     let run: (_ seed: UInt64, (@Sendable (String) -> Void)?) throws -> MoneyScenario.Verdict
+
+    /// The command and its flags, of which the name consists.
+    var arguments: [String] { name.split(separator: " ").map(String.init) }
 }
 
 /// Plays a range of seeds, and tells what was seen in them.
@@ -41,7 +44,8 @@ struct SeedPlayer: ParsableArguments {
             Console.progress("seeds \(part)")
             let text =
                 ChildProcess.run(
-                    Program.own, ["simulate", world.name, "--seeds", part, "--output", "json"])?
+                    Program.own,
+                    ["simulate"] + world.arguments + ["--seeds", part, "--output", "json"])?
                 .output ?? ""
             let found =
                 JSON.decode(Report.self, Array(text.utf8))
