@@ -152,7 +152,8 @@ def test_a_hold_is_raised_captured_in_part_and_released(client: Client) -> None:
     client.approved(client.facts("capture", 7_000, hold, approval=approval))
     client.approved(client.facts("release", total, hold, approval=approval, remaining=7_000))
     assert client.row(hold.amount) == ("captured", 7_000, hold.amount - 7_000, 0)
-    assert total == hold.amount or client.row(501) == ("reversed", 0, 501, 0)
+    if "increment" in client.dialect.types:
+        assert client.row(501) == ("reversed", 0, 501, 0)
 
 
 def test_a_request_without_an_answer_is_reversed(client: Client) -> None:

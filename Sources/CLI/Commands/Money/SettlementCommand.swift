@@ -129,10 +129,7 @@ struct SettlementResolveCommand: ParsableCommand {
     @OptionGroup var output: OutputOption
 
     func run() throws {
-        let query = PercentCoding.query([("id", id), ("note", note)])
-        let answer = try node.change(
-            "settlement", "resolve?\(query)", remedy: "sunny settlement breaks shows them")
-        output.tell(["id": id, "result": answer.line], answer.line)
+        try node.decideBreak("resolve", id, note: note, output)
     }
 }
 
@@ -158,10 +155,7 @@ struct SettlementCorrectCommand: ParsableCommand {
     @OptionGroup var output: OutputOption
 
     func run() throws {
-        let query = PercentCoding.query([("id", payment), ("note", note)])
-        let answer = try node.change(
-            "settlement", "correct?\(query)", remedy: "sunny settlement breaks shows them")
-        output.tell(["id": payment, "result": answer.line], answer.line)
+        try node.decideBreak("correct", payment, note: note, output)
     }
 }
 
@@ -191,6 +185,17 @@ struct SettlementSkipCommand: ParsableCommand {
         let answer = try node.change(
             "settlement", "skip?\(query)", remedy: "sunny settlement list shows the accounts")
         output.tell(["account": account, "result": answer.line], answer.line)
+    }
+}
+
+extension AdminOption {
+    /// Sends an operator's decision about a break, and prints the answer.
+    func decideBreak(_ decision: String, _ id: String, note: String, _ output: OutputOption) throws
+    {
+        let query = PercentCoding.query([("id", id), ("note", note)])
+        let answer = try change(
+            "settlement", "\(decision)?\(query)", remedy: "sunny settlement breaks shows them")
+        output.tell(["id": id, "result": answer.line], answer.line)
     }
 }
 

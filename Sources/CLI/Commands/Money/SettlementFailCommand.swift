@@ -1,7 +1,5 @@
-import AdminPages
 import ArgumentParser
 import CommandKit
-import ConfigText
 
 struct SettlementFailCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -24,9 +22,6 @@ struct SettlementFailCommand: ParsableCommand {
     @OptionGroup var output: OutputOption
 
     func run() throws {
-        let query = PercentCoding.query([("id", id), ("note", note)])
-        let answer = try node.change(
-            "settlement", "fail?\(query)", remedy: "sunny settlement breaks shows the rejections")
-        output.tell(["id": id, "result": answer.line], answer.line)
+        try node.decideBreak("fail", id, note: note, output)
     }
 }

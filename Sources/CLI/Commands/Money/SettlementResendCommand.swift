@@ -1,7 +1,5 @@
-import AdminPages
 import ArgumentParser
 import CommandKit
-import ConfigText
 
 struct SettlementResendCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -24,9 +22,6 @@ struct SettlementResendCommand: ParsableCommand {
     @OptionGroup var output: OutputOption
 
     func run() throws {
-        let query = PercentCoding.query([("id", id), ("note", note)])
-        let answer = try node.change(
-            "settlement", "resend?\(query)", remedy: "sunny settlement breaks shows the orders")
-        output.tell(["id": id, "result": answer.line], answer.line)
+        try node.decideBreak("resend", id, note: note, output)
     }
 }
