@@ -2,7 +2,7 @@ public import Payments
 
 /// Says how an acquirer's own settlement CSV is read: `links[].settlement`.
 public struct SettlementMapping: Hashable, Sendable {
-    /// What columns can mean.
+    /// The meaning of a column.
     public enum Role: String, Hashable, Sendable, CaseIterable {
         case kind, reference, date, batch, currency, gross, fees, net
         case netCurrency = "net_currency"

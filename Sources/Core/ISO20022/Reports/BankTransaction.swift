@@ -12,9 +12,9 @@ import Primitives
 struct BankTransaction: Sendable {
     var line: Int
     var isCredit = false
-    /// What the account has gained or lost.
+    /// The amount that the account has gained or lost.
     var booked: BankAmount?
-    /// What was ordered, perhaps in another currency and before charges.
+    /// The ordered amount, perhaps in another currency and before charges.
     var instructed: BankAmount?
     var day: CivilDay?
     var bankReference: String?
