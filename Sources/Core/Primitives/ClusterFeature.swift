@@ -120,6 +120,13 @@ public enum ClusterFeature: Hashable, Sendable {
     /// The smaller rows of a payment.
     case compactRows
 
+    /// Clients of OAuth, their grants and tokens.
+    case oauth
+    /// Teams' identity providers, and their members.
+    case singleSignOn
+    /// Rules of requests, reputation, decoys, and limits for the whole cluster.
+    case firewall
+
     /// The first version that has it.
     public var version: ClusterVersion {
         switch self {
@@ -143,6 +150,7 @@ public enum ClusterFeature: Hashable, Sendable {
             .eleventh
         case .regionalMethods, .conversion: .twelfth
         case .splits, .largeClusters, .healing, .loadBalancing, .compactRows: .thirteenth
+        case .oauth, .singleSignOn, .firewall: .fourteenth
         }
     }
 }

@@ -25,7 +25,8 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let eleventh = ClusterVersion(rawValue: 11)
     public static let twelfth = ClusterVersion(rawValue: 12)
     public static let thirteenth = ClusterVersion(rawValue: 13)
-    public static let newest = thirteenth
+    public static let fourteenth = ClusterVersion(rawValue: 14)
+    public static let newest = fourteenth
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }
