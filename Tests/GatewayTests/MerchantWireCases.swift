@@ -11,7 +11,7 @@ enum CommandCase: CaseIterable {
     case account, createCustomer, updateCustomer, attachMethod, detachMethod
     case edit, resendEvent, log, team
     case confirmPaymentPresent, authenticatePayment, setUp, answerDispute, money, checkout, rules
-    case returnFromProcessor, catalog
+    case returnFromProcessor, catalog, oauth, spend
 
     init(_ command: MerchantCommand) {
         self =
@@ -50,6 +50,8 @@ enum CommandCase: CaseIterable {
             case .money: .money
             case .rules: .rules
             case .catalog: .catalog
+            case .oauth: .oauth
+            case .spend: .spend
             case .checkout: .checkout
             }
     }

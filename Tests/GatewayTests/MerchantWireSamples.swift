@@ -96,7 +96,7 @@ enum WireSamples {
             ),
             ("cancelRefund", .cancelRefund(payment, number: 61)),
         ] + objectCommands + moneyCommands + checkoutCommands + consoleCommands + radarCommands
-        + catalogCommands
+        + catalogCommands + oauthCommands
 
     static let queries: [(name: String, query: MerchantQuery)] =
         [
@@ -122,7 +122,7 @@ enum WireSamples {
             ),
         ] + objectQueries + moneyQueries + checkoutQueries + consoleQueries + radarQueries
         + [("offer", .offer), ("methods", .methods)]
-        + catalogQueries
+        + catalogQueries + oauthQueries
 
     static let asks: [(name: String, ask: MerchantAsk)] =
         commands.map { ($0.name, .command(request($0.command))) }
@@ -237,7 +237,7 @@ extension WireSamples {
         + checkoutReplies + consoleReplies + radarReplies
         + [("offer", .offer(needsProcessorPage: true))]
         + [("methods", QueryReply.methods(MethodOffer(enabled: [.card, .pix])))]
-        + catalogReplies
+        + catalogReplies + oauthReplies
 
     static let answers: [(name: String, answer: MerchantAnswer)] =
         commandReplies.map { ($0.name, .command($0.reply)) }

@@ -2,6 +2,7 @@ public import Cluster
 public import Environment
 public import Gateway
 public import Journal
+public import MerchantAPI
 public import Primitives
 public import StateStore
 public import Telemetry
@@ -19,6 +20,7 @@ public enum NodeNotice: Sendable {
     case stateDamaged(GroupID, what: String)
     case gateway(GatewayNotice)
     case vault(VaultNotice)
+    case reputation(ReputationNotice)
     case backupEnded(id: String, failure: String?)
     /// The shard's state was repaired by a copy from this member.
     case stateRepaired(GroupID, from: MemberID)
@@ -56,8 +58,14 @@ public struct NodeEnvironment: Sendable {
     /// The destination of backups, with a thread for logs and one for base copies.
     public var archive:
         (objects: any ObjectStore, logs: any BlockingWorker, bases: any BlockingWorker)?
+    /// Nil without the Core Rule Set.
+    public var inspector: (any RequestInspector)?
+    /// Nil without files of countries and networks.
+    public var atlas: (any AddressAtlas)?
     /// Nil while traces are off.
     public var tracer: Tracer?
+    /// Nil in the simulator, whose nodes issue no tokens.
+    public var signatures: (any TokenSignatures)?
     /// Called on the loop.
     public let onNotice: @Sendable (NodeNotice) -> Void
 

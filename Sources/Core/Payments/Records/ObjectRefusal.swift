@@ -25,6 +25,10 @@ public enum ObjectRefusal: Hashable, Sendable {
     case catalog(CatalogRefusal)
     /// From version 12 on.
     case rate(RateRefusal)
+    /// This and the next case need version 14.
+    case oauth(OAuthRefusal)
+    /// The stored outcome of a proof: it is valid for this use alone.
+    case spent(by: UInt64)
 }
 
 /// Reasons why the links of a mode cannot serve a confirmation, however long it waits.
@@ -57,6 +61,8 @@ extension ObjectRefusal: BinaryCodable {
         case .endpointsExhausted: writer.fields(7)
         case .method(let refusal): writer.fields(110, refusal)
         case .rate(let refusal): writer.fields(105, refusal)
+        case .oauth(let refusal): writer.fields(195 as UInt8, refusal.rawValue)
+        case .spent(let use): writer.fields(196 as UInt8, use)
         case .money(let refusal): writer.fields(9, refusal)
         case .checkout(let refusal): writer.fields(10, refusal)
         case .order(let refusal): writer.fields(80, refusal)
@@ -85,6 +91,8 @@ extension ObjectRefusal: BinaryCodable {
         case 51: self = .unserved(try reader.readEnum())
         case 74: self = .catalog(try reader.field())
         case 105: self = .rate(try reader.field())
+        case 195: self = .oauth(try reader.readEnum())
+        case 196: self = .spent(by: try reader.field())
         case let tag:
             guard let kind = RecordKind(tag: tag, in: { $0.missing }) else {
                 throw .invalid(what: "refusal about an object", offset: start)

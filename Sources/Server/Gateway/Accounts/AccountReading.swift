@@ -20,8 +20,14 @@ extension Replica where Machine == GatewayMachine {
     }
 
     func key(_ digest: [UInt8], of merchant: MerchantID) async -> QueryReply {
-        guard let account = await account(merchant), let key = account.key(digest: digest) else {
-            return .key(nil)
+        guard let account = await account(merchant) else { return .key(nil) }
+        guard let key = account.key(digest: digest) else {
+            return .key(
+                await token(digest, of: merchant).map {
+                    AuthenticatedKey(
+                        isLive: $0.isLive, access: $0.access, merchantName: account.settings.name,
+                        limits: account.settings.limits)
+                })
         }
         guard key.isValid(at: host.clusterTime.timestamp) else { return .failure(.keyEnded) }
         return .key(

@@ -12,6 +12,9 @@ extension MerchantActor {
     ) async -> CommandReply {
         if case .setUp(let order) = command { return await setUp(order, request, key) }
         if case .checkout(let command) = command { return await checkOut(command, request, key) }
+        if case .spend(let use, let start, let end) = command {
+            return await spend(use, from: start, until: end, key)
+        }
         guard await enterObjects() else { return .failure(.overloaded) }
         defer { leaveObjects() }
         guard loop.now < request.deadline else { return .failure(.lockTimeout) }
@@ -51,7 +54,8 @@ extension MerchantActor {
         case .detachMethod(let id): await detach(id, request, &facts)
         case .resendEvent(let number, let id): await resend(number, to: id, request)
         case .log(let entry): await log(entry, &facts)
-        case .money, .checkout, .setUp:
+        case .oauth(let id, let change): await decide(change, of: id, by: request.owner, &facts)
+        case .money, .checkout, .setUp, .spend:
             preconditionFailure("\(id): a command that commits by itself was decided as a record's")
         }
     }

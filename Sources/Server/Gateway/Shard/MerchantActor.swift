@@ -43,7 +43,9 @@ actor MerchantActor: LoopActor {
         else {
             return true
         }
-        return account.accepts(digest, isLive: request.isLive, at: shard.clock.nextStamp())
+        let now = shard.clock.nextStamp()
+        if account.accepts(digest, isLive: request.isLive, at: now) { return true }
+        return await shard.replica.token(digest, of: id)?.isLive == request.isLive
     }
 
     func reserveKey(for request: MerchantRequest) async -> CommandReply {

@@ -10,7 +10,8 @@ extension Replica where Machine == GatewayMachine {
         _ query: MerchantQuery, by asker: MerchantAsker, _ scan: ListScan
     ) async -> QueryReply {
         if let digest = asker.keyDigest, let account = await account(asker.merchant),
-            !account.accepts(digest, isLive: asker.isLive, at: host.clusterTime.timestamp)
+            !account.accepts(digest, isLive: asker.isLive, at: host.clusterTime.timestamp),
+            await token(digest, of: asker.merchant)?.isLive != asker.isLive
         {
             return .failure(.keyEnded)
         }

@@ -10,7 +10,7 @@ package struct Caller: Sendable {
     let jurisdiction: String
     /// The merchant's name on statements; empty where none is configured.
     let name: String
-    /// SHA-256 of its key; nil for a team member in the console.
+    /// SHA-256 of its key, or the handle of its token; nil for a team member in the console.
     let keyDigest: [UInt8]?
     let access: KeyAccess
     /// The key as it may be shown.
@@ -18,6 +18,8 @@ package struct Caller: Sendable {
     var limits: TrafficLimits
     /// False for a publishable key of the node's file, which the account does not know.
     var isKeyOfAccount = true
+    /// The request's DPoP proof, which is spent before its work begins.
+    var proof: SingleUse?
 
     package init(
         merchant: MerchantID, isLive: Bool, jurisdiction: String, name: String, keyDigest: [UInt8]?,
@@ -76,6 +78,15 @@ enum Authentication {
         return CallerKey(
             digest: sha256(key), merchant: account(in: key), shown: shown,
             publishable: key.starts(with: "pk_".utf8) ? String(decoding: key, as: UTF8.self) : nil)
+    }
+
+    /// The access token of a request: a JWT, which is longer than any key.
+    static func token(authorization: String?) -> String? {
+        guard let authorization, authorization.utf8.count > keyByteCountMax,
+            let word = Array(authorization.utf8).split(separator: UInt8(ascii: " ")).last,
+            word.count > keyByteCountMax, word.starts(with: "eyJ".utf8)
+        else { return nil }
+        return String(decoding: word, as: UTF8.self)
     }
 
     /// The fault that a key of test mode orders for all its requests: `sk_test_…+fault=NAME`.

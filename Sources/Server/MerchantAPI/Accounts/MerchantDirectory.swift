@@ -76,7 +76,7 @@ public struct MerchantDirectory: Sendable {
         digest.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
     }
 
-    private static func isEqualInConstantTime(_ left: [UInt8], _ right: [UInt8]) -> Bool {
+    static func isEqualInConstantTime(_ left: [UInt8], _ right: [UInt8]) -> Bool {
         guard left.count == right.count else { return false }
         var difference: UInt8 = 0
         for (leftByte, rightByte) in zip(left, right) { difference |= leftByte ^ rightByte }

@@ -1,4 +1,5 @@
 import Environment
+import Firewall
 import Payments
 import Primitives
 import Requests
@@ -19,7 +20,11 @@ extension MerchantService {
     }
 
     func keyHolder(of request: APIRequest) async throws(APIError) -> Caller {
-        let key = try Authentication.key(authorization: request.header("authorization")) {
+        let authorization = request.header("authorization")
+        if let token = Authentication.token(authorization: authorization) {
+            return try await holder(ofToken: token, request)
+        }
+        let key = try Authentication.key(authorization: authorization) {
             tokenizer.sha256(of: $0)
         }
         if key.publishable != nil {
@@ -68,14 +73,19 @@ extension MerchantService {
 
     /// Counts a wrong key. The limit applies only after the check, as valid keys may come from the
     /// same address.
-    private func reject(_ error: APIError, _ request: APIRequest) -> APIError {
-        callerLimits.takeWrongKey(from: request.remoteAddress, at: loop.now)
+    func reject(_ error: APIError, _ request: APIRequest) -> APIError {
+        reputation?.note(.unknownKey, from: request.remoteAddress)
+        return callerLimits.takeWrongKey(from: request.remoteAddress, at: loop.now)
             ? error : .tooManyWrongKeys
     }
 
     /// The error for a failure that the shard has reported.
     func error(_ failure: GatewayFailure, of caller: Caller, key: String?) -> APIError {
         guard failure == .keyEnded else { return APIError(failure, key: key) }
+        if let handle = caller.keyDigest, TokenHandle(bytes: handle) != nil {
+            knownTokens.forget(handle)
+            return .revokedToken
+        }
         if let digest = caller.keyDigest { knownKeys.forget(digest) }
         return .endedKey(caller.shownKey)
     }

@@ -1,5 +1,5 @@
 public import Payments
-import Primitives
+public import Primitives
 
 /// A command about a merchant's object other than a payment. All but edits read or change several
 /// rows, and are decided in their feature's folder of the gateway.
@@ -21,6 +21,9 @@ public indirect enum ObjectCommand: Sendable {
     case checkout(CheckoutCommand)
     case rules(RuleChange)
     case catalog(CatalogCommand)
+    case oauth(OAuthClientID, OAuthChange)
+    /// One use of a proof or an assertion, which the request's claim names.
+    case spend(UInt64, from: Timestamp, until: Timestamp)
 }
 
 extension ObjectCommand {
@@ -47,6 +50,8 @@ extension ObjectCommand {
         case .money(let command): writer.fields(13, command)
         case .rules(let change): writer.fields(50, change)
         case .catalog(let command): writer.fields(74, command)
+        case .oauth(let client, let change): writer.fields(195 as UInt8, client, change)
+        case .spend(let use, let start, let end): writer.fields(196 as UInt8, use, start, end)
         case .checkout(let command):
             writer.fields(14)
             command.encode(to: &writer)
@@ -73,6 +78,9 @@ extension ObjectCommand {
         case 13: self = .money(try reader.field())
         case 50: self = .rules(try reader.field())
         case 74: self = .catalog(try reader.field())
+        case 195: self = .oauth(try reader.field(), try reader.field())
+        case 196:
+            self = .spend(try reader.field(), from: try reader.field(), until: try reader.field())
         case 14: self = .checkout(try CheckoutCommand(from: &reader, code))
         case let tag:
             guard let edit = try RecordEdit(tag: tag, from: &reader) else {
