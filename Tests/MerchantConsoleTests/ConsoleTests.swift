@@ -44,16 +44,6 @@ struct ConsoleTests {
         for text in wrong { #expect(JSONObject(Array(text.utf8)) == nil, "\(text.prefix(20))") }
     }
 
-    @Test("base64url has the vectors of RFC 4648, and refuses other characters")
-    func base64URL() {
-        for (plain, text) in [("", ""), ("f", "Zg"), ("fo", "Zm8"), ("foobar", "Zm9vYmFy")] {
-            #expect(Base64URL.text(Array(plain.utf8)) == text)
-            #expect(Base64URL.bytes(text) == Array(plain.utf8))
-        }
-        #expect(Base64URL.text([0xFB, 0xFF]) == "-_8")
-        #expect(Base64URL.bytes("+/8") == nil)
-    }
-
     @Test("no cell is a formula, whichever separator a spreadsheet assumes")
     func cells() {
         var random = SeededRandom(seed: 1)

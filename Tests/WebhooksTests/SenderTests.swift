@@ -146,6 +146,16 @@ struct SenderTests {
                 == .failed("no connection"))
     }
 
+    @Test("share their rules for addresses with requests to identity providers")
+    func fetches() async throws {
+        let server = try await HookServer(status: 200)
+        let outcome = try await sender(allowsPrivate: false)
+            .fetch("http://127.0.0.1:\(server.port)/", headers: [], body: nil)
+        let cause: String? = if case .failed(let cause) = outcome { cause } else { nil }
+        #expect(cause == "private address")
+        try await server.stop()
+    }
+
     @Test("go to public addresses only, unless the operator allows others")
     func privateAddresses() async throws {
         let server = try await HookServer(status: 200)

@@ -45,7 +45,8 @@ extension MerchantRecord {
         case .product(let product): product
         case .price(let price): price
         case .rules, .auditLine, .teamMember, .money(.plan), .money(.branding), .lookupKey,
-            .credentials, .methodConfiguration:
+            .identityProvider,
+            .oauthClient, .oauthGrant, .credentials, .methodConfiguration, .firewall:
             nil
         }
     }
@@ -61,8 +62,10 @@ extension RecordKind {
         case .product: CatalogRoutes.products
         case .price: CatalogRoutes.prices
         case .method, .session, .file, .account, .auditLine, .payout, .plan, .paymentLink,
-            .teamMember, .ruleBook, .credentialBook, .lookupKey, .branding, .balance,
-            .methodConfiguration:
+            .oauthClient, .oauthGrant,
+            .teamMember, .identityProvider, .ruleBook, .credentialBook, .lookupKey, .branding,
+            .balance,
+            .methodConfiguration, .firewallBook:
             nil
         }
     }

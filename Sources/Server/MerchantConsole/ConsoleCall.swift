@@ -9,7 +9,7 @@ struct ConsoleCall: Sendable {
     /// Of the path below /console/api.
     let segments: [String]
     let isLive: Bool
-    let deadline: MonotonicInstant
+    var deadline: MonotonicInstant
     /// Empty without one in the address.
     var id = ""
     var parameters = Parameters()

@@ -53,6 +53,12 @@ extension APIError {
                 .forbidden("Only an owner makes, changes or removes an owner.", code: "role")
             case .lastOwner: .invalid("A team needs an owner. Make another one first.")
             case .wrongProof: .wrongSignIn
+            case .noRole:
+                .forbidden(
+                    "The provider has put you in no group that has a role in this team. Ask an "
+                        + "owner.", code: "role")
+            case .managedByProvider:
+                .invalid("With single sign-on, role and credentials are set at the provider.")
             case .locked: .tooManySignIns
             case .tooManyPasskeys:
                 .invalid("You can have up to \(TeamAccess.passkeyCountMax) passkeys.")

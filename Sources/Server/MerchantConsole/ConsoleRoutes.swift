@@ -21,7 +21,9 @@ struct ConsoleRoute: Sendable {
     let template: String
     let rule: Rule
 
-    static let all: [ConsoleRoute] = [
+    static let all = basic + SignOnAnswers.routes + OAuthAnswers.routes + FirewallAnswers.routes
+
+    private static let basic: [ConsoleRoute] = [
         anonymous("GET /config", ConsoleService.configuration),
         anonymous("POST /challenges", ConsoleService.newChallenge),
         anonymous("POST /invitation", ConsoleService.invitation),
@@ -66,17 +68,17 @@ struct ConsoleRoute: Sendable {
         return all.first { $0.template == general }.map { ($0, segments.last ?? "") }
     }
 
-    private static func anonymous(_ template: String, _ handler: @escaping Anonymous) -> Self {
+    static func anonymous(_ template: String, _ handler: @escaping Anonymous) -> Self {
         ConsoleRoute(template: template, rule: .anonymous(handler))
     }
 
-    private static func member(
+    static func member(
         _ template: String, _ permission: TeamPermission?, _ handler: @escaping Handler
     ) -> Self {
         ConsoleRoute(template: template, rule: .member(permission, isSensitive: false, handler))
     }
 
-    private static func sensitive(
+    static func sensitive(
         _ template: String, _ permission: TeamPermission?, _ handler: @escaping Handler
     ) -> Self {
         ConsoleRoute(template: template, rule: .member(permission, isSensitive: true, handler))

@@ -3,6 +3,37 @@ import Payments
 import Primitives
 import Requests
 import Vault
+import WebWire
+
+/// A cookie that scripts cannot read, and other sites cannot send.
+struct ConsoleCookie: Sendable {
+    let name: String
+
+    func value(_ call: ConsoleCall) -> String? {
+        let prefix = fullName(call) + "="
+        // HTTP/2 sends each cookie in a field of its own.
+        let pairs = call.request.headers.filter { $0.name == "cookie" }.flatMap {
+            $0.value.split { $0 == ";" || $0 == " " }
+        }
+        return pairs.first { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
+    }
+
+    func header(
+        _ value: String, seconds: Int64, _ call: ConsoleCall
+    ) -> (name: String, value: String) {
+        let rules = "Path=/; HttpOnly; SameSite=Strict\(isSecure(call) ? "; Secure" : "")"
+        return ("Set-Cookie", "\(fullName(call))=\(value); Max-Age=\(seconds); \(rules)")
+    }
+
+    /// With the prefix no other host of the domain can set it.
+    private func fullName(_ call: ConsoleCall) -> String {
+        isSecure(call) ? "__Host-\(name)" : name
+    }
+
+    private func isSecure(_ call: ConsoleCall) -> Bool {
+        call.request.origin?.hasPrefix("http:") != true
+    }
+}
 
 /// The secret of a sign-in: the 17 characters of its merchant and of its member, and 32 more.
 struct SignInCookie: Sendable {
@@ -10,28 +41,36 @@ struct SignInCookie: Sendable {
     let member: TeamMemberID
     private let text: String
 
+    private static let cookie = ConsoleCookie(name: "sunny_session")
+
+    static func newSecret(from random: any RandomSource) -> String {
+        Base62.random(32, from: random)
+    }
+
     init(for member: TeamMember, random: any RandomSource) {
+        self.init(for: member, secret: Self.newSecret(from: random))
+    }
+
+    init(for member: TeamMember, secret: String) {
         (merchant, self.member) = (member.merchant, member.id)
-        text = merchant.stem.text + member.id.stem.text + Base62.random(32, from: random)
+        text = merchant.stem.text + member.id.stem.text + secret
     }
 
     init?(_ call: ConsoleCall) {
-        let prefix = Self.name(call) + "="
-        // HTTP/2 sends each cookie in a field of its own.
-        let pairs = call.request.headers.filter { $0.name == "cookie" }.flatMap {
-            $0.value.split { $0 == ";" || $0 == " " }
-        }
-        guard let value = pairs.first(where: { $0.hasPrefix(prefix) })?.dropFirst(prefix.count)
-        else { return nil }
+        guard let value = Self.cookie.value(call) else { return nil }
         let count = IdentifierStem.characterCount
         guard let merchant = IdentifierStem(utf8: value.utf8.prefix(count)),
             let member = IdentifierStem(utf8: value.utf8.dropFirst(count).prefix(count))
         else { return nil }
         (self.merchant, self.member) = (MerchantID(stem: merchant), TeamMemberID(stem: member))
-        text = String(value)
+        text = value
     }
 
-    var digest: String { Base64URL.digest(of: text) }
+    /// Single sign-on stores the digest of the secret alone, as the shard chooses the member.
+    func digest(in access: TeamAccess) -> String {
+        let skipped = access.binding == nil ? 0 : 2 * IdentifierStem.characterCount
+        return Base64URL.digest(of: String(decoding: text.utf8.dropFirst(skipped), as: UTF8.self))
+    }
 
     /// 24 characters that only the holder of this cookie can derive from a text.
     func secret(for purpose: String) -> String {
@@ -41,35 +80,15 @@ struct SignInCookie: Sendable {
     }
 
     func signIn(_ call: ConsoleCall) -> ConsoleSignIn {
-        let agent = (call.request.header("user-agent") ?? "").utf8.prefix(200)
-        let shown = String(decoding: agent.filter { (0x20..<0x7F).contains($0) }, as: UTF8.self)
-        return ConsoleSignIn(
-            digest: digest, address: call.address, agent: CardNumber.appears(in: shown) ? "" : shown
-        )
+        ConsoleSignIn(digest: Base64URL.digest(of: text), call)
     }
 
     func header(_ call: ConsoleCall) -> (name: String, value: String) {
-        Self.header(text, seconds: ConsoleSignIn.lifetime / 1000, call)
+        Self.cookie.header(text, seconds: ConsoleSignIn.lifetime / 1000, call)
     }
 
     static func removal(_ call: ConsoleCall) -> (name: String, value: String) {
-        header("", seconds: 0, call)
-    }
-
-    private static func header(
-        _ value: String, seconds: Int64, _ call: ConsoleCall
-    ) -> (name: String, value: String) {
-        let rules = "Max-Age=\(seconds); Path=/; HttpOnly; SameSite=Strict"
-        return ("Set-Cookie", "\(name(call))=\(value); \(rules)\(isSecure(call) ? "; Secure" : "")")
-    }
-
-    /// With the prefix no other host of the domain can set it.
-    private static func name(_ call: ConsoleCall) -> String {
-        isSecure(call) ? "__Host-sunny_session" : "sunny_session"
-    }
-
-    private static func isSecure(_ call: ConsoleCall) -> Bool {
-        call.request.origin?.hasPrefix("http:") != true
+        cookie.header("", seconds: 0, call)
     }
 }
 
@@ -80,7 +99,8 @@ struct SignedIn: Sendable {
     let signIn: ConsoleSignIn
 
     init?(_ member: TeamMember, _ cookie: SignInCookie, at now: Timestamp) {
-        guard let access = member.access, let signIn = access.signIn(cookie.digest, at: now)
+        guard let access = member.access,
+            let signIn = access.signIn(cookie.digest(in: access), at: now)
         else { return nil }
         (self.member, self.access, self.signIn) = (member, access, signIn)
     }
@@ -89,6 +109,14 @@ struct SignedIn: Sendable {
 }
 
 extension ConsoleSignIn {
+    init(digest: String, _ call: ConsoleCall) {
+        let agent = (call.request.header("user-agent") ?? "").utf8.prefix(200)
+        let shown = String(decoding: agent.filter { (0x20..<0x7F).contains($0) }, as: UTF8.self)
+        self.init(
+            digest: digest, address: call.address, agent: CardNumber.appears(in: shown) ? "" : shown
+        )
+    }
+
     /// Enough of its digest to name it.
     fileprivate var id: String { String(digest.prefix(16)) }
 }
@@ -106,7 +134,7 @@ extension ConsoleService {
         if call.request.header("sunny-poll") == nil,
             user.signIn.lastSeen.advanced(byMilliseconds: Self.touchInterval) < now
         {
-            _ = try? await change(.touch(signIn: cookie.digest), of: user, call)
+            _ = try? await change(.touch(signIn: user.signIn.digest), of: user, call)
         }
         return user
     }

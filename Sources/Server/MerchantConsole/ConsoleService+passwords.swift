@@ -4,6 +4,7 @@ import Payments
 import Primitives
 import Requests
 import Vault
+import WebWire
 
 /// Bounds guesses at this node. Guesses of codes are bounded by the shard (`TeamPassword`).
 struct SignInLimits: Sendable {
@@ -61,7 +62,7 @@ extension ConsoleService {
     /// Takes as long without a stored password, so that the time does not tell who has one.
     func matches(_ password: String, _ stored: TeamPassword?) async throws(APIError) -> Bool {
         let salt = stored?.hash.split(separator: "$").dropFirst().first.map(String.init)
-        let given = try await hash(password, salt: salt.flatMap(Base64URL.bytes) ?? [0])
+        let given = try await hash(password, salt: salt.flatMap(Base64URL.decoded) ?? [0])
         return areEqualSecrets(given.utf8, (stored?.hash ?? "").utf8)
     }
 
@@ -71,6 +72,6 @@ extension ConsoleService {
         defer { signInLimits.hashingCount -= 1 }
         guard let key = await worker.run(on: loop, { scrypt(password: password, salt: salt) })
         else { throw .consoleUnavailable }
-        return "scrypt$\(Base64URL.text(salt))$\(Base64URL.text(key))"
+        return "scrypt$\(Base64URL.encoded(salt))$\(Base64URL.encoded(key))"
     }
 }

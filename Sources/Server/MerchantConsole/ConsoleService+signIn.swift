@@ -3,6 +3,7 @@ import MerchantAPI
 import Payments
 import Primitives
 import Requests
+import WebWire
 
 // From an invitation to a sign-in. A cookie is sent only once that is in the audit log.
 
@@ -66,6 +67,7 @@ extension ConsoleService {
             return (member, token)
         }
         signInLimits.addFailure(call.address, nil, at: loop.now)
+        api.reputation?.noteFailedSignIn(of: call.request)
         throw .noSuchInvitation
     }
 
@@ -117,7 +119,7 @@ extension ConsoleService {
         guard let handle = try call.parameters.clearableText("passkey[user]") else {
             return SignInCookie(call).map { ($0.merchant, $0.member) }
         }
-        let names = String(decoding: Base64URL.bytes(handle) ?? [], as: UTF8.self)
+        let names = String(decoding: Base64URL.decoded(handle) ?? [], as: UTF8.self)
             .split(separator: "/")
         guard names.count == 2, let merchant = MerchantID(names[0]), let id = TeamMemberID(names[1])
         else { return nil }
@@ -154,6 +156,7 @@ extension ConsoleService {
                 call)
         }
         signInLimits.addFailure(call.address, target, at: loop.now)
+        api.reputation?.noteFailedSignIn(of: call.request)
         throw .wrongSignIn
     }
 }

@@ -105,6 +105,7 @@ extension JSONWriter {
         member("name", user.name)
         member("role", user.role.rawValue)
         member("status", user.access == nil ? "invited" : "active")
+        member("single_sign_on", user.access?.binding != nil)
         member("created", user.created.seconds)
         member("last_seen", user.access?.lastSeen.seconds)
     }

@@ -27,9 +27,12 @@ package actor ConsoleService {
     let peers: any ConsolePeers
     /// The thread that hashes passwords.
     let worker: any BlockingWorker
+    /// Reaches the identity providers of teams.
+    let web: any WebFetcher
     /// Nil where passkeys are off.
     let passkeyDomain: String?
     var signInLimits = SignInLimits()
+    var signOnLimits = SignOnLimits()
     var auditShares = AuditShares()
     private var requestsInFlight = 0
 
@@ -44,17 +47,18 @@ package actor ConsoleService {
 
     package init(
         api: MerchantService, peers: any ConsolePeers, worker: any BlockingWorker,
-        passkeyDomain: String?
+        web: any WebFetcher, passkeyDomain: String?
     ) {
         self.api = api
         (loop, gateway, random) = (api.loop, api.gateway, api.random)
         self.peers = peers
         self.worker = worker
+        self.web = web
         self.passkeyDomain = passkeyDomain
     }
 
     package static func serves(_ path: String) -> Bool {
-        path.hasPrefix("/console/") || path == root
+        path.hasPrefix("/console/") || path == root || path == "/oauth/authorize"
     }
 
     var now: Timestamp { gateway.agreedTime ?? loop.wallTime }

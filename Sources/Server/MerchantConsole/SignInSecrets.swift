@@ -1,27 +1,15 @@
 package import Payments
 package import Primitives
 import Vault
+import WebWire
 
 // The secrets that team members hold, and their written forms.
 
-/// Base64 for URLs, without padding (RFC 4648, section 5), as WebAuthn has it.
-package enum Base64URL {
-    private static let digits = Array(
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
-
-    package static func text(_ bytes: [UInt8]) -> String {
-        let values = regroup(bytes, from: 8, to: 6, keepsRest: true)
-        return String(decoding: values.map { digits[Int($0)] }, as: UTF8.self)
-    }
-
-    package static func bytes(_ text: String) -> [UInt8]? {
-        let values = text.utf8.compactMap { digits.firstIndex(of: $0).map { UInt8($0) } }
-        guard values.count == text.utf8.count else { return nil }
-        return regroup(values, from: 6, to: 8, keepsRest: false)
-    }
-
+extension Base64URL {
     /// The form in which a secret is stored.
-    static func digest(of secret: String) -> String { text(sha256Digest(of: Array(secret.utf8))) }
+    static func digest(of secret: String) -> String {
+        encoded(sha256Digest(of: Array(secret.utf8)))
+    }
 }
 
 /// Base32 without padding (RFC 4648, section 6), as authenticator apps take it.

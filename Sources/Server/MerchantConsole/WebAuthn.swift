@@ -2,6 +2,7 @@ import MerchantAPI
 import Payments
 import Primitives
 import Vault
+import WebWire
 
 // The relying party's checks of Web Authentication (W3C, level 3, sections 7.1 and 7.2), without
 // attestation. The browser hands over the public key in DER, so that no CBOR is read.
@@ -24,11 +25,11 @@ struct PasskeyResponse {
         let data = try parameters.binary("passkey[authenticator_data]")
         let presentAndVerified: UInt8 = 0b101
         // An id has up to 1,023 bytes.
-        guard id.utf8.count <= 1364, Base64URL.bytes(id) != nil,
+        guard id.utf8.count <= 1364, Base64URL.decoded(id) != nil,
             let json = JSONObject(client), json.text("type") == type, json["topOrigin"] == nil,
             json["crossOrigin"] != .bool(true),
             json.text("origin").map({ Self.isOrigin($0, of: domain) }) == true,
-            let challenge = json.text("challenge").flatMap(Base64URL.bytes),
+            let challenge = json.text("challenge").flatMap(Base64URL.decoded),
             data.count >= 37, data.starts(with: sha256Digest(of: Array(domain.utf8))),
             data[32] & presentAndVerified == presentAndVerified
         else { return nil }
@@ -50,7 +51,7 @@ struct PasskeyResponse {
 
 extension Parameters {
     mutating func binary(_ name: String) throws(APIError) -> [UInt8] {
-        guard let bytes = Base64URL.bytes(try required(name)) else {
+        guard let bytes = Base64URL.decoded(try required(name)) else {
             throw .invalid("Invalid \(name): must be base64url.", param: name)
         }
         return bytes
@@ -72,7 +73,7 @@ extension ConsoleService {
         writer.writeFixed(UInt64(clamping: service.now.milliseconds))
         writer.writeRaw(service.random.bytes(16))
         let challenge = writer.bytes + (try await service.seal(ofChallenge: writer.bytes, call))
-        return .console { $0.member("challenge", Base64URL.text(challenge)) }
+        return .console { $0.member("challenge", Base64URL.encoded(challenge)) }
     }
 
     private func seal(ofChallenge head: [UInt8], _ call: ConsoleCall) async throws(APIError)
@@ -116,14 +117,15 @@ extension ConsoleService {
             throw .invalid("This passkey cannot be used here. Try again, or another device.")
         }
         return Passkey(
-            id: response.id, publicKey: Base64URL.text(key), name: name, counter: response.counter,
+            id: response.id, publicKey: Base64URL.encoded(key), name: name,
+            counter: response.counter,
             created: now)
     }
 }
 
 extension Passkey {
     func hasSigned(_ response: PasskeyResponse, _ signature: [UInt8]) -> Bool {
-        guard let verifier = PasskeyVerifier(publicKey: Base64URL.bytes(publicKey) ?? []) else {
+        guard let verifier = PasskeyVerifier(publicKey: Base64URL.decoded(publicKey) ?? []) else {
             return false
         }
         return verifier.accepts(signature, of: response.signed)

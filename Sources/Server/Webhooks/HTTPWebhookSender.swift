@@ -1,7 +1,7 @@
 public import Environment
 import HTTPClient
 import Primitives
-import WebWire
+public import WebWire
 
 // One message, from its URL to the answer's status:
 //
@@ -11,7 +11,7 @@ import WebWire
 // The address that was checked is the one that is connected to: nothing looks the name up again.
 
 /// Sends messages to merchants' endpoints over HTTP/1.1, each by a connection of its own.
-public struct HTTPWebhookSender: WebhookSender {
+public struct HTTPWebhookSender: WebhookSender, WebFetcher {
     /// The limits of one message.
     public struct Options: Sendable {
         /// Whether endpoints may be at private addresses, such as those of this machine. Those of
@@ -55,6 +55,33 @@ public struct HTTPWebhookSender: WebhookSender {
         } catch {
             return .failed(error.name)
         }
+    }
+
+    public func fetch(_ url: String, headers: WebHeaders, body: [UInt8]?) async -> FetchOutcome {
+        guard let url = HTTPURL(url) else { return .failed("no such address") }
+        let found: [[UInt8]]
+        do throws(Obstacle) { found = try await addresses(of: url) } catch {
+            return .failed("\(error.name)")
+        }
+        // A person waits. The size has room for some dozen keys with their certificates.
+        var client = HTTPOrigin.Options(
+            connectTimeout: .seconds(2), answerTimeout: .total(.seconds(8)),
+            bodyByteCountMax: 64 << 10)
+        client.tls = tls
+        let request = HTTPRequest(
+            body == nil ? "GET" : "POST", url.target, headers: headers, body: body ?? [])
+        // The first and the last are of different families, if the name has both.
+        for address in found.prefix(1) + found.dropFirst().suffix(1) {
+            client.address = address
+            do throws(HTTPFailure) {
+                let answer = try await HTTPOrigin(url, client).send(request)
+                return .answered(WebResponse(answer.status, body: answer.body))
+            } catch {
+                if case .broken = error.cause { return .failed("an error of TLS or HTTP") }
+                if error != .notSent(.noConnection) { return .failed("\(error.cause)") }
+            }
+        }
+        return .failed("no connection")
     }
 
     // MARK: Names

@@ -14,10 +14,14 @@ public enum MerchantRecord: Hashable, Sendable {
     indirect case money(MoneyRecord)
     indirect case checkout(CheckoutRecord)
     indirect case teamMember(TeamMember)
+    indirect case identityProvider(IdentityProvider)
     indirect case rules(RuleBook)
     indirect case credentials(CredentialBook)
+    indirect case firewall(FirewallBook)
     indirect case product(Product)
     indirect case price(Price)
+    indirect case oauthClient(OAuthClient)
+    indirect case oauthGrant(OAuthGrant)
     indirect case lookupKey(LookupKeyEntry)
     indirect case methodConfiguration(MethodConfiguration)
 
@@ -37,10 +41,14 @@ public enum MerchantRecord: Hashable, Sendable {
         case .checkout(.session(let record)): record.described
         case .checkout(.link(let record)): record.described
         case .teamMember(let record): record.described
+        case .identityProvider(let record): record.described
         case .rules(let record): record.described
         case .credentials(let record): record.described
+        case .firewall(let record): record.described
         case .product(let record): record.described
         case .price(let record): record.described
+        case .oauthClient(let record): record.described
+        case .oauthGrant(let record): record.described
         case .lookupKey(let record): record.described
         case .methodConfiguration(let record): record.described
         }
@@ -55,7 +63,9 @@ public enum MerchantRecord: Hashable, Sendable {
         case .checkout(.session(let record)): .checkout(.session(record.erased))
         case .money(.file(let record)): .money(.file(record.erased))
         case .account, .endpoint, .auditLine, .teamMember, .money, .checkout(.link), .rules,
-            .product, .price, .lookupKey, .credentials, .methodConfiguration:
+            .identityProvider,
+            .oauthClient, .oauthGrant, .product, .price, .lookupKey, .credentials,
+            .methodConfiguration, .firewall:
             self
         }
     }
@@ -74,10 +84,14 @@ extension MerchantRecord: BinaryCodable {
         case .money(let record): writer.fields(record)
         case .checkout(let record): writer.fields(record)
         case .teamMember(let record): writer.fields(record)
+        case .identityProvider(let record): writer.fields(record)
         case .rules(let record): writer.fields(record)
         case .credentials(let record): writer.fields(record)
+        case .firewall(let record): writer.fields(record)
         case .product(let record): writer.fields(record)
         case .price(let record): writer.fields(record)
+        case .oauthClient(let record): writer.fields(record)
+        case .oauthGrant(let record): writer.fields(record)
         case .lookupKey(let record): writer.fields(record)
         case .methodConfiguration(let record): writer.fields(record)
         }
@@ -95,10 +109,14 @@ extension MerchantRecord: BinaryCodable {
         case .payout, .plan, .file, .balance, .branding: self = .money(try reader.field())
         case .session, .paymentLink: self = .checkout(try reader.field())
         case .teamMember: self = .teamMember(try reader.field())
+        case .identityProvider: self = .identityProvider(try reader.field())
         case .ruleBook: self = .rules(try reader.field())
         case .credentialBook: self = .credentials(try reader.field())
+        case .firewallBook: self = .firewall(try reader.field())
         case .product: self = .product(try reader.field())
         case .price: self = .price(try reader.field())
+        case .oauthClient: self = .oauthClient(try reader.field())
+        case .oauthGrant: self = .oauthGrant(try reader.field())
         case .lookupKey: self = .lookupKey(try reader.field())
         case .methodConfiguration: self = .methodConfiguration(try reader.field())
         case nil: throw .invalid(what: "record", offset: start)
@@ -113,18 +131,22 @@ public enum RecordEdit: Sendable {
     case createEndpoint(NewEndpoint)
     case updateEndpoint(EndpointID, EndpointUpdate)
     case deleteEndpoint(EndpointID)
+    indirect case setIdentityProvider(MerchantID, ProviderTerms?)
     case switchMethods(MethodSwitches)
     /// Of an operator.
     case changeCredential(CredentialChange)
+    case replaceFirewall(FirewallBook)
 
     /// The record to change; without a stem for a creation, or where each owner has one.
     public var target: (kind: RecordKind, stem: IdentifierStem?) {
         switch self {
         case .deleteCustomer(let id): (.customer, id.stem)
         case .updateMethod(let id, _): (.method, id.stem)
+        case .setIdentityProvider(let merchant, _): (.identityProvider, merchant.stem)
         case .createEndpoint: (.endpoint, nil)
         case .switchMethods: (.methodConfiguration, nil)
         case .updateEndpoint(let id, _), .deleteEndpoint(let id): (.endpoint, id.stem)
+        case .replaceFirewall: (.firewallBook, FirewallBook.id.stem)
         case .changeCredential: (.credentialBook, CredentialBook.id.stem)
         }
     }
@@ -136,10 +158,12 @@ public enum RecordEdit: Sendable {
         case .updateMethod(_, let update):
             .method(try (context.record() as PaymentMethod).edited(by: update))
         case .switchMethods(let switches): .methodConfiguration(switches.decide(in: context))
+        case .setIdentityProvider(_, let terms): .identityProvider(.next(terms, in: context))
         case .createEndpoint(let new): .endpoint(new.endpoint(in: context))
         case .updateEndpoint(_, let update):
             .endpoint(try (context.record() as WebhookEndpoint).applying(update, at: context.now))
         case .deleteEndpoint: .endpoint(try (context.record() as WebhookEndpoint).deleted)
+        case .replaceFirewall(let book): .firewall(book.decide(in: context))
         case .changeCredential(let change): .credentials(try change.decide(in: context))
         }
     }
@@ -152,8 +176,10 @@ public enum RecordEdit: Sendable {
         case .createEndpoint(let new): writer.fields(7, new)
         case .updateEndpoint(let id, let update): writer.fields(8, id, update)
         case .deleteEndpoint(let id): writer.fields(9, id)
+        case .replaceFirewall(let book): writer.fields(220 as UInt8, book)
         case .changeCredential(let change): writer.fields(65, change)
         case .switchMethods(let switches): writer.fields(115, switches)
+        case .setIdentityProvider(let id, let terms): writer.fields(210 as UInt8, id, terms)
         }
     }
 
@@ -167,6 +193,8 @@ public enum RecordEdit: Sendable {
         case 9: self = .deleteEndpoint(try reader.field())
         case 65: self = .changeCredential(try reader.field())
         case 115: self = .switchMethods(try reader.field())
+        case 210: self = .setIdentityProvider(try reader.field(), try reader.field())
+        case 220: self = .replaceFirewall(try reader.field())
         default: return nil
         }
     }

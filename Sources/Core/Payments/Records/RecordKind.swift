@@ -23,7 +23,11 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
     case product = 74
     case price, lookupKey
     case branding = 92
+    case oauthClient = 195
+    case oauthGrant
     case methodConfiguration = 115
+    case identityProvider = 210
+    case firewallBook = 220
     /// Has no row: only events keep it.
     case balance = 0
 
@@ -52,6 +56,8 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
         case .plan, .balance: RecordSchema(.init(record: 6), needs: .settlement, isPersonal: false)
         case .branding: RecordSchema(.init(record: 6), needs: .branding, isPersonal: false)
         case .paymentLink: RecordSchema(.init(record: 7), needs: .checkout, isPersonal: false)
+        case .identityProvider:
+            RecordSchema(.init(record: 210, query: 210), needs: .singleSignOn, isPersonal: false)
         case .teamMember:
             RecordSchema(.init(record: 40, list: 40), needs: .teams, isPersonal: false)
         case .ruleBook: RecordSchema(.init(record: 50, list: 50), needs: .radar, isPersonal: false)
@@ -63,9 +69,14 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
             RecordSchema(
                 .init(record: 75, query: 75), needs: .catalog, isPersonal: false,
                 created: .priceCreated, updated: .priceUpdated)
+        case .oauthClient, .oauthGrant:
+            RecordSchema(
+                .init(record: rawValue, query: rawValue, list: rawValue), needs: .oauth,
+                isPersonal: false)
         case .lookupKey: RecordSchema(.init(record: 76), needs: .catalog, isPersonal: false)
         case .methodConfiguration:
             RecordSchema(.init(record: 115), needs: .regionalMethods, isPersonal: false)
+        case .firewallBook: RecordSchema(.init(record: 220), needs: .firewall, isPersonal: false)
         case .credentialBook: RecordSchema(.init(record: 65), needs: .processors, isPersonal: false)
         }
     }

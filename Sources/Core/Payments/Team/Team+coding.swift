@@ -6,7 +6,9 @@ extension TeamMember: BinaryCodable {
         writer.fields(name, role, version)
         switch state {
         case .invited(let digest, let expires): writer.fields(0, digest, expires)
-        case .active(let access): writer.fields(1, access)
+        case .active(let access):
+            guard let binding = access.binding else { return writer.fields(1, access) }
+            writer.fields(210 as UInt8, access, binding)
         case .removed: writer.fields(2)
         }
     }
@@ -24,11 +26,16 @@ extension TeamMember: BinaryCodable {
         case 0: state = .invited(digest: try reader.field(), expires: try reader.field())
         case 1: state = .active(try reader.field())
         case 2: state = .removed
+        case 210:
+            var access: TeamAccess = try reader.field()
+            access.binding = try reader.field() as ProviderBinding
+            state = .active(access)
         default: throw .invalid(what: "state of a team member", offset: start)
         }
     }
 }
 
+/// `TeamMember` writes the binding, under a tag of its own.
 extension TeamAccess: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(password, passkeys, recoveryDigests)
@@ -102,6 +109,7 @@ extension TeamCommand: BinaryCodable {
             writer.fields(3, id, enrollment.invitationDigest, enrollment.name)
             writer.fields(enrollment.credential, enrollment.recoveryDigests, enrollment.signIn)
         case .own(let id, let change): writer.fields(4, id, change)
+        case .signOn(let signIn): writer.fields(210 as UInt8, signIn)
         }
     }
 
@@ -122,6 +130,7 @@ extension TeamCommand: BinaryCodable {
                     credential: try reader.field(), recoveryDigests: try reader.field(),
                     signIn: try reader.field()))
         case 4: self = .own(try reader.field(), try reader.field())
+        case 210: self = .signOn(try reader.field())
         default: throw .invalid(what: "command about a team", offset: start)
         }
     }

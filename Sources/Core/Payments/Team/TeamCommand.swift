@@ -9,6 +9,8 @@ public enum TeamCommand: Hashable, Sendable {
     case join(TeamMemberID, TeamEnrollment)
     /// Of an active member, about itself.
     case own(TeamMemberID, AccessChange)
+    /// Needs version 14.
+    indirect case signOn(ProviderSignIn)
 }
 
 /// The answer to an invitation.
@@ -66,6 +68,8 @@ public enum TeamRefusal: String, Error, Hashable, Sendable, BinaryField {
     case wrongProof
     case locked
     case noSuchPasskey, tooManyPasskeys, lastCredential
+    /// These two arise only with single sign-on.
+    case noRole, managedByProvider
 }
 
 extension TeamCommand {
@@ -73,7 +77,7 @@ extension TeamCommand {
     public var onlyMember: TeamMemberID? {
         switch self {
         case .join(let id, _), .own(let id, _): id
-        case .invite, .setRole, .remove: nil
+        case .invite, .setRole, .remove, .signOn: nil
         }
     }
 
@@ -83,9 +87,12 @@ extension TeamCommand {
     ///   - team: the members that are not removed, or `onlyMember` of them.
     ///   - newID: for a new member.
     public func decide(
-        on team: [TeamMember], of merchant: MerchantID, newID: TeamMemberID, now: Timestamp
+        on team: [TeamMember], of merchant: MerchantID, provider: IdentityProvider? = nil,
+        newID: TeamMemberID, now: Timestamp
     ) throws(TeamRefusal) -> TeamMember {
         switch self {
+        case .signOn(let signIn):
+            return try signIn.decide(on: team, provider, newID: newID, now: now)
         case .invite(let email, let role, let digest, let author):
             let known = team.first { $0.email == email }
             try team.authorize(author, toTouch: [role, known?.role])
@@ -105,6 +112,7 @@ extension TeamCommand {
         case .setRole(let id, let role, let author):
             var next = try team.next(id)
             try team.authorize(author, toTouch: [role, next.role])
+            guard next.access?.binding == nil else { throw .managedByProvider }
             if role != .owner, author != nil { try team.keepOwner(without: next) }
             next.role = role
             return next
@@ -179,6 +187,8 @@ extension TeamAccess {
         case .signOut(let digest):
             signIns.removeAll { $0.digest == digest }
         case .add(let credential, let own):
+            // A credential would outlast the person's removal at the provider.
+            guard binding == nil else { throw .managedByProvider }
             try add(credential)
             if case .password = credential { signIns.removeAll { $0.digest != own } }
         case .removePasskey(let id):
@@ -186,6 +196,7 @@ extension TeamAccess {
             guard password != nil || passkeys.count > 1 else { throw .lastCredential }
             passkeys.removeAll { $0.id == id }
         case .setRecoveryCodes(let digests):
+            guard binding == nil else { throw .managedByProvider }
             recoveryDigests = digests
         }
     }
@@ -222,7 +233,7 @@ extension TeamAccess {
         }
     }
 
-    fileprivate mutating func open(_ signIn: ConsoleSignIn, at now: Timestamp) {
+    mutating func open(_ signIn: ConsoleSignIn, at now: Timestamp) {
         var signIn = signIn
         (signIn.created, signIn.lastSeen, lastSeen) = (now, now, now)
         signIns = signIns.suffix(Self.signInCountMax - 1) + [signIn]

@@ -6,6 +6,8 @@ public import Primitives
 //      │                  │
 //      └───── remove ─────┴─────▶ removed
 //
+// Single sign-on makes an active member without an invitation (`ProviderSignIn`).
+//
 // Nodes verify passwords, codes and signatures. The shard decides all that two nodes must not both
 // accept: an invitation, a code, a recovery code and a challenge each work once.
 //
@@ -56,6 +58,8 @@ public struct TeamAccess: Hashable, Sendable {
     /// The oldest first.
     public internal(set) var signIns: [ConsoleSignIn] = []
     public internal(set) var lastSeen: Timestamp
+    /// Set for a member of single sign-on, who has no other credential.
+    public internal(set) var binding: ProviderBinding?
 
     /// A phone, a few computers and spare security keys.
     public static let passkeyCountMax = 10

@@ -8,7 +8,11 @@ extension Replica where Machine == GatewayMachine {
         func reply(_ member: TeamMember?) -> QueryReply { .object(member.map { .teamMember($0) }) }
         switch query {
         case .member(let id):
-            return reply(await team(of: asker.merchant, only: id).first)
+            let member = await team(of: asker.merchant, only: id).first
+            guard let binding = member?.access?.binding else { return reply(member) }
+            // A change of the provider ends the sign-ins that it has given.
+            let provider: IdentityProvider? = await stored(asker.merchant.stem)
+            return reply(provider?.version == binding.version ? member : nil)
         case .memberWithEmail(let email):
             return reply(await team(of: asker.merchant).first { $0.email == email })
         case .memberWithInvitation(let digest):

@@ -9,10 +9,13 @@ extension MerchantActor {
             return .failure(.object(.account(.missing)))
         }
         let team = await shard.replica.team(of: id, only: command.onlyMember)
+        var provider: IdentityProvider?
+        if case .signOn = command { provider = await shard.replica.stored(id.stem) }
         let newID = TeamMemberID(stem: shard.newStem(in: id.stem.slot))
         let now = shard.clock.nextStamp()
         do throws(TeamRefusal) {
-            let member = try command.decide(on: team, of: id, newID: newID, now: now)
+            let member = try command.decide(
+                on: team, of: id, provider: provider, newID: newID, now: now)
             return put(.teamMember(member), &facts)
         } catch {
             return .failure(.object(.team(error)))

@@ -1,0 +1,106 @@
+import { Card, Facts, Field, Loaded, formatName } from "../../design";
+import { useSession } from "../access/session";
+import { post, remove } from "../api/client";
+import { useGet } from "../api/useGet";
+import { Action } from "../parts/Action";
+import { Entries } from "../parts/forms";
+
+interface Provider {
+  issuer: string;
+  client_id: string;
+  scope: string;
+  role_claim: string;
+  roles: Record<string, string | null>;
+}
+
+const ROLES = ["admin", "developer", "support", "viewer"];
+const NAMES = ["issuer", "client_id", "client_secret", "scope", "role_claim"];
+
+const groupLabel = (role: string): string => `${formatName(role)} group`;
+
+async function save(entries: Entries): Promise<string> {
+  const names = [...NAMES, ...ROLES.map((role) => `roles[${role}]`)];
+  await post("/sso", Object.fromEntries(names.map((name) => [name, entries.optional(name)])));
+  return "Single sign-on is set up.";
+}
+
+function ProviderFields({ old }: { old: Provider | null }): JSX.Element {
+  return (
+    <>
+      <Field label="Issuer" name="issuer" type="url" defaultValue={old?.issuer} required />
+      <Field label="Client ID" name="client_id" defaultValue={old?.client_id} required />
+      <Field
+        label="Client secret"
+        name="client_secret"
+        type="password"
+        autoComplete="new-password"
+        hint={old && "Leave it empty to keep the present one."}
+        required={!old}
+      />
+      <Field label="Scope" name="scope" defaultValue={old?.scope ?? "openid email profile"} />
+      <Field
+        label="Claim with the groups"
+        name="role_claim"
+        defaultValue={old?.role_claim ?? "groups"}
+        hint="A person gets the first role below whose group is in this claim."
+      />
+      {ROLES.map((role) => (
+        <Field
+          key={role}
+          label={groupLabel(role)}
+          name={`roles[${role}]`}
+          defaultValue={old?.roles[role] ?? ""}
+        />
+      ))}
+      {old && <p className="soft">Saving ends all sessions of single sign-on.</p>}
+    </>
+  );
+}
+
+export function SingleSignOn(): JSX.Element {
+  const isOwner = useSession().member.role === "owner";
+  const settings = useGet<{ redirect_uri: string; provider: Provider | null }>("/sso");
+  const provider = settings.data?.provider ?? null;
+  const actions = isOwner && settings.data && (
+    <div className="row">
+      <Action
+        label={provider ? "Change" : "Set up"}
+        title="Single sign-on"
+        submit="Save"
+        run={save}
+        onDone={settings.reload}
+      >
+        <ProviderFields old={provider} />
+      </Action>
+      {provider && (
+        <Action
+          label="Switch off"
+          kind="danger"
+          run={() => remove("/sso").then(() => "Single sign-on is off.")}
+          onDone={settings.reload}
+        >
+          <p>People who use single sign-on are signed out, and cannot sign in again.</p>
+        </Action>
+      )}
+    </div>
+  );
+  return (
+    <Card
+      title="Single sign-on"
+      lead="By your OpenID Connect provider. Owners set it up, and keep their own credentials."
+      actions={actions}
+    >
+      <Loaded from={settings}>
+        {({ redirect_uri }) => (
+          <Facts
+            facts={[
+              ["Issuer", provider?.issuer ?? "None"],
+              ["Redirect URI", <code>{redirect_uri}</code>],
+              ...ROLES.map((role) => [groupLabel(role), provider?.roles[role]] as const),
+            ]}
+          />
+        )}
+      </Loaded>
+    </Card>
+  );
+}
