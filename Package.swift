@@ -74,6 +74,7 @@ func tests(
 let deque: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
 let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 let crypto: Target.Dependency = .product(name: "Crypto", package: "swift-crypto")
+let jwt: Target.Dependency = .product(name: "JWTKit", package: "jwt-kit")
 let grdb: Target.Dependency = .product(name: "GRDB", package: "GRDB.swift")
 let sqlite: Target.Dependency = .product(name: "GRDBSQLite", package: "GRDB.swift")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
@@ -120,6 +121,7 @@ let core = layer(
         room("Routing", ["Payments", "Primitives"]),
         room("Risk", ["Primitives"]),
         room("Rules"),
+        room("Firewall", ["Primitives", "Rules"]),
         room("Packs", ["Payments", "Primitives", heap]),
         room(
             "AdyenConnector",
@@ -133,7 +135,7 @@ let system = layer(
     "System",
     [
         // The roles that a node takes from outside: loop, network, disk, worker.
-        room("Environment", ["Primitives"]),
+        room("Environment", ["Primitives", "WebWire"]),
         .systemLibrary(name: "CLibUV", pkgConfig: "libuv", providers: [.apt(["libuv1-dev"])]),
         room(
             "Transport", ["CLibUV", "Environment", "Primitives", deque, heap],
@@ -162,6 +164,11 @@ let system = layer(
         room("BankFiles", ["CExpat", "Clearing", "ISO20022"], settings: strictMemory),
         .systemLibrary(name: "CXGBoost"),
         room("Boosting", ["CXGBoost", "Risk"], settings: strictMemory),
+        .systemLibrary(name: "CInspection"),
+        room(
+            "Inspection", ["CInspection", "Environment", "Primitives", "Telemetry"],
+            settings: strictMemory),
+        room("Tokens", ["Environment", "WebWire", crypto, jwt]),
         .target(
             name: "CProcess",
             linkerSettings: [
@@ -212,8 +219,8 @@ let server = layer(
         room(
             "MerchantAPI",
             [
-                "CDocuments", "Environment", "Payments", "Primitives", "Requests", "Risk", "Rules",
-                "Telemetry", "Vault", "WebAssets", "WebWire",
+                "CDocuments", "Environment", "Firewall", "Payments", "Primitives", "Requests",
+                "Risk", "Rules", "Telemetry", "Vault", "WebAssets", "WebWire",
             ], excluding: ["openapi.yaml"]),
         room(
             "ISO8583Link",
@@ -224,8 +231,8 @@ let server = layer(
         room(
             "MerchantConsole",
             [
-                "Environment", "MerchantAPI", "Payments", "Primitives", "Requests", "Risk", "Rules",
-                "Vault", "WebAssets",
+                "Environment", "Firewall", "MerchantAPI", "Payments", "Primitives", "Requests",
+                "Risk", "Rules", "Vault", "WebAssets", "WebWire",
             ]),
         room(
             "WebLink",
@@ -240,11 +247,11 @@ let server = layer(
             "Node",
             [
                 "AdyenConnector", "Archive", "Clearing", "Cluster", "Connectors", "DebitLink",
-                "Dialects", "Environment", "Gateway", "ISO8583", "ISO8583Connector", "ISO8583Link",
-                "Journal", "Keyring", "Links", "MerchantAPI", "MerchantConsole", "Packs",
-                "Payments", "PaystackConnector", "PixConnector", "Primitives", "Raft", "Resilience",
-                "Risk", "StateStore", "StripeConnector", "Telemetry", "Topology", "Vault",
-                "WebLink", "WebWire",
+                "Dialects", "Environment", "Firewall", "Gateway", "ISO8583", "ISO8583Connector",
+                "ISO8583Link", "Journal", "Keyring", "Links", "MerchantAPI", "MerchantConsole",
+                "Packs", "Payments", "PaystackConnector", "PixConnector", "Primitives", "Raft",
+                "Resilience", "Risk", "StateStore", "StripeConnector", "Telemetry", "Topology",
+                "Vault", "WebLink", "WebWire",
             ]),
         room("Signing", ["Environment", "NodeTLS", "PeerWire", "Primitives", "Renewal"]),
         room(
@@ -259,9 +266,9 @@ let server = layer(
             "Settings",
             [
                 "Clearing", "Cluster", "ConfigText", "Connectors", "DebitLink", "Dialects",
-                "Environment", "Gateway", "ISO20022", "ISO8583", "ISO8583Link", "Keyring", "Links",
-                "MAC", "MerchantAPI", "Node", "NodeTLS", "Payments", "Primitives", "Routing",
-                "Telemetry", "Topology", "Vault", "WebWire",
+                "Environment", "Firewall", "Gateway", "ISO20022", "ISO8583", "ISO8583Link",
+                "Keyring", "Links", "MAC", "MerchantAPI", "Node", "NodeTLS", "Payments",
+                "Primitives", "Routing", "Telemetry", "Topology", "Vault", "WebWire",
             ]),
         room(
             "Remote",
@@ -273,10 +280,10 @@ let server = layer(
             "AdminPages",
             [
                 "Archive", "Clearing", "Cluster", "ConfigText", "Connectors", "Environment",
-                "Gateway", "ISO8583Connector", "Keyring", "Links", "MerchantAPI", "MerchantConsole",
-                "Node", "NodeTLS", "Packs", "Payments", "Primitives", "Renewal", "Resilience",
-                "Risk",
-                "Routing", "Settings", "Telemetry", "Topology", "Vault", "WebWire",
+                "Firewall", "Gateway", "ISO8583Connector", "Keyring", "Links", "MerchantAPI",
+                "MerchantConsole", "Node", "NodeTLS", "Packs", "Payments", "Primitives", "Renewal",
+                "Requests", "Resilience", "Risk", "Routing", "Rules", "Settings", "Telemetry",
+                "Topology", "Vault", "WebWire",
             ]),
     ])
 
@@ -321,11 +328,11 @@ let simulation = layer(
             [
                 "Acquirer", "AdyenConnector", "Archive", "BackOffice", "Bank", "CSwiftHooks",
                 "Chaos", "Clearing", "Cluster", "Connectors", "DebitLink", "Dialects",
-                "Environment", "Gateway", "ISO20022", "ISO8583", "ISO8583Connector", "Keyring",
-                "Linearizability", "Links", "MAC", "MerchantAPI", "Node", "Packs", "Payments",
-                "PaystackConnector", "PixConnector", "Primitives", "ProcessorHost", "Processors",
-                "Resilience", "Routing", "SQLiteDisk", "StateStore", "StripeConnector", "Telemetry",
-                "Topology", "Vault", "WebWire", deque, heap,
+                "Environment", "Firewall", "Gateway", "ISO20022", "ISO8583", "ISO8583Connector",
+                "Keyring", "Linearizability", "Links", "MAC", "MerchantAPI", "Node", "Packs",
+                "Payments", "PaystackConnector", "PixConnector", "Primitives", "ProcessorHost",
+                "Processors", "Resilience", "Routing", "SQLiteDisk", "StateStore",
+                "StripeConnector", "Telemetry", "Topology", "Vault", "WebWire", deque, heap,
             ]),
     ])
 
@@ -353,29 +360,30 @@ let commandLine = layer(
             [
                 "Acquirer", "AdminPages", "Archive", "BackOffice", "Bank", "BankFiles", "Boosting",
                 "Clearing", "Cluster", "CommandKit", "ConfigText", "Connectors", "Dialects",
-                "Environment", "FraudLab", "Gateway", "HSM", "ISO8583", "ISO8583Link", "Ingress",
-                "Journal", "Keyring", "Links", "MAC", "MerchantAPI", "MerchantConsole", "Node",
-                "NodeTLS", "Packs", "Payments", "PostQuantum", "Primitives", "ProcessorHost",
-                "Processors", "Reconciliation", "Renewal", "Risk", "Routing", "Rules", "Settings",
-                "Signing", "StateStore", "Telemetry", "Topology", "Transport", "Vault", "WebWire",
-                argumentParser, logging,
+                "Environment", "Firewall", "FraudLab", "Gateway", "HSM", "ISO8583", "ISO8583Link",
+                "Ingress", "Journal", "Keyring", "Links", "MAC", "MerchantAPI", "MerchantConsole",
+                "Node", "NodeTLS", "Packs", "Payments", "PostQuantum", "Primitives",
+                "ProcessorHost", "Processors", "Reconciliation", "Renewal", "Risk", "Routing",
+                "Rules", "Settings", "Signing", "StateStore", "Telemetry", "Tokens", "Topology",
+                "Transport", "Vault", "WebWire", argumentParser, logging,
             ]),
         room(
             "Daemon",
             [
                 "AdminPages", "Archive", "Cluster", "CommandKit", "ConfigText", "Environment",
-                "Gateway", "HSM", "ISO8583", "ISO8583Link", "Ingress", "Journal", "Links", "MAC",
-                "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Payments", "PostQuantum",
-                "Primitives", "Remote", "Renewal", "Resilience", "Settings", "Signing",
-                "StateStore", "Telemetry", "Topology", "Transport", "Vault", "Webhooks",
-                argumentParser, logging, lifecycle,
+                "Firewall", "Gateway", "HSM", "HTTPClient", "ISO8583", "ISO8583Link", "Ingress",
+                "Inspection", "Journal", "Links", "MAC", "MerchantAPI", "MerchantConsole", "Node",
+                "NodeTLS", "Payments", "PostQuantum", "Primitives", "Remote", "Renewal",
+                "Resilience", "Settings", "Signing", "StateStore", "Telemetry", "Tokens",
+                "Topology", "Transport", "Vault", "WebWire", "Webhooks", argumentParser, logging,
+                lifecycle,
             ]),
         room(
             "OperatorConsole",
             [
                 "AdminPages", "Chaos", "CommandKit", "ConfigText", "Environment", "Ingress",
-                "NodeTLS", "Primitives", "Settings", "Transport", "Vault", "WebAssets",
-                argumentParser, logging,
+                "MerchantConsole", "NodeTLS", "Payments", "Primitives", "Settings", "Tokens",
+                "Transport", "Vault", "WebAssets", "WebWire", "Webhooks", argumentParser, logging,
             ]),
         program(
             "sunny",
@@ -417,6 +425,7 @@ let package = Package(
         .package(url: "https://github.com/jpsim/Yams", exact: "6.2.2"),
         .package(
             url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
+        .package(url: "https://github.com/vapor/jwt-kit", exact: "5.7.1"),
 
         // What those depend on: the same everywhere, as `Package.resolved` is not kept.
         .package(url: "https://github.com/apple/swift-algorithms", exact: "1.2.1"),
@@ -458,6 +467,13 @@ let package = Package(
         tests(of: "Routing", ["Payments", "Primitives"]),
         tests(of: "Risk", ["Boosting", "CAllocations", "FraudLab", "Primitives"], optimized: true),
         tests(of: "Rules", ["Primitives"]),
+        tests(of: "Firewall", ["Primitives", "Rules"]),
+        tests(
+            of: "Tokens",
+            [
+                "Environment", "MerchantAPI", "Payments", "Primitives", "Requests", "Simulator",
+                "Vault", "WebWire",
+            ]),
         tests(of: "Packs", ["CAllocations", "Payments", "Primitives", "Vault"]),
         tests(of: "ISO8583", ["Dialects", "Primitives", "ScriptKit"], optimized: true),
         .executableTarget(
@@ -490,7 +506,12 @@ let package = Package(
                 "Links", "Node", "Payments", "Primitives", "Requests", "Resilience", "Risk",
                 "Rules", "Simulator", "StateStore", "Topology", "Vault",
             ]),
-        tests(of: "MerchantAPI", ["Environment", "Payments", "Primitives", "Requests", "WebWire"]),
+        tests(
+            of: "MerchantAPI",
+            [
+                "Environment", "Firewall", "Payments", "Primitives", "Requests", "Telemetry",
+                "Tokens", "WebWire",
+            ]),
         tests(
             of: "Ingress",
             [

@@ -84,6 +84,9 @@ listen:
   # Also /admin/cluster, which `sunny cluster status` asks.
   admin: 127.0.0.1:8081
 
+firewall:
+  mode: block
+
 vault:
   software:
     # The same file on every node of the jurisdiction: the cards and entries that one has sealed are

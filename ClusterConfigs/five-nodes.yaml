@@ -39,6 +39,9 @@ listen:
   http: 127.0.0.1:8080
   admin: 127.0.0.1:8081
 
+firewall:
+  mode: block
+
 vault:
   software:
     key_file: ../data/shared-vault.key

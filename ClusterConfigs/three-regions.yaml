@@ -66,6 +66,9 @@ listen:
   http: 127.0.0.1:8080
   admin: 127.0.0.1:8081
 
+firewall:
+  mode: block
+
 vault:
   software:
     # One key for each jurisdiction: what was sealed in one opens in no other.

@@ -20,6 +20,7 @@ public struct Condition: Hashable, Sendable {
         case among(Field, Set<RuleValue>, areNumbers: Bool)
         /// The parts between the wildcards, in UTF-8: at least one.
         case like(Field, parts: [[UInt8]])
+        case within(Field, prefixes: [String])
     }
 
     let root: Node
@@ -43,7 +44,7 @@ extension Condition.Node {
         case .any(let nodes), .all(let nodes): nodes.contains { $0.reads(wanted) }
         case .not(let node): node.reads(wanted)
         case .missing(let field), .compare(let field, _, _), .among(let field, _, _),
-            .like(let field, _):
+            .like(let field, _), .within(let field, _):
             field == wanted
         case .compareFields(let left, _, let right): left == wanted || right == wanted
         }
@@ -79,6 +80,9 @@ extension Condition.Node {
         case .like(let field, let parts):
             guard case .text(let text)? = field.value(facts, asNumber: false) else { return nil }
             return Self.fits(Array(text.utf8), parts)
+        case .within(let field, let prefixes):
+            guard case .text(let text)? = field.value(facts, asNumber: false) else { return nil }
+            return prefixes.contains { text.hasPrefix($0) }
         }
     }
 
@@ -123,7 +127,7 @@ extension Condition.Field {
     var ignoresCase: Bool {
         switch kind {
         case .text?, .word?: true
-        case .number?, .flag?, .identifier?, nil: false
+        case .number?, .flag?, .identifier?, .address?, nil: false
         }
     }
 

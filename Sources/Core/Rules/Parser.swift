@@ -86,6 +86,7 @@ struct Parser<Words: Vocabulary> {
 
     private mutating func comparison() throws(RuleError) -> Node {
         let (field, sign) = (try field(), next)
+        if field.kind == .address { return try ranges(field) }
         let relations: [(String, Condition.Relation)] = [
             ("=", .equal), ("!=", .unequal), ("<", .less), ("<=", .atMost), (">", .greater),
             (">=", .atLeast),
@@ -122,7 +123,8 @@ struct Parser<Words: Vocabulary> {
         case .attribute, .metadata:
             let right = try field()
             let isTyped = left.kind != nil && right.kind != nil
-            guard right.kind != .flag, !isTyped || left.isNumber == right.isNumber,
+            guard right.kind != .flag, right.kind != .address,
+                !isTyped || left.isNumber == right.isNumber,
                 !relation.isOrder || right.isNumber || right.kind == nil
             else { throw error("the two sides are of different types", start) }
             return .compareFields(left, relation, right)
@@ -148,6 +150,25 @@ struct Parser<Words: Vocabulary> {
         }
         try expect(")")
         return .among(field, values, areNumbers: first.isNumber)
+    }
+
+    private mutating func ranges(_ field: Field) throws(RuleError) -> Node {
+        if take("=") { return .within(field, prefixes: [try range()]) }
+        if take("!=") { return .not(.within(field, prefixes: [try range()])) }
+        guard take("in") else { throw error("addresses are compared with =, != or in") }
+        try expect("(")
+        var prefixes = [try range()]
+        while take(",") { prefixes.append(try range()) }
+        try expect(")")
+        return .within(field, prefixes: prefixes)
+    }
+
+    private mutating func range() throws(RuleError) -> String {
+        guard case .value(.text(let text)) = next.kind,
+            let prefix = vocabulary.prefix(ofRange: text)
+        else { throw error("expected an address or a range in quotes, as in '192.0.2.0/24'") }
+        place += 1
+        return prefix
     }
 
     // MARK: Fields and values

@@ -38,12 +38,15 @@ public struct Attribute: Hashable, Sendable {
         case text
         /// The same, and one of these words in lower case.
         case word([String])
+        /// Compared with addresses and ranges: see `Vocabulary.prefix(ofRange:)`.
+        case address
 
         /// For the authors of rules.
         public var description: String {
             switch self {
             case .number: "number"
             case .flag: "boolean"
+            case .address: "IP address or range"
             case .identifier: "case-sensitive text"
             case .word(let words) where words.count <= 10: words.joined(separator: ", ")
             case .text, .word: "text"
@@ -66,6 +69,12 @@ public protocol Vocabulary {
     func attribute(named name: String) -> Attribute?
     /// For suggestions.
     var names: [String] { get }
+    /// The text with which the values of all addresses in a range begin; nil for no range.
+    func prefix(ofRange text: String) -> String?
+}
+
+extension Vocabulary {
+    public func prefix(ofRange text: String) -> String? { nil }
 }
 
 public enum RuleValue: Hashable, Sendable {

@@ -64,8 +64,15 @@ actor LoopEntrance: LoopActor {
     }
 
     private func answer(_ request: APIRequest) async -> APIResponse {
-        ConsoleService.serves(request.path)
-            ? await console.respond(to: request) : await service.respond(to: request)
+        guard ConsoleService.serves(request.path) else { return await service.respond(to: request) }
+        guard let firewall = service.firewall, var passage = firewall.begin(request) else {
+            return await console.respond(to: request)
+        }
+        defer { firewall.end(passage, request) }
+        let exposure = FirewallAnswers.exposure(of: request)
+        if let refusal = await firewall.refusal(&passage, request, exposure) { return refusal }
+        let response = await console.respond(to: request)
+        return await firewall.review(response, &passage, request, exposure)
     }
 
     private func check(_ head: APIRequest, isUpload: Bool) async -> APIResponse? {

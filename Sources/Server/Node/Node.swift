@@ -41,6 +41,8 @@ public actor Node: LoopActor {
     let rotation: KeyRotation
     let digests: RequestDigests
     package nonisolated let credentials: CredentialCopy
+    package nonisolated let firewall: FirewallKeeper
+    package nonisolated let reputation: NodeReputation
     nonisolated let packs: PackCopy
     let notices: NoticeDesk
     let webLinks: [String: WebLink]
@@ -149,6 +151,7 @@ public actor Node: LoopActor {
         credentials = CredentialCopy(cluster, replicas)
         var options = configuration.gateway
         options.rates = packs
+        options.atlas = environment.atlas
         router = GatewayRouter(
             replicas: replicas, node: cluster, region: configuration.region,
             links: configuration.links, connectors: configuration.connectors,
@@ -176,13 +179,23 @@ public actor Node: LoopActor {
         webLinks = configuration.webLinks
         notices = NoticeDesk(
             webLinks, credentials, router, cluster, metrics: metrics, onNotice: onNotice)
+        reputation = NodeReputation(
+            cluster, digests, trustedProxies: configuration.trustedProxies,
+            random: environment.random, onNotice: onNotice)
+        let door = FrontDoor(
+            loop: environment.loop, node: configuration.name, mode: configuration.firewallMode,
+            trustedProxies: configuration.trustedProxies, reputation: reputation.local,
+            inspector: environment.inspector, atlas: environment.atlas, random: environment.random,
+            metrics: metrics)
+        firewall = FirewallKeeper(door, cluster, replicas, router, random: environment.random)
         service = MerchantService(
             loop: environment.loop, gateway: router, tokenizer: cards,
             directory: MerchantDirectory(
                 configuration.merchants, publishable: configuration.publishableKeys),
-            guide: guide,
+            guide: guide, oauth: OAuthParts(environment, cluster, guide),
             webhooks: environment.webhooks, random: environment.random, limits: configuration.api,
-            metrics: metrics, tracer: environment.tracer, activity: activity, notices: notices)
+            metrics: metrics, tracer: environment.tracer, activity: activity, notices: notices,
+            firewall: door)
     }
 
     private let storedMetaIndex: LogIndex
@@ -383,6 +396,8 @@ public actor Node: LoopActor {
         await credentials.start(isNeeded: !webLinks.isEmpty)
         if closedBy == nil { await router.start() }
         await packs.start(router)
+        await firewall.start()
+        await reputation.start()
         await cluster.start()
         if let closedBy { _ = Task { await self.startRestored(closedBy) } }
         if let hours = backupOptions?.everyHours, hours > 0 {
@@ -398,6 +413,7 @@ public actor Node: LoopActor {
         await cluster.prepareToStop()
         await rotation.stop()
         await credentials.stop()
+        await firewall.stop()
         await packs.stop()
         await handOver()
         await vault.stop()

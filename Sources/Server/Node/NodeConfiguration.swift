@@ -1,4 +1,5 @@
 public import Cluster
+public import Firewall
 public import Gateway
 public import Keyring
 public import Links
@@ -23,6 +24,10 @@ public struct NodeConfiguration: Sendable {
     public var api: MerchantAPILimits
     /// How often state is written back and synced.
     public var writing = StateWriter.Options()
+    /// In force until an operator sets the cluster's.
+    public var firewallMode = FirewallMode.report
+    /// The balancers in front of the API, which are never banned.
+    public var trustedProxies: [IPRange] = []
     public var keyPolicy = KeyPolicy()
     public var backup = BackupOptions()
     /// The versions of the cluster that this node supports.

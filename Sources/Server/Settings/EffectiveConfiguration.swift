@@ -149,7 +149,9 @@ extension NodeFile {
         }
         for case (let key, let tree?) in [
             ("backup", backup?.tree), ("monitoring", monitoring?.tree), ("traces", traces?.tree),
+            ("firewall", firewall.tree),
             ("routing", node.gateway.routing.map(RoutingPart.tree)),
+            ("oauth", OAuthPart.tree(node.api.oauthOrigins)),
             ("console", passkeyDomain.map { ["passkey_domain": .text($0)] }),
         ] { pairs.append(ConfigurationTree.Pair(key: key, value: tree)) }
         return .mapping(pairs)
@@ -185,13 +187,20 @@ extension NodeFile {
             "vault": vault.tree(configuration.keyPolicy, isForNewNode: true),
             "merchants": .list(merchants.map(withDigests)),
             // Its authority is in its own folder.
-            "operators": ["required": .flag(operators.areRequired)],
+            "operators": .mapping(operatorSwitches),
         ]
         guard case .mapping(let pairs) = effective else { return effective }
         return .mapping(
             pairs.filter { $0.key != "monitoring" }.map {
                 ConfigurationTree.Pair(key: $0.key, value: own[$0.key] ?? $0.value)
             })
+    }
+
+    /// Has `signed_reads` only if it is on: older releases reject the key.
+    private var operatorSwitches: [ConfigurationTree.Pair] {
+        let reads = ConfigurationTree.Pair(key: "signed_reads", value: .flag(true))
+        return [ConfigurationTree.Pair(key: "required", value: .flag(operators.areRequired))]
+            + (operators.signReads ? [reads] : [])
     }
 
     /// Whose law holds in a region, as far as the file knows it; otherwise this node's.
@@ -242,9 +251,7 @@ extension NodeFile {
         if let authorities = webhooks.authorities {
             sending.append(ConfigurationTree.Pair(key: "authorities", value: .text(authorities)))
         }
-        var operating = [
-            ConfigurationTree.Pair(key: "required", value: .flag(operators.areRequired))
-        ]
+        var operating = operatorSwitches
         if let authorities = operators.authorities {
             operating.append(ConfigurationTree.Pair(key: "authorities", value: .text(authorities)))
         }

@@ -50,6 +50,8 @@ public struct NodeFile: Sendable {
     public struct Operators: Hashable, Sendable {
         /// Whether every change needs an operator's certificate.
         public let areRequired: Bool
+        /// Whether pages that show payments need one.
+        public let signReads: Bool
         /// The file with the authorities of their certificates; nil where there is none.
         public let authorities: String?
     }
@@ -90,6 +92,7 @@ public struct NodeFile: Sendable {
     package let backup: BackupPart?
     package let monitoring: MonitoringPart?
     package let traces: TracePart?
+    package let firewall: FirewallPart
     public let configuration: NodeConfiguration
     /// In the order of the file.
     public let merchants: [Merchant]
@@ -99,8 +102,8 @@ public struct NodeFile: Sendable {
 
     static let keys = [
         "cluster", "environment", "node", "listen", "insecure_listen", "vault", "links",
-        "merchants", "fees", "test_mode", "webhooks", "operators", "banks", "backup",
-        "monitoring", "traces", "console", "routing", "trusted_proxies",
+        "merchants", "fees", "test_mode", "webhooks", "operators", "banks", "backup", "oauth",
+        "monitoring", "traces", "console", "routing", "trusted_proxies", "firewall",
     ]
 
     enum Mode: String, CaseIterable {
@@ -179,6 +182,7 @@ public struct NodeFile: Sendable {
                 jurisdiction: merchant.jurisdiction, name: merchant.name)
         }
         configuration.keyPolicy = vault.policy
+        configuration.api.oauthOrigins = try OAuthPart.origins(root)
         configuration.cacheMegabytes = try node.integer(
             "cache_megabytes", in: 1...65_536, else: configuration.cacheMegabytes)
         backup = try BackupPart(
@@ -190,6 +194,9 @@ public struct NodeFile: Sendable {
                 httpAddress, adminAddress, https?.address, peerListener ?? cluster.plan.own.address,
             ])
         traces = try TracePart(root, folder: folder)
+        firewall = try FirewallPart(root, folder: folder)
+        configuration.firewallMode = firewall.mode
+        configuration.trustedProxies = trustedProxies
         self.configuration = configuration
     }
 
@@ -284,18 +291,21 @@ public struct NodeFile: Sendable {
     ) throws(CommandFailure) -> Operators {
         let usual = credentials?.files.authorities
         guard root.has("operators") else {
-            return Operators(areRequired: false, authorities: usual)
+            return Operators(areRequired: false, signReads: false, authorities: usual)
         }
-        let section = try root.section("operators", keys: ["required", "authorities"])
+        let section = try root.section(
+            "operators", keys: ["required", "signed_reads", "authorities"])
         let authorities =
             section.has("authorities") ? try section.path("authorities", from: folder) : usual
         let areRequired = try section.flag("required", else: false)
-        guard !areRequired || authorities != nil else {
+        let signReads = try section.flag("signed_reads", else: false)
+        guard !(areRequired || signReads) || authorities != nil else {
             throw section.failure(
-                "required", "this node has no authority that would know an operator",
+                areRequired ? "required" : "signed_reads",
+                "this node has no authority that would know an operator",
                 remedy: "name one: operators.authorities")
         }
-        return Operators(areRequired: areRequired, authorities: authorities)
+        return Operators(areRequired: areRequired, signReads: signReads, authorities: authorities)
     }
 
     private static func readPasskeyDomain(

@@ -78,6 +78,8 @@ public struct NodeFileTemplate: Sendable {
     /// The addresses and ranges of load balancers.
     public var trustedProxies: [String] = []
     public var usesProxyProtocol = false
+    /// Older releases reject the section.
+    public var hasFirewall = true
     /// The listener for health and metrics; nil without one.
     public var monitoring: (address: SocketAddress, tokenFile: String)?
     /// A folder, or a bucket and its region; nil for no backups.
@@ -106,8 +108,8 @@ public struct NodeFileTemplate: Sendable {
 
     public var text: String {
         [
-            heading, cluster, node, listeners, proxiesSection, monitoringSection, vault,
-            backupSection, business,
+            heading, cluster, node, listeners, proxiesSection, firewallSection, monitoringSection,
+            vault, backupSection, business,
         ].compactMap { $0 }.joined(separator: "\n\n") + "\n"
     }
 
@@ -207,6 +209,15 @@ public struct NodeFileTemplate: Sendable {
             + trustedProxies.map { "\n  - \(yaml($0))" }.joined()
     }
 
+    private var firewallSection: String? {
+        guard hasFirewall else { return nil }
+        return """
+            # off, report or block, until sunny firewall mode sets it for the whole cluster.
+            firewall:
+              mode: block
+            """
+    }
+
     private var monitoringSection: String? {
         monitoring.map {
             """
@@ -292,6 +303,8 @@ public struct NodeFileTemplate: Sendable {
             operators:
               required: false
               \(authoritiesLine)
+              # Admin pages that show payments need a certificate too.
+              \(isProduction ? "" : "# ")signed_reads: true
             """ + consoleLines
     }
 

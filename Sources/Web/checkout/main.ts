@@ -42,6 +42,8 @@ async function send(form: HTMLFormElement, rhythm: string): Promise<Step> {
       const headers = { Accept: "application/json" };
       const options = { method: "POST", headers, body, signal: timeout.signal };
       const answer = await fetch(form.action, options);
+      const refusal = answer.headers.get("Sunny-Refusal");
+      if (refusal) step = { next: `/pay/refused/${refusal}` };
       if (answer.ok) step = (await answer.json()) as Step;
       if (step.next || step.form) break;
     } catch {

@@ -136,6 +136,8 @@ package struct DemoSettings: Codable, Sendable {
     package var isTemporary: Bool
     /// Nil in a folder of an older release, which has the software vault.
     package var usesHsm: Bool? = DemoVault.isInstalled
+    /// Nil in a folder of an older release, whose firewall only reports.
+    package var hasFirewall: Bool? = true
     /// Nil for clusters of chaos runs, whose nodes may be of a release without this setting.
     package var passkeyDomain: String?
     /// Of chaos runs; nil for the defaults, and for no backups.

@@ -315,6 +315,7 @@ enum DemoConfiguration {
         template.allowsPrivateWebhooks = true
         template.passkeyDomain = demo.passkeyDomain
         template.hasFolders = true
+        template.hasFirewall = demo.hasFirewall == true
         template.backup = demo.backupFolder.map { ($0, nil) }
         let hosts = demo.acquirers.filter { $0.processor == nil }.map(\.id)
         template.bankSettings = demo.bank?.settings(confirming: hosts) ?? []

@@ -117,6 +117,8 @@ public struct MerchantAPILimits: Sendable {
     /// The most requests in flight on this node; further callers get 429. Each holds at most a body
     /// and its parameters, so that this bounds memory to about 1 GiB.
     public var requestsInFlightMax: Int
+    /// The addresses that proofs and assertions may name; empty for any.
+    public var oauthOrigins: [String] = []
 
     public init(deadline: Duration = .seconds(25), requestsInFlightMax: Int = 4096) {
         self.deadline = deadline

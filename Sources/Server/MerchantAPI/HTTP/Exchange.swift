@@ -22,6 +22,8 @@ package struct Exchange: Sendable {
     var logged: (isLive: Bool, key: String)?
     /// Of its idempotency key in `BegunKeys`, once it is admitted.
     var keyMark: UInt32?
+    /// Nil while the firewall is off.
+    var passage: Passage?
     /// Nil while traces are off.
     var timeline: Timeline?
     var trace: TraceContext?
@@ -48,7 +50,11 @@ package struct Exchange: Sendable {
         if let shouldRetry = answer.shouldRetry {
             list.append(("Stripe-Should-Retry", shouldRetry ? "true" : "false"))
         }
+        if let id = passage?.refusal { list.append((RefusalPage.header, id)) }
         if let trace { list.append(("traceparent", trace.header)) }
+        if answer.status == 401, let challenge = answer.challenge {
+            list.append(("WWW-Authenticate", challenge))
+        }
         if let location = answer.location { list.append(("Location", location)) }
         return APIResponse(status: answer.status, headers: list, body: answer.body)
     }

@@ -41,6 +41,16 @@ public struct IPAddress: Hashable, Sendable, CustomStringConvertible {
             + groups[zeros.upperBound...].joined(separator: ":")
     }
 
+    /// The family's digit and one for each bit: the addresses of a range begin with its `bits`.
+    var bits: String {
+        var digits = [UInt8(ascii: bytes.count == 4 ? "4" : "6")]
+        digits.reserveCapacity(1 + 8 * bytes.count)
+        for byte in bytes {
+            for shift in (0..<8).reversed() { digits.append(0x30 | (byte >> shift) & 1) }
+        }
+        return String(decoding: digits, as: UTF8.self)
+    }
+
     private var groups: [String] {
         stride(from: 0, to: bytes.count, by: 2).map {
             String(UInt16(bytes[$0]) << 8 | UInt16(bytes[$0 + 1]), radix: 16)
@@ -50,8 +60,8 @@ public struct IPAddress: Hashable, Sendable, CustomStringConvertible {
 
 /// One address, or a range in CIDR notation.
 public struct IPRange: Hashable, Sendable, CustomStringConvertible {
-    private let start: IPAddress
-    private let bitCount: Int
+    let start: IPAddress
+    let bitCount: Int
 
     /// Nil for any other text.
     public init?(_ text: String) {
@@ -69,6 +79,8 @@ public struct IPRange: Hashable, Sendable, CustomStringConvertible {
         else { return nil }
         bitCount = length - skipped
     }
+
+    var bits: String { String(start.bits.prefix(1 + bitCount)) }
 
     public func contains(_ address: IPAddress) -> Bool {
         let (whole, rest) = bitCount.quotientAndRemainder(dividingBy: 8)

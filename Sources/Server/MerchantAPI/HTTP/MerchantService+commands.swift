@@ -20,6 +20,9 @@ extension MerchantService {
             draft.attemptsCharge
             ? callerLimits.exceededDeclines(
                 of: subject.caller, from: exchange.request.remoteAddress, at: loop.now) : nil
+        if limit != nil {
+            reputation?.noteCardTesting(by: subject.caller, from: exchange.request.remoteAddress)
+        }
         // A retry still gets the answer that its key has.
         if let limit,
             exchange.headers.idempotencyKey == nil || !gateway.clusterVersion.supports(.accounts)
@@ -87,6 +90,10 @@ extension MerchantService {
             answer.replayOf = replayOf
             answer.outcome = outcome
             if draft.attemptsCharge, answer.status == 402, replayOf == nil {
+                if outcome.isCardTesting {
+                    reputation?.noteCardTesting(
+                        by: subject.caller, from: exchange.request.remoteAddress)
+                }
                 callerLimits.addDecline(
                     of: subject.caller, from: exchange.request.remoteAddress, at: loop.now)
             }
@@ -180,6 +187,11 @@ extension MerchantService {
 }
 
 extension Outcome {
+    fileprivate var isCardTesting: Bool {
+        guard case .declined(let payment, _) = self else { return false }
+        return payment.attempts.last?.risk?.findings.contains(.cardTesting) == true
+    }
+
     fileprivate var subject: PaymentID? {
         switch self {
         case .payment(let payment), .refund(let payment, _), .declined(let payment, _),

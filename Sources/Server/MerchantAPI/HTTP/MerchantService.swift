@@ -1,4 +1,5 @@
 package import Environment
+import Firewall
 import Payments
 package import Primitives
 public import Requests
@@ -14,6 +15,7 @@ public actor MerchantService {
     package nonisolated let tokenizer: any CardTokenizer
     package nonisolated let random: any RandomSource
     package nonisolated let limits: MerchantAPILimits
+    package nonisolated let firewall: FrontDoor?
     let checks: RequestChecks
     package nonisolated let guide: (any JurisdictionGuide)?
     /// Knows which addresses messages may be sent to.
@@ -25,6 +27,10 @@ public actor MerchantService {
     private nonisolated let beganWithOthers: Bool
     private(set) var directory: MerchantDirectory
     var knownKeys = KnownKeys()
+    /// Apart from the keys, which many tokens would crowd out.
+    var knownTokens = KnownKeys()
+    nonisolated let accessTokens: AccessTokens?
+    package nonisolated let oauthRegistry: OAuthRegistry
     var callerLimits = CallerLimits()
     private var begunKeys = BegunKeys()
     var browserLimits = BrowserLimits()
@@ -49,11 +55,13 @@ public actor MerchantService {
     package init(
         loop: any NodeLoop, gateway: any MerchantGateway, tokenizer: any CardTokenizer,
         directory: MerchantDirectory, guide: (any JurisdictionGuide)? = nil,
-        webhooks: (any WebhookSender)? = nil, random: any RandomSource,
+        oauth: OAuthParts? = nil, webhooks: (any WebhookSender)? = nil, random: any RandomSource,
         limits: MerchantAPILimits = MerchantAPILimits(), metrics: MetricRegistry = MetricRegistry(),
         tracer: Tracer? = nil, activity: MerchantActivity = MerchantActivity(),
-        checks: RequestChecks = RequestChecks(), notices: (any NoticeReceiver)? = nil
+        checks: RequestChecks = RequestChecks(), notices: (any NoticeReceiver)? = nil,
+        firewall: FrontDoor? = nil
     ) {
+        self.firewall = firewall
         self.checks = checks
         self.notices = notices
         self.activity = activity
@@ -63,6 +71,10 @@ public actor MerchantService {
         self.tracer = tracer
         self.guide = guide
         self.webhooks = webhooks
+        accessTokens = oauth.map {
+            AccessTokens($0, loop: loop, tokenizer: tokenizer, guide: guide)
+        }
+        oauthRegistry = OAuthRegistry(loop: loop, gateway: gateway, random: random)
         beganWithOthers =
             guide.map { guide in
                 guide.hasOthers || directory.jurisdictions.contains { $0 != guide.jurisdiction }
@@ -73,6 +85,11 @@ public actor MerchantService {
         self.directory = directory
         self.random = random
         self.limits = limits
+    }
+
+    /// Nil while the firewall is off. Loop only.
+    package nonisolated var reputation: Reputation? {
+        firewall?.modeInForce == .off ? nil : firewall?.reputation
     }
 
     /// Requests from now on are authenticated by `directory`.
@@ -106,7 +123,10 @@ public actor MerchantService {
         exchange.version = named
         // At the latest: a request that is refused early never has its body read.
         defer { request.body.wipe() }
-        if let page = Page(request) { return (await show(page, request, exchange.deadline), nil) }
+        // A team member's request has passed the firewall on its way to the console.
+        if request.member == nil { exchange.passage = firewall?.begin(request) }
+        defer { if let passage = exchange.passage { firewall?.end(passage, request) } }
+        if let page = Page(request) { return (await showChecked(page, &exchange), nil) }
         if tracer != nil { exchange.timeline = Timeline(from: request.receivedAt) }
         let answer =
             version == .newest
@@ -128,7 +148,7 @@ public actor MerchantService {
         do throws(APIError) {
             return try await serve(&exchange)
         } catch {
-            return Answer(error)
+            return exchange.merchant == nil ? await turnAway(&exchange, for: error) : Answer(error)
         }
     }
 
@@ -179,9 +199,13 @@ public actor MerchantService {
         }
         exchange.timeline?.addWait(
             "receive and authenticate", from: request.receivedAt, to: loop.now)
+        try await passFirewall(&exchange, of: caller)
         guard let match = exchange.match else { throw RequestPath.unrecognized(request) }
         for check in checks.ofRoutes { try check.run(self, caller, match.route, &exchange) }
         try await awaitTurn(of: &exchange, match.route.urgency, caller)
+        if let proof = caller.proof {
+            try await spend(proof, at: caller.merchant, by: exchange.deadline)
+        }
 
         let subject = RequestFingerprint.Subject(
             caller: caller, method: request.method, segments: segments)

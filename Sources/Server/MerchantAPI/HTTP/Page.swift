@@ -18,6 +18,7 @@ enum Page {
     case description
     case asset(WebAsset)
     case script(ScriptPage)
+    case oauth(OAuthEndpoint)
     /// A processor's notification.
     case notice(NoticeAddress?)
 
@@ -25,6 +26,10 @@ enum Page {
     init?(_ request: APIRequest) {
         let path = request.path
         guard !path.utf8.starts(with: "/v1/".utf8) else { return nil }
+        if let endpoint = OAuthEndpoint(rawValue: path) {
+            self = .oauth(endpoint)
+            return
+        }
         if path == "/openapi.yaml", request.method != "POST" {
             self = .description
             return
@@ -77,6 +82,7 @@ extension MerchantService {
             let response = await show(address, request, deadline)
             count("\(request.shownMethod) \(address.template)", status: response.status)
             return response
+        case .oauth(let endpoint): return await show(endpoint, request, deadline)
         case .asset(let asset):
             count("GET /assets/:name", status: 200)
             let (headers, body) = asset.response(

@@ -152,7 +152,7 @@ extension CommandDraft {
 
     private func objectError(for refusal: ObjectRefusal) -> APIError {
         switch refusal {
-        case .account, .team:
+        case .oauth, .spent, .account, .team:
             // Only the commands of operators and of the console lead to these.
             return .invalid("The account does not allow this operation.")
         case .noSuchRecord(let id): return noSuchRecord(id)

@@ -4,18 +4,19 @@ import Requests
 
 /// The chain of checks in front of every route. They run in order, until one throws.
 ///
-///     headers and path ─▶ checks of callers ─▶ 404 ─▶ checks of routes ─▶ parameters ─▶ handler
+///     head ─▶ checks of callers ─▶ firewall ─▶ 404 ─▶ checks of routes ─▶ parameters ─▶ handler
 package struct RequestChecks: Sendable {
     package var ofCallers: [CallerCheck] = [.teamMember, .apiKey]
     package var ofRoutes: [RouteCheck] = [
         .rateLimit, .permission, .accountHeader, .orderedFault, .jurisdiction, .clusterFeature,
+        .clusterLimit,
     ]
 
     package init() {}
 }
 
-/// Refuses a request, as a firewall does, or finds its caller by a credential. Also runs on the
-/// head alone of a request whose body this node may have to refuse.
+/// Refuses a request, or finds its caller by a credential. Also runs on the head alone of a request
+/// whose body this node may have to refuse.
 package struct CallerCheck: Sendable {
     /// Returns the caller, which ends the checks of callers, or nil to go on with the next.
     package typealias Body =

@@ -51,8 +51,8 @@ final class ProcessCluster: Sendable {
         let library = try FaultLibrary(in: folder.path)
         var launcher = DemoLauncher(folder: folder, isSupervised: true)
         var settings = try Self.plan(cluster, on: network)
-        // An older release cannot use the HSM keys that this one makes.
-        if oldRelease != nil { settings.usesHsm = false }
+        // An older release cannot use the HSM keys that this one makes, or its section `firewall`.
+        if oldRelease != nil { (settings.usesHsm, settings.hasFirewall) = (false, false) }
         if scenario.has(.backup) {
             let path = folder.path + "/backups"
             try Files.makeFolder(path)
