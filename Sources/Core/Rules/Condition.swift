@@ -33,7 +33,10 @@ public struct Condition: Hashable, Sendable {
 
     init(root: Node) { self.root = root }
 
-    public func matches(_ facts: some RuleFacts) -> Bool { root.truth(facts) == true }
+    public func matches(_ facts: some RuleFacts) -> Bool {
+        var folder = CaseFolder()
+        return root.truth(facts, &folder) == true
+    }
 
     public func reads(_ attribute: Attribute) -> Bool { root.reads(.attribute(attribute)) }
 }
@@ -51,47 +54,54 @@ extension Condition.Node {
     }
 
     /// Nil for unknown.
-    fileprivate func truth(_ facts: some RuleFacts) -> Bool? {
+    fileprivate func truth(_ facts: some RuleFacts, _ folder: inout CaseFolder) -> Bool? {
         switch self {
-        case .any(let nodes): return Self.truth(of: nodes, decidedBy: true, facts)
-        case .all(let nodes): return Self.truth(of: nodes, decidedBy: false, facts)
-        case .not(let node): return node.truth(facts).map { !$0 }
-        case .missing(let field): return field.value(facts, asNumber: false) == nil
+        case .any(let nodes): return Self.truth(of: nodes, decidedBy: true, facts, &folder)
+        case .all(let nodes): return Self.truth(of: nodes, decidedBy: false, facts, &folder)
+        case .not(let node): return node.truth(facts, &folder).map { !$0 }
+        case .missing(let field): return field.value(facts, &folder, asNumber: false) == nil
         case .compare(let field, let relation, let value):
-            let found = field.value(facts, asNumber: value.isNumber)
+            let found = field.value(facts, &folder, asNumber: value.isNumber)
             if case .placeholder(let word)? = found {
                 return value == .text(word) ? relation == .equal : nil
             }
             return found.map { relation.holds($0, value) }
         case .compareFields(let left, let relation, let right):
             let asNumber = left.isNumber || right.isNumber || relation.isOrder
-            guard var one = left.value(facts, asNumber: asNumber),
-                var other = right.value(facts, asNumber: asNumber),
+            guard var one = left.value(facts, &folder, asNumber: asNumber),
+                var other = right.value(facts, &folder, asNumber: asNumber),
                 !one.isPlaceholder, !other.isPlaceholder
             else { return nil }
-            if left.ignoresCase || right.ignoresCase { (one, other) = (one.folded, other.folded) }
+            if left.ignoresCase || right.ignoresCase {
+                (one, other) = (folder.fold(one), folder.fold(other))
+            }
             return relation.holds(one, other)
         case .among(let field, let values, let areNumbers):
-            let found = field.value(facts, asNumber: areNumbers)
+            let found = field.value(facts, &folder, asNumber: areNumbers)
             if case .placeholder(let word)? = found {
                 return values.contains(.text(word)) ? true : nil
             }
             return found.map(values.contains)
         case .like(let field, let parts):
-            guard case .text(let text)? = field.value(facts, asNumber: false) else { return nil }
+            guard case .text(let text)? = field.value(facts, &folder, asNumber: false) else {
+                return nil
+            }
             return Self.fits(Array(text.utf8), parts)
         case .within(let field, let prefixes):
-            guard case .text(let text)? = field.value(facts, asNumber: false) else { return nil }
+            guard case .text(let text)? = field.value(facts, &folder, asNumber: false) else {
+                return nil
+            }
             return prefixes.contains { text.hasPrefix($0) }
         }
     }
 
     private static func truth(
-        of nodes: [Condition.Node], decidedBy decisive: Bool, _ facts: some RuleFacts
+        of nodes: [Condition.Node], decidedBy decisive: Bool, _ facts: some RuleFacts,
+        _ folder: inout CaseFolder
     ) -> Bool? {
         var result: Bool? = !decisive
         for node in nodes {
-            let truth = node.truth(facts)
+            let truth = node.truth(facts, &folder)
             if truth == decisive { return decisive }
             if truth == nil { result = nil }
         }
@@ -107,12 +117,47 @@ extension Condition.Node {
         else { return false }
         var rest = text.dropFirst(first.count).dropLast(last.count)
         for part in parts.dropFirst().dropLast() {
-            while !rest.starts(with: part) {
-                guard rest.popFirst() != nil else { return false }
-            }
-            rest = rest.dropFirst(part.count)
+            guard let end = end(of: part, in: rest) else { return false }
+            rest = rest[end...]
         }
         return true
+    }
+
+    /// The end of the first `part`, in linear time (Knuth, Morris and Pratt).
+    private static func end(of part: [UInt8], in text: ArraySlice<UInt8>) -> Int? {
+        guard part.count > 1 else {
+            return part.isEmpty ? text.startIndex : text.firstIndex(of: part[0]).map { $0 + 1 }
+        }
+        var (borders, length) = ([Int](repeating: 0, count: part.count), 0)
+        for place in 1..<part.count {
+            while length > 0, part[place] != part[length] { length = borders[length - 1] }
+            if part[place] == part[length] { length += 1 }
+            borders[place] = length
+        }
+        length = 0
+        for place in text.indices {
+            while length > 0, text[place] != part[length] { length = borders[length - 1] }
+            if text[place] == part[length] { length += 1 }
+            if length == part.count { return place + 1 }
+        }
+        return nil
+    }
+}
+
+/// Puts each long text into lower case once for a condition: that costs more than its comparisons.
+private struct CaseFolder {
+    private var known: [(text: String, folded: RuleValue)] = []
+
+    mutating func fold(_ value: RuleValue) -> RuleValue {
+        guard case .text(let text) = value, text.utf8.count > 64 else { return value.folded }
+        if let found = known.first(where: {
+            $0.text.utf8.count == text.utf8.count && $0.text == text
+        }) {
+            return found.folded
+        }
+        let folded = value.folded
+        known.append((text, folded))
+        return folded
     }
 }
 
@@ -131,11 +176,13 @@ extension Condition.Field {
         }
     }
 
-    fileprivate func value(_ facts: some RuleFacts, asNumber: Bool) -> RuleValue? {
+    fileprivate func value(_ facts: some RuleFacts, _ folder: inout CaseFolder, asNumber: Bool)
+        -> RuleValue?
+    {
         switch self {
         case .attribute(let attribute):
             let value = facts.value(of: attribute)
-            return ignoresCase ? value?.folded : value
+            return ignoresCase ? value.map { folder.fold($0) } : value
         case .metadata(let key):
             return facts.metadata(key).flatMap { asNumber ? RuleValue(decimal: $0) : .text($0) }
         }

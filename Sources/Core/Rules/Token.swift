@@ -61,7 +61,9 @@ struct Token: Hashable {
 }
 
 extension Unicode.Scalar {
-    fileprivate var isControl: Bool { properties.generalCategory == .control && self != "\t" }
+    fileprivate var isControl: Bool {
+        value < 0x20 && self != "\t" || (0x7F...0x9F).contains(value)
+    }
 
     fileprivate var isOfWord: Bool {
         switch self {
@@ -85,5 +87,10 @@ extension ArraySlice<Unicode.Scalar> {
 }
 
 extension String {
-    init(_ scalars: ArraySlice<Unicode.Scalar>) { self.init(UnicodeScalarView(scalars)) }
+    init(_ scalars: ArraySlice<Unicode.Scalar>) {
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(scalars.count)
+        for scalar in scalars { UTF8.encode(scalar) { bytes.append($0) } }
+        self.init(decoding: bytes, as: UTF8.self)
+    }
 }
