@@ -175,7 +175,7 @@ def test_stripes_sdk_pays_and_retries_with_a_bound_token(cluster: Cluster, signe
 
 
 def test_a_proof_may_have_any_announced_algorithm(cluster: Cluster, app: App) -> None:
-    rsa = Jwk.generate(kty="RSA", key_size=2048).to_dict()
+    rsa = Jwk.generate(alg="RS256", key_size=2048).to_dict()
     for name in send(cluster, 0, METADATA).json["dpop_signing_alg_values_supported"]:
         known = name.replace("Ed25519", "EdDSA")
         key = Jwk(rsa | {"alg": name}) if name[0] in "RP" else Jwk.generate(alg=known)
@@ -206,7 +206,7 @@ def test_a_forged_token_is_refused(cluster: Cluster, app: App) -> None:
     assert statuses(cluster, text) == {200}
     for one in forged:
         answer = send(cluster, 1, CUSTOMERS, Authorization=f"Bearer {one}")
-        assert (answer.status, answer.error["code"]) == (401, "invalid_token"), one
+        assert (answer.status, answer.error["code"]) == (401, "unknown_token"), one
         assert 'Bearer error="invalid_token"' in answer.headers["www-authenticate"]
 
 

@@ -66,6 +66,8 @@ def test_a_restore_undoes_no_money_no_revocation_and_no_erasure(site):
     v1, merchant = original.v1, original.sections["merchants"][0]["id"]
     leaked = eventually(lambda: must("keys", "create", merchant, *original.asked))["secret_key"]
     person = v1.customers.create({"name": "Erika Mustermann"})
+    create = ["oauth", "create", merchant, "--name", "Till", "--scope", "read_only"]
+    apps = [eventually(lambda: must(*create, *original.asked)) for _ in range(2)]
     sale, hold = original.pay(5000, key="known"), original.pay(6000, capture_method="manual")
     backup = original.back_up()
 
@@ -78,6 +80,7 @@ def test_a_restore_undoes_no_money_no_revocation_and_no_erasure(site):
     with pytest.raises(stripe.CardError):
         original.pay(7600)
     must("keys", "revoke", merchant, 2, *original.asked)
+    must("oauth", "revoke", apps[0]["client"]["id"], *original.asked)
     must("vault", "erase", person.id, *original.asked)
     newcomer = must("merchants", "create", "--name", "New", *original.asked)["secret_key"]
     v1.charges.create(
@@ -108,6 +111,7 @@ def test_a_restore_undoes_no_money_no_revocation_and_no_erasure(site):
 
     with pytest.raises(stripe.AuthenticationError):
         copy.v1.balance.retrieve(options={"api_key": leaked})
+    assert must("oauth", "list", merchant, *copy.asked)["clients"] == [apps[1]["client"]]
     assert "Mustermann" not in str(copy.v1.customers.retrieve(person.id))
     assert "Mustermann" not in str(copy.v1.events.list({"limit": 100}))
     assert [it.amount for it in copy.v1.charges.list(options={"api_key": newcomer})] == [900]

@@ -16,7 +16,7 @@ extension MerchantService {
     func holder(ofToken text: String, _ request: APIRequest) async throws(APIError) -> Caller {
         guard let accessTokens, let token = try await accessTokens.token(text, now: civilTime)
         else {
-            throw reject(.badToken("is not one of this gateway, or has expired"), request)
+            throw reject(.unknownToken, request)
         }
         guard civilTime.seconds < token.expires else { throw .badToken("has expired") }
         let scheme = request.header("authorization")?.prefix { $0 != " " }
@@ -76,6 +76,10 @@ extension MerchantService {
 
 extension APIError {
     static let revokedToken = badToken("was revoked")
+    /// Has a code of its own, as the firewall spares the holders of genuine tokens.
+    fileprivate static let unknownToken = oauth(
+        "unknown_token", "The access token is not one of this gateway, or expired long ago.",
+        status: 401)
 
     fileprivate static func badToken(_ fault: String) -> APIError {
         oauth("invalid_token", "The access token \(fault).", status: 401)
@@ -87,7 +91,8 @@ extension Answer {
     /// leading DPoP for the demand of a nonce.
     var challenge: String? {
         switch errorCode {
-        case "invalid_token": #"Bearer error="invalid_token", DPoP error="invalid_token""#
+        case "invalid_token", "unknown_token":
+            #"Bearer error="invalid_token", DPoP error="invalid_token""#
         case "invalid_dpop_proof": #"Bearer, DPoP error="invalid_dpop_proof""#
         default: nil
         }
