@@ -620,6 +620,7 @@ ROUTES = [
         "cluster",
         "log",
         "log/check",
+        "firewall",
         "scenarios",
         "scenario",
         "reports",

@@ -9,6 +9,8 @@ import Vault
 //
 //   printed code ── used once, within ten minutes ──▶ sign-in ── signed out, or 12 hours ──▶ ended
 //
+// With `ConsoleSignOn` there are no codes, and a sign-in has a person.
+//
 // A sign-in is two secrets, and a request needs both. The cookie is hidden from scripts, but
 // browsers send it to every port of the loopback, also to other users' servers. The proof is in
 // the page's storage, which no other port can read, and goes in a header, which no other site can
@@ -19,11 +21,19 @@ final class ConsoleAccess: Sendable {
     /// The digest of a sign-in's secrets.
     typealias ID = [UInt8]
 
+    struct SignIn: Sendable {
+        let id: ID
+        /// Nil after a printed code, which gives all rights.
+        let person: ConsolePerson?
+    }
+
+    private typealias Table = [[UInt8]: (end: ContinuousClock.Instant, person: ConsolePerson?)]
+
     private struct State {
         var address: SocketAddress?
         /// By their digests, so that the time of a search tells nothing; with their ends.
-        var codes: [[UInt8]: ContinuousClock.Instant] = [:]
-        var signIns: [ID: ContinuousClock.Instant] = [:]
+        var codes: Table = [:]
+        var signIns: Table = [:]
     }
 
     private let state = Mutex(State())
@@ -32,7 +42,7 @@ final class ConsoleAccess: Sendable {
     private static let codeLife = Duration.seconds(600)
     /// A shift.
     private static let signInLife = Duration.seconds(12 * 3600)
-    /// Of codes, and of sign-ins: more browsers than a person has. The oldest one ends first.
+    /// Of codes, and of sign-ins: more browsers than a person has. That person's oldest ends first.
     private static let countMax = 32
 
     /// 190 bits.
@@ -52,18 +62,19 @@ final class ConsoleAccess: Sendable {
 
     /// The value of `Set-Cookie` and the proof; nil for a code that is unknown, used or old.
     func signIn(code: String) -> (cookie: String, proof: String)? {
-        let (cookie, proof) = (Self.secret(), Self.secret())
-        let isAdmitted = state.withLock { state in
-            guard let end = state.codes.removeValue(forKey: Self.digest(code)), .now < end else {
-                return false
-            }
-            Self.add(Self.digest("\(cookie) \(proof)"), for: Self.signInLife, to: &state.signIns)
-            return true
-        }
-        return isAdmitted ? (setCookie(cookie, life: Self.signInLife), proof) : nil
+        let end = state.withLock { $0.codes.removeValue(forKey: Self.digest(code))?.end }
+        guard let end, .now < end else { return nil }
+        return admit(nil)
     }
 
-    func signIn(of request: LocalSite.Request) -> ID? {
+    func admit(_ person: ConsolePerson?) -> (cookie: String, proof: String) {
+        let (cookie, proof) = (Self.secret(), Self.secret())
+        let id = Self.digest("\(cookie) \(proof)")
+        state.withLock { Self.add(id, of: person, for: Self.signInLife, to: &$0.signIns) }
+        return (setCookie(cookie, life: Self.signInLife), proof)
+    }
+
+    func signIn(of request: LocalSite.Request) -> SignIn? {
         guard let proof = request.header(Self.proofHeader) else { return nil }
         let prefix = cookieName + "="
         // Another port's server may have set a second cookie of the name.
@@ -71,7 +82,8 @@ final class ConsoleAccess: Sendable {
             .filter { $0.hasPrefix(prefix) }
             .map { Self.digest("\($0.dropFirst(prefix.count)) \(proof)") }
         return state.withLock { state in
-            ids.first { id in state.signIns[id].map { .now < $0 } ?? false }
+            ids.first { id in state.signIns[id].map { .now < $0.end } ?? false }
+                .map { SignIn(id: $0, person: state.signIns[$0]?.person) }
         }
     }
 
@@ -92,11 +104,13 @@ final class ConsoleAccess: Sendable {
     private static func digest(_ text: String) -> [UInt8] { sha256Digest(of: Array(text.utf8)) }
 
     private static func add(
-        _ key: [UInt8], for life: Duration, to table: inout [[UInt8]: ContinuousClock.Instant]
+        _ key: [UInt8], of person: ConsolePerson? = nil, for life: Duration, to table: inout Table
     ) {
-        if table.count >= countMax, let oldest = table.min(by: { $0.value < $1.value }) {
+        table = table.filter { .now < $0.value.end }
+        let own = table.filter { $0.value.person?.subject == person?.subject }
+        if own.count >= countMax, let oldest = own.min(by: { $0.value.end < $1.value.end }) {
             table[oldest.key] = nil
         }
-        table[key] = .now + life
+        table[key] = (.now + life, person)
     }
 }

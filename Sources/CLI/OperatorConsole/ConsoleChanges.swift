@@ -16,7 +16,7 @@ final class ConsoleChanges: Sendable {
     /// All that the page can have signed.
     struct Change: Decodable, Sendable {
         enum Kind: String, Decodable {
-            case drain, undrain, transfer, split
+            case drain, undrain, transfer, split, lift
             case drainLink = "drain_link"
             case undrainLink = "undrain_link"
         }
@@ -26,6 +26,7 @@ final class ConsoleChanges: Sendable {
         let shard: Int?
         let link: String?
         let region: String?
+        let address: String?
 
         /// Below `/admin`, with its query; nil when a part is missing.
         fileprivate var target: (path: String, query: String)? {
@@ -36,6 +37,7 @@ final class ConsoleChanges: Sendable {
                 case .transfer:
                     ("cluster/transfer", [("shard", shard.map { "\($0)" }), ("to", node)])
                 case .split: ("cluster/split", [("shard", shard.map { "\($0)" })])
+                case .lift: ("firewall/lift", [("address", address)])
                 case .drainLink: ("links/drain", [("link", link), ("region", region)])
                 case .undrainLink: ("links/undrain", [("link", link), ("region", region)])
                 }
@@ -101,22 +103,23 @@ final class ConsoleChanges: Sendable {
         offer(try plan(change, at: watch.node().address), of: change, to: signIn)
     }
 
-    func perform(_ confirmation: Confirmation, for signIn: ConsoleAccess.ID) throws -> Outcome {
-        guard let ticket = tickets.withLock({ $0[confirmation.ticket] }), ticket.signIn == signIn,
+    func perform(_ confirmation: Confirmation, for signIn: ConsoleAccess.SignIn) throws -> Outcome {
+        guard let ticket = tickets.withLock({ $0[confirmation.ticket] }),
+            ticket.signIn == signIn.id,
             .now < ticket.end
         else {
             throw ConsoleRefusal(410, "this plan has expired", remedy: "close it, and begin again")
         }
         return try ticket.outcome.withLock { outcome in
             if let outcome { return outcome }
-            let found = try perform(ticket)
+            let found = try perform(ticket, for: signIn.person)
             outcome = found
             return found
         }
     }
 
     /// Throws only before anything is sent.
-    private func perform(_ ticket: Ticket) throws -> Outcome {
+    private func perform(_ ticket: Ticket, for person: ConsolePerson?) throws -> Outcome {
         let node = try watch.node()
         let plan = try plan(ticket.change, at: node.address)
         guard plan == ticket.plan, let (path, query) = ticket.change.target else {
@@ -124,7 +127,7 @@ final class ConsoleChanges: Sendable {
                 state: .outdated, text: "the cluster has changed since this plan was made",
                 offer: offer(plan, of: ticket.change, to: ticket.signIn))
         }
-        let target = "/admin/\(path)?\(query)"
+        let target = "/admin/\(path)?\(query)" + (person.map { "&" + $0.query } ?? "")
         let headers = try signer.signature(of: target, for: node.page)
         defer { watch.noteChange() }
         guard let answer = try? LocalHTTP.post(target, to: node.address, headers: headers) else {

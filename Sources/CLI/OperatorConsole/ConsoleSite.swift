@@ -4,6 +4,7 @@ import ConfigText
 import Environment
 import Foundation
 import Ingress
+import MerchantConsole
 import WebAssets
 
 // The routes of the console, behind three checks:
@@ -22,12 +23,16 @@ struct ConsoleSite: Sendable {
     let changes: ConsoleChanges?
     let runs: ChaosRuns
     let log: ConsoleLog
+    let reader: AdminReader
+    /// Nil where printed codes sign in.
+    let signOn: ConsoleSignOn?
     let access = ConsoleAccess()
 
     private struct Identity: Encodable {
         let cluster: String
         let `operator`: String?
         let isReadOnly: Bool
+        let person: ConsolePerson?
     }
 
     func answer(_ request: LocalSite.Request) async -> LocalSite.Answer {
@@ -41,8 +46,9 @@ struct ConsoleSite: Sendable {
                 ConsoleRefusal(403, "cross-site request", remedy: "use the console's own page"))
         }
         if (request.method, request.path) == ("POST", "/api/sign-in") { return signIn(request) }
+        if request.path.hasPrefix("/api/sign-on") { return await signOn(request, at: host) }
         guard let signIn = access.signIn(of: request) else {
-            return .refusal(ConsoleRefusal(401, "not signed in", remedy: Self.signInRemedy))
+            return .refusal(ConsoleRefusal(401, "not signed in", remedy: signInRemedy))
         }
         // Nodes and files are read by blocking calls. The listener bounds the threads.
         return await withCheckedContinuation { continuation in
@@ -50,8 +56,10 @@ struct ConsoleSite: Sendable {
         }
     }
 
-    private static let signInRemedy =
-        "press Enter where sunny console runs, and open the address that it prints"
+    private var signInRemedy: String {
+        guard signOn == nil else { return "use single sign-on" }
+        return "press Enter where sunny console runs, and open the address that it prints"
+    }
 
     /// With any port: a tunnel may lead here from another.
     private static func isLoopback(_ host: String) -> Bool {
@@ -81,19 +89,42 @@ struct ConsoleSite: Sendable {
 
     private func signIn(_ request: LocalSite.Request) -> LocalSite.Answer {
         guard let code = JSON.decode([String: String].self, request.body)?["code"],
-            let (cookie, proof) = access.signIn(code: code)
+            let secrets = access.signIn(code: code)
         else {
             return .refusal(
                 ConsoleRefusal(
-                    401, "this address was used before, or has expired", remedy: Self.signInRemedy))
+                    401, "this address was used before, or has expired", remedy: signInRemedy))
         }
-        var answer = LocalSite.Answer.json(["proof": proof])
-        answer.headers.append(("Set-Cookie", cookie))
+        return Self.welcome(secrets)
+    }
+
+    private func signOn(_ request: LocalSite.Request, at host: String) async -> LocalSite.Answer {
+        do throws(SignOnFailure) {
+            switch (request.method, request.path, signOn) {
+            case ("GET", "/api/sign-on", _): return .json(["issuer": signOn?.issuer])
+            case ("POST", "/api/sign-on/begin", let signOn?):
+                return .json(try await signOn.begin(at: host))
+            case ("POST", "/api/sign-on/finish", let signOn?):
+                guard let back = JSON.decode(ConsoleSignOn.Return.self, request.body) else {
+                    return .refusal(.unreadable)
+                }
+                return Self.welcome(access.admit(try await signOn.finish(back, at: host)))
+            default: return .refusal(Self.notFound)
+            }
+        } catch {
+            let status = if case .refused = error { 401 } else { 503 }
+            return .refusal(ConsoleRefusal(status, "single sign-on failed", remedy: "\(error)"))
+        }
+    }
+
+    private static func welcome(_ secrets: (cookie: String, proof: String)) -> LocalSite.Answer {
+        var answer = LocalSite.Answer.json(["proof": secrets.proof])
+        answer.headers.append(("Set-Cookie", secrets.cookie))
         return answer
     }
 
     private func perform(
-        _ request: LocalSite.Request, _ signIn: ConsoleAccess.ID
+        _ request: LocalSite.Request, _ signIn: ConsoleAccess.SignIn
     ) -> LocalSite.Answer {
         do {
             return try route(request, signIn)
@@ -105,7 +136,7 @@ struct ConsoleSite: Sendable {
     }
 
     private func route(
-        _ request: LocalSite.Request, _ signIn: ConsoleAccess.ID
+        _ request: LocalSite.Request, _ signIn: ConsoleAccess.SignIn
     ) throws -> LocalSite.Answer {
         func body<Body: Decodable>() throws -> Body {
             guard let body = JSON.decode(Body.self, request.body) else {
@@ -114,17 +145,24 @@ struct ConsoleSite: Sendable {
             return body
         }
         let name = request.parameters["name"] ?? ""
+        try signIn.person?.require(Self.role(for: request))
         switch (request.method, request.path) {
         case ("GET", "/api/session"):
-            return .json(Identity(cluster: cluster, operator: operatorName, isReadOnly: isReadOnly))
+            let isAdmin = signIn.person?.role ?? .admin == .admin
+            return .json(
+                Identity(
+                    cluster: cluster, operator: isAdmin ? operatorName : nil,
+                    isReadOnly: isReadOnly || !isAdmin, person: signIn.person))
         case ("POST", "/api/sign-out"):
             var answer = LocalSite.Answer.json([String: String]())
-            answer.headers.append(("Set-Cookie", access.signOut(signIn)))
+            answer.headers.append(("Set-Cookie", access.signOut(signIn.id)))
             return answer
         case ("GET", "/api/cluster"): return .json(watch.view())
-        case ("POST", "/api/plan"): return .json(try signing().plan(body(), for: signIn))
+        case ("POST", "/api/plan"): return .json(try signing().plan(body(), for: signIn.id))
         case ("POST", "/api/change"): return .json(try signing().perform(body(), for: signIn))
-        case ("POST", "/api/payments"): return .json(try (body() as PaymentSearch).find(by: watch))
+        case ("POST", "/api/payments"):
+            return .json(try (body() as PaymentSearch).find(by: watch, reader))
+        case ("GET", "/api/firewall"): return .json(bytes: try firewall(request.parameters))
         case ("GET", "/api/log"):
             return .json(try log.page(before: request.parameters["before"].flatMap { UInt64($0) }))
         case ("GET", "/api/log/check"): return .json(try log.check())
@@ -141,6 +179,25 @@ struct ConsoleSite: Sendable {
             return .json(runs.status())
         default: throw Self.notFound
         }
+    }
+
+    private static func role(for request: LocalSite.Request) -> ConsolePerson.Role {
+        switch (request.method, request.path) {
+        case (_, "/api/payments"): .support
+        case ("GET", _), (_, "/api/sign-out"): .viewer
+        default: .admin
+        }
+    }
+
+    private func firewall(_ parameters: [String: String]) throws -> [UInt8] {
+        let query = PercentCoding.query(["address", "refusal"].map { ($0, parameters[$0]) })
+        let answer = try reader.get(
+            "/admin/firewall?" + query, from: watch.node().address, seconds: 15)
+        guard let answer, answer.status == 200 else {
+            throw ConsoleRefusal(
+                503, "the node does not show its firewall", remedy: "does it run this release?")
+        }
+        return answer.body
     }
 
     private static let readOnly = ConsoleRefusal(

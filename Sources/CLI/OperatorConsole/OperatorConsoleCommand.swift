@@ -6,6 +6,7 @@ import Environment
 import Glibc
 import Ingress
 import Logging
+import MerchantConsole
 
 package struct OperatorConsoleCommand: ParsableCommand {
     package static let configuration = CommandConfiguration(
@@ -20,6 +21,9 @@ package struct OperatorConsoleCommand: ParsableCommand {
             loopback, and prints an address that signs one browser in. Enter, or SIGUSR1, prints \
             another one. Name several nodes, so that the console outlives one of them. Changes \
             are signed with your operator's certificate; without one the console only shows.
+
+            With --sso, people sign in at an OpenID Connect provider instead, whose groups give \
+            them their roles. Register http://127.0.0.1:PORT/sso there as the redirect URI.
             """)
 
     @OptionGroup var nodes: ConsoleNodesOption
@@ -29,6 +33,9 @@ package struct OperatorConsoleCommand: ParsableCommand {
 
     @Flag(help: "Allow no changes and no chaos runs, as for a screen on a wall.")
     var readOnly = false
+
+    @Option(help: "The file of single sign-on: docs/operator-console.md.", completion: .file())
+    var sso: String?
 
     @OptionGroup var scenarios: ScenarioOption
 
@@ -42,6 +49,7 @@ package struct OperatorConsoleCommand: ParsableCommand {
     package func run() throws {
         let signals = Signals(SIGTERM, SIGINT, SIGHUP, SIGUSR1)
         try hardenProcess()
+        let signOn = try sso.map(ConsoleSignOn.init)
         let (addresses, folder) = try nodes.find()
         let watch = ClusterWatch(addresses)
         let page = try watch.node().page
@@ -50,7 +58,7 @@ package struct OperatorConsoleCommand: ParsableCommand {
         let site = ConsoleSite(
             cluster: page.cluster, operatorName: try signer?.name(), isReadOnly: readOnly,
             watch: watch, changes: signer.map { ConsoleChanges(watch, signer: $0) }, runs: runs,
-            log: ConsoleLog(watch, folder: folder))
+            log: ConsoleLog(watch, folder: folder), reader: AdminReader(as: folder), signOn: signOn)
         let server = try IngressServer(
             options: .forOperators(SocketAddress(host: "127.0.0.1", port: port ?? 0)),
             role: .site(LocalSite { await site.answer($0) }),
@@ -59,18 +67,26 @@ package struct OperatorConsoleCommand: ParsableCommand {
             let rights = site.operatorName.map { "as \($0)" } ?? "without the right to change it"
             Console.complain("The console of \(page.cluster), \(rights). Ctrl-C ends it.")
             site.access.listen(at: address)
-            Self.invite(site)
+            guard let signOn else { return Self.invite(site) }
+            Console.complain("Open this address, and sign in at \(signOn.issuer).")
+            Console.print("http://\(address)/")
         }
-        Task { await Self.serve(server) }
+        Task { await Self.serve(server, signOn) }
         Self.onEachLine { Self.invite(site) }
         while signals.next() == SIGUSR1 { Self.invite(site) }
         runs.stop()
         endProcess(0)
     }
 
-    private static func serve(_ server: IngressServer) async {
+    private static func serve(_ server: IngressServer, _ signOn: ConsoleSignOn?) async {
         do {
+            try await signOn?.check()
             try await server.run()
+        } catch let error as SignOnFailure {
+            let failure = CommandFailure(
+                .unavailable, "\(error)", at: signOn?.issuer,
+                remedy: "check the issuer; without --sso, a printed address signs in")
+            Console.complain("\(failure)")
         } catch {
             let failure = CommandFailure(
                 .unavailable, "\(error)", remedy: "name another --port, or none")
@@ -80,7 +96,7 @@ package struct OperatorConsoleCommand: ParsableCommand {
     }
 
     private static func invite(_ site: ConsoleSite) {
-        guard let address = site.access.invite() else { return }
+        guard site.signOn == nil, let address = site.access.invite() else { return }
         Console.complain("Open this address, which works once. Enter prints another.")
         Console.print(address)
     }

@@ -17,7 +17,7 @@ struct PaymentSearch: Decodable {
         return ["pi_", "ch_", "re_", "req_"].contains(where: text.hasPrefix) ? "id" : nil
     }
 
-    func find(by watch: ClusterWatch) throws -> PaymentStories {
+    func find(by watch: ClusterWatch, _ reader: AdminReader) throws -> PaymentStories {
         guard let parameter, text.utf8.count <= Self.byteCountMax else {
             throw ConsoleRefusal(
                 400, "this is not something to search by",
@@ -25,7 +25,7 @@ struct PaymentSearch: Decodable {
         }
         let path = "/admin/payment?" + PercentCoding.query([(parameter, text)])
         // Amounts and metadata have no index: the node reads all of its payments.
-        guard let answer = try? LocalHTTP.get(path, from: watch.node().address, seconds: 60),
+        guard let answer = try reader.get(path, from: watch.node().address, seconds: 60),
             let found = JSON.decode(PaymentStories.self, answer.body)
         else {
             throw ConsoleRefusal(

@@ -4,6 +4,7 @@ import {
 } from "../design";
 import { signOut } from "./api";
 import { ChangeDialog } from "./ChangeDialog";
+import { FirewallPage } from "./FirewallPage";
 import { LinksPage } from "./LinksPage";
 import { LogPage } from "./LogPage";
 import { MapPage } from "./MapPage";
@@ -24,6 +25,7 @@ const NAVIGATION: NavigationGroup[] = [
       { to: "/shards", label: "Shards", key: "s" },
       { to: "/links", label: "Acquirer links", key: "a" },
       { to: "/payments", label: "Payments", key: "p" },
+      { to: "/firewall", label: "Firewall", key: "f" },
       { to: "/log", label: "Audit log", key: "l" },
     ],
   },
@@ -49,6 +51,7 @@ const LIVE_PAGES: Record<string, LivePage> = {
 const OTHER_PAGES: Record<string, () => JSX.Element> = {
   "/payments": PaymentsPage,
   "/payments/one": PaymentPage,
+  "/firewall": FirewallPage,
   "/log": LogPage,
   "/scenarios": ScenariosPage,
   "/scenarios/one": ScenarioPage,
@@ -88,8 +91,12 @@ function Live(props: { page: LivePage; view: Polled<View>; history: History }): 
 }
 
 function Foot({ identity }: { identity: Identity }): JSX.Element {
+  const { person } = identity;
   return (
     <>
+      {person && (
+        <p className="wrap"><strong>{person.email ?? person.subject}</strong>, {person.role}</p>
+      )}
       {identity.operator && <p>Signing as <strong>{identity.operator}</strong></p>}
       {identity.is_read_only && <p>Read only</p>}
       {!identity.operator && !identity.is_read_only && (
@@ -109,9 +116,13 @@ export function App({ identity }: { identity: Identity }): JSX.Element {
   const context = useMemo(() => ({ identity, propose }), [identity]);
   const live = LIVE_PAGES[path];
   const Other = OTHER_PAGES[path] ?? NoPage;
+  const navigation = useMemo(() => NAVIGATION.map((group) => ({
+    ...group,
+    items: group.items.filter(({ to }) => to !== "/payments" || identity.person?.role !== "viewer"),
+  })), [identity]);
   return (
     <ConsoleContext.Provider value={context}>
-      <Shell name={identity.cluster} navigation={NAVIGATION} foot={<Foot identity={identity} />}>
+      <Shell name={identity.cluster} navigation={navigation} foot={<Foot identity={identity} />}>
         {live ? <Live page={live} view={view} history={history} /> : <Other />}
         {change && (
           <ChangeDialog

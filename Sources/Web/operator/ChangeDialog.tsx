@@ -39,6 +39,13 @@ function describe(change: Change): { title: string; verb: string; lead: string; 
         lead: "The upper half of its slots moves to a new shard, while payments go on.",
         done: `Shard ${change.shard} has begun to split.`,
       };
+    case "lift":
+      return {
+        title: `Lift the ban of ${change.address}`,
+        verb: "Lift",
+        lead: "All nodes forget its score. Rules still apply, and new offences count again.",
+        done: `The ban of ${change.address} is lifted.`,
+      };
     case "drain_link":
       return {
         title: `Drain ${change.link} in ${change.region}`,

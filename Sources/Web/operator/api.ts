@@ -3,6 +3,7 @@ import { RECENT_CHANGES } from "./recentChanges";
 import { sentence } from "./words";
 
 const PROOF = "sunny.operator-proof";
+const ATTEMPT = "sunny.operator-sign-on";
 
 /** Sent to the window when the sign-in has ended. */
 export const SIGNED_OUT = "sunny-signed-out";
@@ -20,7 +21,7 @@ async function call<T>(path: string, request: RequestInit): Promise<T> {
   });
   if (response.ok) return response.json();
   const { error } = await response.json().catch(() => ({}));
-  if (response.status === 401 && path !== "sign-in") dispatchEvent(new Event(SIGNED_OUT));
+  if (response.status === 401 && !/^sign-[io]n/.test(path)) dispatchEvent(new Event(SIGNED_OUT));
   const message = error ? `${sentence(error.what)} ${sentence(error.remedy)}` : response.statusText;
   throw new Refusal(response.status, message);
 }
@@ -39,6 +40,20 @@ export function named(path: string, name: string): string {
 
 export async function signIn(code: string): Promise<void> {
   localStorage.setItem(PROOF, (await post<{ proof: string }>("sign-in", { code })).proof);
+}
+
+/** Leaves for the provider, which sends the browser back to /sso. */
+export async function beginSignOn(): Promise<void> {
+  const { url, attempt } = await post<{ url: string; attempt: string }>("sign-on/begin");
+  localStorage.setItem(ATTEMPT, attempt);
+  location.assign(url);
+}
+
+export async function finishSignOn(query: string): Promise<void> {
+  const attempt = localStorage.getItem(ATTEMPT) ?? "";
+  localStorage.removeItem(ATTEMPT);
+  const { proof } = await post<{ proof: string }>("sign-on/finish", { attempt, query });
+  localStorage.setItem(PROOF, proof);
 }
 
 export async function signOut(): Promise<void> {

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "react";
 import { createRoot } from "react-dom/client";
-import { asError, Failure, Logo, Notice, useTitle } from "../design";
-import { get, Refusal, SIGNED_OUT, signIn } from "./api";
+import { asError, Button, Failure, Logo, Notice, usePolling, useTitle } from "../design";
+import { beginSignOn, finishSignOn, get, Refusal, SIGNED_OUT, signIn } from "./api";
 import { App } from "./App";
 import { Identity } from "./types";
 
@@ -17,6 +17,10 @@ async function enter(): Promise<Entry> {
   if (code !== undefined) {
     history.replaceState(null, "", location.pathname);
     await signIn(code).catch((thrown) => (error = asError(thrown)));
+  } else if (location.pathname === "/sso") {
+    const query = location.search.slice(1);
+    history.replaceState(null, "", "/");
+    await finishSignOn(query).catch((thrown) => (error = asError(thrown)));
   }
   try {
     return { state: "in", identity: await get<Identity>("session") };
@@ -25,8 +29,25 @@ async function enter(): Promise<Entry> {
   }
 }
 
-function SignIn({ error }: { error?: Error }): JSX.Element {
+function SignOn(props: { issuer: string; error?: Error }): JSX.Element {
+  const [error, setError] = useState(props.error);
+  const begin = (): void => void beginSignOn().catch((thrown) => setError(asError(thrown)));
+  return (
+    <main className="door card stack">
+      <Logo />
+      <h1>Sign in</h1>
+      {error && <Notice tone="bad">{error.message}</Notice>}
+      <p className="wrap">Your groups at <code>{props.issuer}</code> give you your role.</p>
+      <Button kind="primary" onClick={begin}>Use single sign-on</Button>
+    </main>
+  );
+}
+
+function SignIn({ error }: { error?: Error }): JSX.Element | null {
   useTitle("Sign in");
+  const way = usePolling("", (signal) => get<{ issuer: string | null }>("sign-on", signal));
+  if (!way.data && !way.error) return null;
+  if (way.data?.issuer) return <SignOn issuer={way.data.issuer} error={error} />;
   const isUsed = error instanceof Refusal;
   return (
     <main className="door card stack">

@@ -4,6 +4,7 @@ export interface Identity {
   cluster: string;
   operator?: string;
   is_read_only: boolean;
+  person?: { email?: string; subject: string; role: "viewer" | "support" | "admin" };
 }
 
 export interface ClusterNode {
@@ -145,6 +146,7 @@ export type Change =
   | { kind: "drain" | "undrain"; node: string }
   | { kind: "transfer"; shard: number; node: string }
   | { kind: "split"; shard: number }
+  | { kind: "lift"; address: string }
   | { kind: "drain_link" | "undrain_link"; link: string; region: string };
 
 export interface Move {

@@ -19,8 +19,8 @@ class OperatorConsole:
     def __init__(self, process: subprocess.Popen[str]):
         assert process.stdin and process.stdout
         self.pid, self._input, self._output = process.pid, process.stdin, process.stdout
-        self.base, found, _ = self._output.readline().partition("/#code=")
-        assert found, f"sunny console ended with {process.wait()}"
+        self.base = self._output.readline().rpartition("/")[0]
+        assert self.base, f"sunny console ended with {process.wait()}"
 
     def invite(self) -> str:
         """A new address that signs in."""
@@ -35,7 +35,11 @@ class OperatorConsole:
         return wire.send(self.base, "POST", path, json.dumps(body), sent)
 
     def sign_in(self) -> "Session":
-        answer = self.send("/api/sign-in", {"code": self.invite().partition("=")[2]}, {})
+        code = self.invite().partition("=")[2]
+        return self.session(self.send("/api/sign-in", {"code": code}, {}))
+
+    def session(self, answer: wire.Answer) -> "Session":
+        assert answer.status == 200, answer.body
         cookie = answer.headers["set-cookie"].partition(";")[0]
         return Session(self, {"Cookie": cookie, PROOF: answer.json["proof"]})
 
