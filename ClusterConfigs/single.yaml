@@ -52,6 +52,15 @@ insecure_listen: false
 # and fraud screening go by that address (docs/configuration.md).
 # trusted_proxies: [10.0.0.0/24]
 
+# See docs/firewall.md.
+firewall:
+  # off, report or block, until sunny firewall mode sets it for the whole cluster.
+  mode: block
+  # core_rule_set: /usr/share/modsecurity-crs/rules
+  # countries: countries.mmdb
+  # networks: networks.mmdb
+  # crowdsec: {url: "http://127.0.0.1:8080", key_file: crowdsec.key}
+
 vault:
   software:
     # The master key that cards, journal and state are sealed under; made, for its owner's eyes
@@ -169,6 +178,7 @@ fees:
 
 # Who may change merchants and keys: operators with a certificate of these authorities. In a cluster
 # they are those of cluster.tls. required: true demands a certificate for all other changes too.
+# signed_reads: true demands one for the admin pages that show payments.
 # operators:
 #   authorities: authority.crt
 

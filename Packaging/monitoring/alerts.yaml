@@ -222,3 +222,42 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "sunny reconcile has not completed for a day."
+      # The second part finds a use before the series' first scrape.
+      - alert: SunnyDecoyTouched
+        expr: |
+          max by (job, place) (
+            increase(sunny_decoy_touches_total[1h]) > 0
+            or (sunny_decoy_touches_total > 0 unless sunny_decoy_touches_total offset 1h)
+          )
+        labels: {severity: critical}
+        annotations:
+          summary: "The decoy planted in {{ $labels.place }} was used. Run sunny firewall decoys."
+      - alert: SunnyUnusualTraffic
+        expr: max by (job) (sunny_traffic_surges) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A merchant's traffic is far above its baseline. Run sunny firewall status."
+      - alert: SunnyFirewallRefusing
+        expr: sum by (job, cause) (rate(sunny_firewall_requests_total{action="refused"}[5m])) > 10
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "An attack, or a wrong rule ({{ $labels.cause }}). Run sunny firewall status."
+      - alert: SunnyMerchantsLimited
+        expr: sum by (job) (rate(sunny_cluster_limit_refusals_total{limit!="address"}[5m])) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Merchants' requests exceed a limit of the cluster. Run sunny firewall limits."
+      - alert: SunnyRuleSetUnavailable
+        expr: increase(sunny_inspections_total{outcome="unavailable"}[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot load the Core Rule Set. Its log says why."
+      - alert: SunnyCrowdSecDown
+        expr: sunny_crowdsec_up == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot read CrowdSec's decisions. Its log says why."

@@ -45,6 +45,12 @@ SERIES_ALERTS = {
     "NotificationsRefused": ('sunny_link_notifications_total{outcome="forged"}', "1+0", "0+1"),
     "TerminalsLow": ('sunny_terminals_used_percent{link="acquirer"}', "79+0", "80+0"),
     "Breaks": ("sunny_reconcile_breaks", "0+0", "1+0"),
+    "DecoyTouched": ('sunny_decoy_touches_total{place="wiki"}', "0+0", "1+0"),
+    "UnusualTraffic": ("sunny_traffic_surges", "0+0", "1+0"),
+    "FirewallRefusing": ('sunny_firewall_requests_total{action="refused"}', "0+100", "0+200"),
+    "MerchantsLimited": ('sunny_cluster_limit_refusals_total{limit="merchant"}', "0+10", "0+20"),
+    "RuleSetUnavailable": ('sunny_inspections_total{outcome="unavailable"}', "1+0", "0+1"),
+    "CrowdSecDown": ("sunny_crowdsec_up", "1+0", "0+0"),
     "ReconciliationOld": ("sunny_reconcile_completed_seconds", "0+15", "-9000+0"),
 }
 

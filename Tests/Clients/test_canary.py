@@ -134,6 +134,8 @@ class WatchedCluster(OperatedCluster):
             file = self.file(name)
             edit(file, "\nlisten:\n", f"\nlisten:\n  cluster: 127.0.0.1:{port}\n")
             edit(file, "allow_private_addresses: false", "allow_private_addresses: true")
+            # The search has to see the payments of /admin/payments.
+            edit(file, "signed_reads: true", "signed_reads: false")
             edit(file, "    mode: test\n", "    mode: test\n    answer_timeout: 2s\n")
 
     def pay(self, name: str, number: str, **changes: object) -> int:

@@ -172,6 +172,7 @@ def test_a_wrong_command_line_is_told_as_json(tmp_path: Path) -> None:
 def test_every_command_for_clusters_links_and_files_takes_json() -> None:
     commands = {"cluster": 10, "cluster flags": 3, "cluster operator": 1, "links": 3, "config": 2}
     commands |= {"merchants": 4, "keys": 4, "links credentials": 4}
+    commands |= {"firewall": 8, "firewall rules": 5, "firewall decoys": 3, "firewall limits": 3}
     servers = {"cluster signer"}
     for group, least in commands.items():
         help_text = run(*group.split(), "--help").stdout

@@ -26,7 +26,8 @@ extension RootCommand {
             VaultCommand.self, BackupCommand.self, LogsCommand.self, TopCommand.self, console,
             MerchantTeamCommand.self, ConfigCommand.self, ReconcileCommand.self,
             JournalCommand.self, RoutingCommand.self, RulesCommand.self, RiskCommand.self,
-            RangesCommand.self, RatesCommand.self, PacksCommand.self,
+            RangesCommand.self, RatesCommand.self, PacksCommand.self, OAuthCommand.self,
+            FirewallCommand.self,
         ]
         return CommandConfiguration(
             commandName: "sunny",

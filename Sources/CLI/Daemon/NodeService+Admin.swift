@@ -199,10 +199,32 @@ extension NodeService {
                                 request.name, request.parameters, on: process.node)
                         }
                     }),
+                "firewall": .init(
+                    page: { await FirewallPage.json(process.node, $0) },
+                    change: { request in
+                        if let leak = FirewallRequest.leak(in: request.parameters) { return leak }
+                        guard let change = FirewallRequest(request.name, request.parameters) else {
+                            return noSuchChange
+                        }
+                        return await desk.change(AdminChange(request), .named) {
+                            await change.perform(on: process.node)
+                        }
+                    }),
+                "oauth": .init(
+                    page: { await OAuthPage(process.node, $0).map(JSON.line) },
+                    change: { request in
+                        await desk.change(AdminChange(request), .business) {
+                            await OAuthPage.change(
+                                request.name, request.parameters, on: process.node)
+                        }
+                    }),
                 "audit": .init(page: {
                     await AuditPage(process.served, $0).map { Array((JSON.text($0) + "\n").utf8) }
                 }),
-            ])
+            ],
+            readCheck: {
+                file.operators.signReads ? await desk.refusal(toRead: AdminChange($0)) : nil
+            })
     }
 
     private static let noSuchChange = (400, "no such change, or a parameter is missing\n")

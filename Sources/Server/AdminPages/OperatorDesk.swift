@@ -116,6 +116,22 @@ package struct OperatorDesk: Sendable {
         return (status, text)
     }
 
+    /// Nil for a page without payments, and for a request that an operator has signed.
+    package func refusal(toRead page: AdminChange) async -> (status: Int, text: String)? {
+        guard !OpenPages.contain(page.name, page.parameters) else { return nil }
+        switch gate.look(
+            at: page.target, certificate: page.certificate, signature: page.signature, .read)
+        {
+        case .signed(let signed):
+            if let refusal = await refusal(of: signed.name, .open) { return refusal }
+            onSigned(signed)
+            return nil
+        case .refused(let status, let text): return (status, text)
+        case .unsigned:
+            return (401, "this page shows payments, and needs an operator's certificate\n")
+        }
+    }
+
     /// Asks the topology's leader, so that a revocation holds at every node once it is made.
     /// Changes that may repair a cluster without one go by this node's copy then.
     private func refusal(of name: String, _ rule: Rule) async -> (status: Int, text: String)? {

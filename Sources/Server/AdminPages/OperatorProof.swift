@@ -10,6 +10,12 @@ import Synchronization
 
 /// The headers of a signed request.
 package struct OperatorProof: Sendable {
+    /// The signature of a read cannot stand for a change in the audit log.
+    package enum Purpose: String, Sendable {
+        case change = "POST"
+        case read = "GET"
+    }
+
     package static let certificateHeader = "Sunny-Operator-Certificate"
     package static let signatureHeader = "Sunny-Operator-Signature"
 
@@ -21,7 +27,8 @@ package struct OperatorProof: Sendable {
 
     /// The text that is signed.
     static func text(
-        cluster: String, node: String, at: Timestamp, nonce: String, target: String
+        cluster: String, node: String, at: Timestamp, nonce: String, target: String,
+        _ purpose: Purpose
     ) -> String {
         """
         request of an operator
@@ -29,17 +36,18 @@ package struct OperatorProof: Sendable {
         node \(node)
         at \(at.milliseconds)
         nonce \(nonce)
-        POST \(target)
+        \(purpose.rawValue) \(target)
         """
     }
 
     /// Signs a request to a node.
     package static func headers(
         for target: String, cluster: String, node: String, credentials: NodeCredentials,
-        now: Timestamp, random: any RandomSource
+        now: Timestamp, random: any RandomSource, _ purpose: Purpose
     ) throws(CredentialError) -> [(name: String, value: String)] {
         let nonce = Base62.random(22, from: random)
-        let text = text(cluster: cluster, node: node, at: now, nonce: nonce, target: target)
+        let text = text(
+            cluster: cluster, node: node, at: now, nonce: nonce, target: target, purpose)
         let signature = try OperatorSignature.sign(Array(text.utf8), key: credentials.key)
         return [
             (certificateHeader, Hexadecimal.text(credentials.certificate)),
@@ -50,7 +58,7 @@ package struct OperatorProof: Sendable {
     /// Nil when the headers are not what `headers` writes.
     init?(certificate: String, signature: String) {
         let parts = signature.split(separator: " ")
-        guard parts.count == 3, let at = Int64(parts[0]), parts[1].utf8.count <= 64,
+        guard parts.count == 3, let at = Int64(parts[0]), at >= 0, parts[1].utf8.count <= 64,
             let certificate = Hexadecimal.bytes(certificate),
             let signature = Hexadecimal.bytes(String(parts[2]))
         else { return nil }
@@ -96,7 +104,8 @@ package final class OperatorGate: Sendable {
 
     /// - Parameter target: path and query, as they were sent.
     package func look(
-        at target: String, certificate: String?, signature: String?
+        at target: String, certificate: String?, signature: String?,
+        _ purpose: OperatorProof.Purpose = .change
     ) -> Finding {
         guard certificate != nil || signature != nil else { return .unsigned }
         guard let certificate, let signature,
@@ -117,7 +126,7 @@ package final class OperatorGate: Sendable {
             )
         }
         let text = OperatorProof.text(
-            cluster: cluster, node: node, at: proof.at, nonce: proof.nonce, target: target)
+            cluster: cluster, node: node, at: proof.at, nonce: proof.nonce, target: target, purpose)
         do throws(OperatorRefusal) {
             let name = try OperatorSignature.verify(
                 Array(text.utf8), proof.signature, certificate: proof.certificate,

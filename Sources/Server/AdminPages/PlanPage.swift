@@ -50,6 +50,10 @@ package struct PlanPage: Codable, Hashable, Sendable {
             self = request.plan(await node.linkStatuses())
             return
         }
+        if path == ["firewall", "lift"] {
+            self = await FirewallRequest.plan(liftOf: parameters["address"] ?? "", on: node)
+            return
+        }
         if path == ["cluster", "split"] {
             let shard = parameters["shard"].flatMap { UInt32($0) } ?? .max
             self = await ClusterPlanner(node).plan(splitOf: GroupID(shard))
@@ -63,7 +67,8 @@ package struct PlanPage: Codable, Hashable, Sendable {
         case .topology(.resume(let name))?:
             self = await ClusterPlanner(node).plan(.resume(name: name), of: name)
         case .topology?, nil:
-            self.init(refusal: "there are plans for drain, resume, split, transfer and undrain")
+            self.init(
+                refusal: "there are plans for drain, lift, resume, split, transfer and undrain")
         }
     }
 }

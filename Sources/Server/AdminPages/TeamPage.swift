@@ -4,6 +4,7 @@ package import Node
 import Payments
 import Primitives
 import Settings
+import WebWire
 
 /// `/admin/team?merchant=…`: the people who can sign in to a merchant's console.
 package struct TeamPage: Codable, Sendable {
@@ -52,7 +53,7 @@ package struct TeamPage: Codable, Sendable {
         do throws(TeamFailure) {
             let command: TeamCommand
             switch (name, TeamRole(rawValue: parameters["role"] ?? ""), parameters["digest"]) {
-            case ("invite", let role?, let digest?) where Base64URL.bytes(digest)?.count == 32:
+            case ("invite", let role?, let digest?) where Base64URL.decoded(digest)?.count == 32:
                 command = .invite(email: email, role, digest: digest, by: nil)
             case ("update", let role?, nil): command = .setRole(try await known(), role, by: nil)
             case ("remove", nil, nil): command = .remove(try await known(), by: nil)

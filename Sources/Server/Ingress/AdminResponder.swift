@@ -5,8 +5,8 @@ public import Telemetry
 
 import struct Environment.SocketAddress
 
-/// The pages of the operator's listener. It has no authentication: it listens on the loopback only,
-/// and shows no card data and no key.
+/// The pages of the operator's listener, which is on the loopback only. They show no card data and
+/// no key.
 public struct AdminBackend: Sendable {
     /// Counters that live elsewhere, as text in the registry's format.
     public typealias Supplement = @Sendable () async -> String
@@ -14,9 +14,12 @@ public struct AdminBackend: Sendable {
     /// of them, and nil at the end. Nil when this node does not have the present state.
     public typealias Dump = @Sendable () async -> (@Sendable () async -> [UInt8]?)?
 
+    /// Returns the refusal of a request for a page below `/admin`; nil to show the page.
+    public typealias ReadCheck = @Sendable (Section.Request) async -> (status: Int, text: String)?
+
     /// The answer to `GET /admin/NAME`, and the action of `POST /admin/NAME/CHANGE`.
     public struct Section: Sendable {
-        /// A request for a change.
+        /// A request for a change or a page.
         public struct Request: Sendable {
             /// The last part of the path.
             public let name: String
@@ -54,6 +57,7 @@ public struct AdminBackend: Sendable {
     let ownFaults: @Sendable () async -> [String]
     let dumps: [String: Dump]
     let sections: [String: Section]
+    let readCheck: ReadCheck?
 
     /// - Parameters:
     ///   - supplement: More metrics.
@@ -68,8 +72,9 @@ public struct AdminBackend: Sendable {
         lagNanoseconds: @escaping @Sendable () -> Int64,
         unreadyReasons: @escaping @Sendable () async -> [String],
         ownFaults: (@Sendable () async -> [String])? = nil, dumps: [String: Dump] = [:],
-        sections: [String: Section]
+        sections: [String: Section], readCheck: ReadCheck? = nil
     ) {
+        self.readCheck = readCheck
         self.metrics = metrics
         self.supplement = supplement
         self.lagNanoseconds = lagNanoseconds
@@ -137,8 +142,9 @@ struct AdminResponder: HTTPResponder {
                 .ok, backend.metrics.exposition() + supplement,
                 type: "text/plain; version=0.0.4; charset=utf-8")
         default:
-            guard let section, path.count == 3 else { return try await dump(request.uri.path) }
+            guard let section, path.count == 3 else { return try await dump(request) }
             guard !isStuck else { return .text(.serviceUnavailable, "stuck\n") }
+            if let refusal = await refusal(toRead: path[2], request) { return refusal }
             guard let page = await section.page(Self.parameters(of: request)) else {
                 return .text(.serviceUnavailable, "a shard does not answer now: ask again\n")
             }
@@ -154,17 +160,26 @@ struct AdminResponder: HTTPResponder {
         guard !Self.mayBeABrowser(request) else {
             return .text(.forbidden, "not for browsers: send no Origin, and this machine as Host\n")
         }
-        let parameters = Self.parameters(of: request)
         guard let body = try? await request.body.collect(upTo: Self.bodyByteCountMax) else {
             return .text(.contentTooLarge, "the body is too large\n")
         }
-        let headers = request.headers
-        let (status, text) = await change(
-            AdminBackend.Section.Request(
-                name: name, parameters: parameters, target: request.uri.string,
-                header: { name in HTTPField.Name(name).flatMap { headers[$0] } },
-                body: Array(body.readableBytesView)))
+        let (status, text) = await change(Self.plain(request, name, Array(body.readableBytesView)))
         return .text(HTTPResponse.Status(code: status), text)
+    }
+
+    private func refusal(toRead name: String, _ request: Request) async -> Response? {
+        await backend.readCheck?(Self.plain(request, name, [])).map {
+            .text(HTTPResponse.Status(code: $0.status), $0.text)
+        }
+    }
+
+    private static func plain(
+        _ request: Request, _ name: String, _ body: [UInt8]
+    ) -> AdminBackend.Section.Request {
+        let headers = request.headers
+        return AdminBackend.Section.Request(
+            name: name, parameters: parameters(of: request), target: request.uri.string,
+            header: { name in HTTPField.Name(name).flatMap { headers[$0] } }, body: body)
     }
 
     static func parameters(of request: Request) -> [String: String] {
@@ -185,11 +200,14 @@ struct AdminResponder: HTTPResponder {
         return SocketAddress(authority)?.isLoopback != true
     }
 
-    private func dump(_ path: String) async throws -> Response {
+    private func dump(_ request: Request) async throws -> Response {
+        let path = request.uri.path
         guard let dump = backend.dumps[path] else {
             let paths = backend.paths.joined(separator: ", ")
             return .text(.notFound, "no such page: \(paths)\n")
         }
+        let name = String(path.dropFirst("/admin/".count))
+        if let refusal = await refusal(toRead: name, request) { return refusal }
         guard let next = await dump() else {
             return .text(.serviceUnavailable, "not up to date with its peers: ask again\n")
         }

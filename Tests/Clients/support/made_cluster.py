@@ -214,8 +214,18 @@ class MadeCluster(Endpoints):
     def journal(self) -> AcquirerJournal:
         return AcquirerJournal(self.folder / "acquirer.sqlite")
 
+    def reader(self) -> Path:
+        """The folder of an operator, for pages that show payments in production."""
+        folder = self.folder / "reader"
+        if not folder.exists():
+            places = ["--folder", self.shop / "authority", "--into", folder]
+            assert run("cluster", "operator", "create", "reader", *places).returncode == 0
+        return folder
+
     def assert_reconciled(self) -> None:
         admins = [word for node in self.nodes for word in ("--admin", node["admin"])]
+        if any("\n  signed_reads: true" in it.read_text() for it in self.shop.glob("*/node.yaml")):
+            admins += ["--operator", self.reader()]
         journal = f"acquirer={self.folder / 'acquirer.sqlite'}"
         done = run("reconcile", *admins, "--journal", journal, "--wait", 60, timeout=90)
         assert done.returncode == 0, f"exit {done.returncode}\n{done.stdout}\n{done.stderr}"

@@ -69,7 +69,7 @@ package struct AdminOption: ParsableArguments {
     package func page<Page: Decodable>(_ name: String) throws(CommandFailure) -> Page {
         let address = try address()
         guard
-            let answer = try? LocalHTTP.get(
+            let answer = try reader.get(
                 "/admin/" + name, from: address, seconds: name == "cluster" ? 5 : 30)
         else {
             throw noAnswer(address)

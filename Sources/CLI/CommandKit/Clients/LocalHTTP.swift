@@ -20,9 +20,10 @@ package enum LocalHTTP {
 
     /// - Parameter seconds: how long each step may take.
     package static func get(
-        _ path: String, from address: SocketAddress, seconds: Int = 5
+        _ path: String, from address: SocketAddress, seconds: Int = 5,
+        headers: [(name: String, value: String)] = []
     ) throws(Failure) -> Answer {
-        try send(HTTPRequest("GET", target(path)), to: address, seconds: seconds)
+        try send(HTTPRequest("GET", target(path), headers: headers), to: address, seconds: seconds)
     }
 
     package static func post(
@@ -42,15 +43,16 @@ package enum LocalHTTP {
         return try send(request, to: address, seconds: 40)
     }
 
-    /// Gives the lines of an answer of 200 to `onLine` as they come, and returns the status.
+    /// Gives the lines of an answer of 200 to `onLine` as they come. Any other keeps its body.
     package static func getLines(
         _ path: String, from address: SocketAddress, seconds: Int = 30,
-        _ onLine: ([UInt8]) -> Void
-    ) throws(Failure) -> Int {
+        headers: [(name: String, value: String)] = [], _ onLine: ([UInt8]) -> Void
+    ) throws(Failure) -> Answer {
+        let request = HTTPRequest("GET", target(path), headers: headers)
         var line: [UInt8] = []
-        let status = try? origin(address, seconds).stream(HTTPRequest("GET", target(path))) {
-            var rest = $0 == 200 ? $1[...] : []
-            while let end = rest.firstIndex(of: UInt8(ascii: "\n")) {
+        let status = try? origin(address, seconds).stream(request) {
+            var rest = $1[...]
+            while $0 == 200, let end = rest.firstIndex(of: UInt8(ascii: "\n")) {
                 line += rest[..<end]
                 if !line.isEmpty { onLine(line) }
                 line.removeAll(keepingCapacity: true)
@@ -59,7 +61,7 @@ package enum LocalHTTP {
             line += rest
         }
         guard let status else { throw Failure() }
-        return status
+        return Answer(status: status, body: line)
     }
 
     private static func send(
@@ -72,7 +74,7 @@ package enum LocalHTTP {
     }
 
     /// Escapes the bytes that a URL cannot have: a mistyped id gets the node's error.
-    private static func target(_ path: String) -> String {
+    static func target(_ path: String) -> String {
         path.unicodeScalars.map {
             ":/?#[]@!$&'()*+,;=%".unicodeScalars.contains($0)
                 ? String($0) : PercentCoding.encoded(String($0))

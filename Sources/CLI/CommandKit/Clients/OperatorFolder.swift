@@ -9,7 +9,7 @@ import Settings
 import Transport
 
 /// Where an operator's certificate and key are.
-package struct OperatorFolder {
+package struct OperatorFolder: Sendable {
     package static let remedy =
         "name the folder of your certificate: --operator DIR, or $SUNNY_OPERATOR; "
         + "sunny cluster operator create makes one"
@@ -65,12 +65,12 @@ package struct OperatorFolder {
 
     /// The headers that say whose a request to the node of this page is.
     package func signature(
-        of target: String, for page: ClusterPage
+        of target: String, for page: ClusterPage, _ purpose: OperatorProof.Purpose = .change
     ) throws(CommandFailure) -> [(name: String, value: String)] {
         try use { credentials throws(CredentialError) in
             try OperatorProof.headers(
                 for: target, cluster: page.cluster, node: page.node, credentials: credentials,
-                now: CivilClock.now, random: SystemRandom())
+                now: CivilClock.now, random: SystemRandom(), purpose)
         }
     }
 
@@ -99,6 +99,8 @@ package struct OperatorFolder {
 
 extension AdminOption {
     private var credentials: OperatorFolder? { .find(named: operatorFolder, demo: dir) }
+
+    package var reader: AdminReader { AdminReader(as: credentials) }
 
     package var operatorFolderPath: String? { credentials?.path }
 

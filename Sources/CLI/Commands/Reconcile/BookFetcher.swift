@@ -12,17 +12,19 @@ struct BookFetcher {
     /// Those whose listings are a bank's statements.
     let bankAccounts: [String]
     private let address: SocketAddress
+    private let reader: AdminReader
 
     /// A large batch takes a processor thousands of pages.
     private static let patience = 600
     /// After a start or a failover the links have no owner until an election has ended.
     private static let ownerMilliseconds: Int64 = 10_000
 
-    init(nodes: [SocketAddress]) throws(CommandFailure) {
+    init(nodes: [SocketAddress], _ reader: AdminReader) throws(CommandFailure) {
+        self.reader = reader
         let end = CivilClock.now.advanced(byMilliseconds: Self.ownerMilliseconds)
         repeat {
             for address in nodes {
-                guard let answer = try? LocalHTTP.get("/admin/books", from: address),
+                guard let answer = try reader.get("/admin/books", from: address),
                     let page = JSON.decode(BooksPage.self, answer.body)
                 else { continue }
                 (accounts, self.address) = (page.accounts, address)
@@ -66,7 +68,7 @@ struct BookFetcher {
     private func page(_ query: [(String, String)], _ account: String) throws(CommandFailure)
         -> BooksPage
     {
-        let answer = try? LocalHTTP.get(
+        let answer = try reader.get(
             "/admin/books?\(PercentCoding.query(query))", from: address, seconds: Self.patience)
         let page = answer.flatMap { JSON.decode(BooksPage.self, $0.body) }
         guard let page, !page.isPassing else {

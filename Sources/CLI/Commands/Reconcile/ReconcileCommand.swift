@@ -60,9 +60,11 @@ struct ReconcileCommand: ParsableCommand {
     var acceptConflicts = false
     @Option(
         name: .customLong("operator"),
-        help: "For --adopt, the folder with your certificate. [default: $SUNNY_OPERATOR]",
+        help: "The folder with your operator's certificate. [default: $SUNNY_OPERATOR]",
         completion: .directory)
     var operatorFolder: String?
+
+    private var reader: AdminReader { AdminReader(as: .find(named: operatorFolder, demo: dir)) }
 
     mutating func validate() throws {
         guard adopt || !acceptConflicts else {
@@ -128,7 +130,8 @@ struct ReconcileCommand: ParsableCommand {
         let report: Adoption.Report
         do {
             var adoption = try Adoption(
-                node, books: hasBooks ? BookFetcher(nodes: sides.nodes.map(\.address)) : nil,
+                node,
+                books: hasBooks ? BookFetcher(nodes: sides.nodes.map(\.address), reader) : nil,
                 acquirers: sides.journals.map(AdoptionJournal.init),
                 banks: sides.banks.map(AdoptionJournal.init))
             report = try adoption.run(acceptsConflicts: acceptConflicts) {
@@ -224,7 +227,7 @@ struct ReconcileCommand: ParsableCommand {
     /// Nil where the nodes run a release without settlement, or none answers.
     private func settlement(_ sides: Sides) throws(CommandFailure) -> SettlementPage? {
         for (name, address) in sides.nodes {
-            guard let answer = try? LocalHTTP.get("/admin/settlement?breaks=all", from: address)
+            guard let answer = try reader.get("/admin/settlement?breaks=all", from: address)
             else { continue }
             guard answer.status != 503 else {
                 throw CommandFailure(
@@ -275,7 +278,7 @@ struct ReconcileCommand: ParsableCommand {
     }
 
     private func fill(_ spool: BookSpool, _ sides: Sides, _ read: [SettlementPage.Account]) throws {
-        let books = try BookFetcher(nodes: sides.nodes.map(\.address))
+        let books = try BookFetcher(nodes: sides.nodes.map(\.address), reader)
         spool.accounts = Set(books.accounts)
         for account in books.accounts {
             Console.progress("fetching the books of \(account)")
@@ -348,21 +351,19 @@ struct ReconcileCommand: ParsableCommand {
     ) throws -> Bool {
         var result = Result<Void, any Error>.success(())
         var isReadable = true
-        let status: Int
-        do throws(LocalHTTP.Failure) {
-            status = try LocalHTTP.getLines(path, from: address) { line in
-                guard isReadable, case .success = result else { return }
-                guard let record = JSON.decode(Record.self, line),
-                    let stem = IdentifierStem(record.id.dropFirst(3))
-                else {
-                    isReadable = false
-                    return
-                }
-                if slots.contains(Int(stem.slot.rawValue)) {
-                    result = Result { try body(record, line) }
-                }
+        let status = try reader.getLines(path, from: address) { line in
+            guard isReadable, case .success = result else { return }
+            guard let record = JSON.decode(Record.self, line),
+                let stem = IdentifierStem(record.id.dropFirst(3))
+            else {
+                isReadable = false
+                return
             }
-        } catch {
+            if slots.contains(Int(stem.slot.rawValue)) {
+                result = Result { try body(record, line) }
+            }
+        }
+        guard let status else {
             throw CommandFailure(
                 .tryAgain, "\(name) broke off", at: "\(address)",
                 remedy: "is it running? sunny cluster status")

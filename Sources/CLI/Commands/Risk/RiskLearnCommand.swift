@@ -177,7 +177,7 @@ struct RiskLearnCommand: ParsableCommand {
         var evidence = Evidence(now: now, maturityMilliseconds: maturity.seconds * 1000)
         var unreadableCount = 0
         let address = try node.address()
-        let status = try? LocalHTTP.getLines("/admin/decisions", from: address) { line in
+        let status = try node.reader.getLines("/admin/decisions", from: address) { line in
             guard let bytes = Hexadecimal.bytes(String(decoding: line, as: UTF8.self)),
                 let decision = try? PastDecision(encoded: bytes)
             else { return unreadableCount += 1 }

@@ -120,7 +120,7 @@ struct RoutingReplayCommand: ParsableCommand {
             found.sort { $0.at < $1.at }
             found.removeFirst(max(0, found.count - Self.attemptCountMax))
         }
-        let status = try? LocalHTTP.getLines("/admin/attempts", from: address) { line in
+        let status = try node.reader.getLines("/admin/attempts", from: address) { line in
             guard !line.isEmpty, let attempt = JSON.decode(RoutedAttempt.self, line) else { return }
             if attempt.isLive, !isLive, mode == nil { (isLive, found) = (true, []) }
             if attempt.isLive == isLive { found.append(attempt) }

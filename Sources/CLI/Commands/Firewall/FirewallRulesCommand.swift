@@ -1,0 +1,100 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+
+struct FirewallRulesCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "rules", abstract: "List, try, enforce and remove the operators' rules.",
+        discussion: """
+            EXAMPLE:
+              sunny firewall rules add "Block if :ip_address: in ('203.0.113.0/24')"
+              sunny firewall rules list
+              sunny firewall rules enforce fwr_1
+
+            A rule allows or blocks by :ip_address:, :ip_country:, :ip_network:, :path:, \
+            :method:, :is_authenticated:, :requests_per_minute:, or a header such as ::user- \
+            agent::.
+            """,
+        subcommands: [List.self, Add.self, Enforce.self, Shadow.self, Remove.self],
+        defaultSubcommand: List.self)
+}
+
+private struct List: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "List the rules, with their matches.",
+        discussion: """
+            EXAMPLE:
+              sunny firewall rules list --dir /tmp/shop
+            """)
+
+    @OptionGroup var firewall: FirewallOption
+
+    func run() throws {
+        let rules = try firewall.page().rules
+        firewall.output.tell(rules, FirewallText.rules(rules))
+    }
+}
+
+private struct Add: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "add", abstract: "Add a rule in the shadow, where it only counts.",
+        discussion: """
+            EXAMPLE:
+              sunny firewall rules add "Block if :ip_address: in ('203.0.113.0/24')"
+            """)
+
+    @Argument(help: "Its text.") var rule: String
+    @OptionGroup var firewall: FirewallOption
+
+    func run() throws {
+        try firewall.change("add-rule", [("rule", rule)], listing: "rules")
+    }
+}
+
+private struct Enforce: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "enforce", abstract: "Take a rule out of the shadow.",
+        discussion: """
+            EXAMPLE:
+              sunny firewall rules enforce fwr_1 --dir /tmp/shop
+            """)
+
+    @Argument(help: "Its id.") var id: String
+    @OptionGroup var firewall: FirewallOption
+
+    func run() throws {
+        try firewall.change("enforce-rule", [("id", id)], listing: "rules")
+    }
+}
+
+private struct Shadow: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "shadow", abstract: "Put a rule back into the shadow.",
+        discussion: """
+            EXAMPLE:
+              sunny firewall rules shadow fwr_1 --dir /tmp/shop
+            """)
+
+    @Argument(help: "Its id.") var id: String
+    @OptionGroup var firewall: FirewallOption
+
+    func run() throws {
+        try firewall.change("shadow-rule", [("id", id)], listing: "rules")
+    }
+}
+
+private struct Remove: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "remove", abstract: "Remove a rule.",
+        discussion: """
+            EXAMPLE:
+              sunny firewall rules remove fwr_1 --dir /tmp/shop
+            """)
+
+    @Argument(help: "Its id.") var id: String
+    @OptionGroup var firewall: FirewallOption
+
+    func run() throws {
+        try firewall.change("remove-rule", [("id", id)], listing: "rules")
+    }
+}
