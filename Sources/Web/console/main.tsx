@@ -3,11 +3,15 @@ import { createRoot } from "react-dom/client";
 import { usePath } from "../design";
 import { Join } from "./access/Join";
 import { SessionGuard } from "./access/SessionGuard";
+import { SignOnReturn } from "./access/SignOn";
+import { Consent } from "./apps/Consent";
 import { Console } from "./Console";
 
 function App(): JSX.Element {
-  if (usePath() === "/console/join") return <Join />;
-  return <SessionGuard><Console /></SessionGuard>;
+  const path = usePath();
+  if (path === "/console/join") return <Join />;
+  if (path.startsWith("/console/sso/")) return <SignOnReturn />;
+  return <SessionGuard>{path === "/oauth/authorize" ? <Consent /> : <Console />}</SessionGuard>;
 }
 
 const root = document.getElementById("root");

@@ -6,6 +6,7 @@ import { Branding } from "./account/Branding";
 import { Methods } from "./account/Methods";
 import { Security } from "./account/Security";
 import { Team } from "./account/Team";
+import { Apps } from "./apps/Apps";
 import { PaymentLinks } from "./catalog/PaymentLinks";
 import { ProductOfPrice, ProductPage } from "./catalog/ProductPage";
 import { Products } from "./catalog/Products";
@@ -13,6 +14,7 @@ import { CustomerPage } from "./customers/CustomerPage";
 import { Customers } from "./customers/Customers";
 import { EventPage, Events } from "./developers/Events";
 import { Faults } from "./developers/Faults";
+import { Firewall } from "./developers/Firewall";
 import { Keys } from "./developers/Keys";
 import { Requests } from "./developers/Requests";
 import { WebhookPage } from "./developers/WebhookPage";
@@ -63,6 +65,8 @@ export const ROUTES: Route[] = [
   { path: "webhooks", view: Webhooks, needs: "develop", listed: ["Developers", "Webhooks", "w"] },
   { path: "webhooks/:id", view: WebhookPage, needs: "develop" },
   { path: "keys", view: Keys, needs: "develop", listed: ["Developers", "API keys", "k"] },
+  { path: "apps", view: Apps, needs: "develop", listed: ["Developers", "Apps", "x"] },
+  { path: "firewall", view: Firewall, needs: "develop", listed: ["Developers", "Firewall", "h"] },
   { path: "requests", view: Requests, needs: "develop", listed: ["Developers", "Requests", "l"] },
   { path: "faults", view: Faults, needs: "develop", listed: ["Developers", "Faults", "f"] },
   { path: "methods", view: Methods, listed: ["Account", "Payment methods", "m"] },

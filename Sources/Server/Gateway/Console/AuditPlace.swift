@@ -19,10 +19,10 @@ extension AggregateKey {
 }
 
 extension OperatorRequest {
-    /// The merchant whose settings, keys, team or payouts it changes.
+    /// The merchant whose settings, keys, OAuth clients, team or payouts it changes.
     fileprivate var merchant: MerchantID? {
         let parts = (text.split(separator: "\n").last ?? "").split { $0 == "?" || $0 == "&" }
-        let sections = ["merchants", "settlement", "team"]
+        let sections = ["merchants", "oauth", "settlement", "team"]
         guard !name.isEmpty, let path = parts.first,
             sections.contains(where: { path.hasPrefix("POST /admin/\($0)/") })
         else { return nil }

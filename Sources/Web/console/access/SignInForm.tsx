@@ -1,8 +1,10 @@
+import { useRef } from "react";
 import { Button, Failure, Field } from "../../design";
 import { Values, post } from "../api/client";
 import { Entries, entriesOf, useTask } from "../parts/forms";
 import { provePasskey, usePasskeyDomain } from "./passkeys";
 import { Session, likelyAccount } from "./session";
+import { SignOnButton } from "./SignOn";
 
 interface SignInFormProps {
   /** The session of a member who only confirms that they are still there. */
@@ -13,6 +15,10 @@ interface SignInFormProps {
 export function SignInForm({ known, onDone }: SignInFormProps): JSX.Element | null {
   const domain = usePasskeyDomain();
   const task = useTask();
+  const form = useRef<HTMLFormElement>(null);
+  const account = (): string =>
+    known?.account.id ?? new Entries(new FormData(form.current ?? undefined)).text("account");
+  if (known?.member.single_sign_on) return <SignOnButton account={account} />;
   if (domain === undefined) return null;
   const offersPasskey = domain && known?.member.passkeys.length !== 0;
   const asksPassword = known?.member.has_password ?? true;
@@ -22,14 +28,14 @@ export function SignInForm({ known, onDone }: SignInFormProps): JSX.Element | nu
     onDone();
   });
   const withPassword = (entries: Entries): void => signIn(async () => ({
-    account: known?.account.id ?? entries.text("account"),
+    account: account(),
     email: known?.member.email ?? entries.text("email"),
     password: entries.exact("password") || undefined,
     code: entries.code(),
   }));
 
   return (
-    <form className="stack" onSubmit={(event) => withPassword(entriesOf(event))}>
+    <form ref={form} className="stack" onSubmit={(event) => withPassword(entriesOf(event))}>
       {offersPasskey && (
         <>
           <Button
@@ -72,6 +78,7 @@ export function SignInForm({ known, onDone }: SignInFormProps): JSX.Element | nu
       <Button type="submit" kind={offersPasskey ? "plain" : "primary"} busy={task.isBusy}>
         Sign in
       </Button>
+      {!known && <SignOnButton account={account} />}
     </form>
   );
 }

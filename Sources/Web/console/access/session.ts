@@ -22,6 +22,7 @@ export interface Session {
     email: string;
     name: string;
     role: string;
+    single_sign_on: boolean;
     has_password: boolean;
     recovery_codes_left: number;
     passkeys: Passkey[];

@@ -13,7 +13,7 @@ const MEANINGS: Record<Permission, string> = {
   customers: "Change customers",
   payouts: "Pay out",
   export: "Export",
-  develop: "Keys, webhooks, fraud rules, payment methods and test payments",
+  develop: "Keys, apps, webhooks, rules, payment methods and test payments",
   team: "Manage the team",
   audit: "Read the audit log",
 };

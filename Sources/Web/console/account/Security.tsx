@@ -113,9 +113,9 @@ export function Security(): JSX.Element {
       title="Your security"
       lead={<>{member.email}, in account <code className="whole">{account.id}</code></>}
     >
-      <Passkeys />
-      <Password />
-      <Recovery />
+      {member.single_sign_on
+        ? <Card title="Single sign-on" lead="Your team's identity provider has your credentials." />
+        : <><Passkeys /><Password /><Recovery /></>}
       <Sessions />
     </Page>
   );

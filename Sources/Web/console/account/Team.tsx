@@ -8,6 +8,7 @@ import { Secret } from "../parts/Copy";
 import { Entries } from "../parts/forms";
 import { Status } from "../parts/values";
 import { Role, RoleTable } from "./RoleTable";
+import { SingleSignOn } from "./SingleSignOn";
 
 interface Member {
   id: string;
@@ -15,6 +16,7 @@ interface Member {
   name: string | null;
   role: string;
   status: "invited" | "active";
+  single_sign_on: boolean;
   last_seen: number | null;
 }
 
@@ -50,16 +52,18 @@ function MemberActions({ member, roles, onDone }: MemberActionsProps): JSX.Eleme
     post(path, { role: entries.text("role") }).then(() => "The role is changed.");
   return (
     <div className="row">
-      <Action
-        label="Role"
-        title={`Role of ${member.email}`}
-        submit="Save"
-        small
-        run={change}
-        onDone={onDone}
-      >
-        <RoleChoice roles={roles} current={member.role} />
-      </Action>
+      {!member.single_sign_on && (
+        <Action
+          label="Role"
+          title={`Role of ${member.email}`}
+          submit="Save"
+          small
+          run={change}
+          onDone={onDone}
+        >
+          <RoleChoice roles={roles} current={member.role} />
+        </Action>
+      )}
       <Action
         label="Remove"
         title={`Remove ${member.email}`}
@@ -69,6 +73,7 @@ function MemberActions({ member, roles, onDone }: MemberActionsProps): JSX.Eleme
         run={() => remove(path).then(() => `${member.email} is removed.`)}
       >
         <p>Their sessions and their invitation end at once. API keys that they made stay valid.</p>
+        {member.single_sign_on && <p>Remove them at your provider too, or they can come back.</p>}
       </Action>
     </div>
   );
@@ -83,10 +88,10 @@ export function Team(): JSX.Element {
     {
       title: "Team member",
       fill: true,
-      cell: ({ name, email, role }) => (
+      cell: ({ name, email, role, single_sign_on }) => (
         <>
           <strong>{name || "Invited"}</strong> <span className="soft">{formatName(role)}</span>
-          <div className="aside">{email}</div>
+          <div className="aside">{email}{single_sign_on && " · single sign-on"}</div>
         </>
       ),
     },
@@ -118,6 +123,7 @@ export function Team(): JSX.Element {
           )}
         </Loaded>
       </Card>
+      <SingleSignOn />
       <Card title="Roles" lead="Only owners make or change owners.">
         <Loaded from={table}>{({ data }) => <RoleTable roles={data} />}</Loaded>
       </Card>

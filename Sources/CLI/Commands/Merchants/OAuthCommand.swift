@@ -1,0 +1,229 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import ConfigText
+import MerchantAPI
+import MerchantConsole
+import Payments
+import Primitives
+import Tokens
+import Transport
+
+struct OAuthCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "oauth", abstract: "Create, list and revoke merchants' OAuth clients.",
+        discussion: """
+            EXAMPLE:
+              sunny oauth create acct_1a0… --name till --scope refunds:write --dir /tmp/shop
+              sunny oauth list acct_1a0… --dir /tmp/shop
+
+            A client gets short tokens for its own merchant. With a redirect URI it can also ask \
+            other merchants for their consent. Teams do the same in their console, under Apps.
+            """,
+        subcommands: [
+            OAuthCreateCommand.self, OAuthListCommand.self, OAuthRevokeCommand.self,
+            OAuthDisconnectCommand.self,
+        ])
+}
+
+private func merchantID(_ text: String) throws -> MerchantID {
+    guard let id = MerchantID(text) else {
+        throw ValidationError("a merchant is acct_ and 17 characters: sunny merchants list")
+    }
+    return id
+}
+
+private func clientID(_ text: String) throws -> OAuthClientID {
+    guard let id = OAuthClientID(text) else {
+        throw ValidationError("a client is ca_test_… or ca_live_…: sunny oauth list")
+    }
+    return id
+}
+
+extension AdminOption {
+    fileprivate func changeClient(
+        _ name: String, _ id: OAuthClientID, _ parameters: [(String, String?)] = [], remedy: String
+    ) throws(CommandFailure) -> OAuthPage.Client {
+        let query = PercentCoding.query(
+            [("merchant", "\(id.owner.merchant)"), ("client", "\(id)")] + parameters)
+        let answer = try change("oauth", "\(name)?\(query)", remedy: remedy)
+        guard let client = JSON.decode(OAuthPage.Client.self, Array(answer.line.utf8)) else {
+            throw CommandFailure(
+                .unavailable, "this node answers as another version does",
+                remedy: "use the sunny that runs the node")
+        }
+        return client
+    }
+}
+
+struct OAuthCreateCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "create", abstract: "Register a client, with a secret or a public key.",
+        discussion: """
+            EXAMPLE:
+              sunny oauth create acct_1a0… --name till --scope refunds:write --dir /tmp/shop
+
+            The secret is made here and shown once: the cluster only has its SHA-256.
+            """)
+
+    @Argument(help: "The merchant: acct_… from `sunny merchants list`.", transform: merchantID)
+    var merchant: MerchantID
+
+    @Option(help: "Its name, which the consent page shows.")
+    var name: String
+
+    @Option(
+        help: """
+            The most that its tokens may do: read_only, read_write, or resources with read or \
+            write, such as refunds:write,charges:read.
+            """)
+    var scope: String
+
+    @Flag(help: "For live mode.")
+    var live = false
+
+    @Option(
+        name: .customLong("redirect-uri"),
+        help: "Where a merchant returns from the consent page. May be repeated.")
+    var redirectURIs: [String] = []
+
+    @Option(
+        help: "A file with its public key (PEM, JWK or JWK set), in place of a secret.",
+        completion: .file())
+    var publicKey: String?
+
+    @Flag(
+        name: .customLong("public"),
+        help: "Without a secret or a key, for a program on users' devices. Needs a redirect URI.")
+    var isPublic = false
+
+    @Flag(help: "Issue only tokens that are bound to a key by DPoP.")
+    var dpop = false
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    private struct Report: Encodable {
+        let client: OAuthPage.Client
+        let clientSecret: String?
+    }
+
+    func validate() throws {
+        guard OAuthScope(scope) != nil else {
+            throw ValidationError("--scope takes \(OAuthScope.usage)")
+        }
+        guard !isPublic || publicKey == nil else {
+            throw ValidationError("--public takes no --public-key")
+        }
+    }
+
+    func run() throws {
+        let owner = MerchantMode(merchant: merchant, isLive: live)
+        let id = OAuthClientID(owner: owner, random: SystemRandom())
+        let secret = isPublic || publicKey != nil ? nil : id.newSecret(random: SystemRandom())
+        var parameters: [(String, String?)] = [
+            ("name", name), ("scope", scope), ("dpop", dpop ? "true" : nil),
+            ("redirect_uris", redirectURIs.isEmpty ? nil : redirectURIs.joined(separator: " ")),
+        ]
+        switch try credential(secret) {
+        case .secret(let digest, let hint):
+            parameters += [("digest", Hexadecimal.text(digest)), ("hint", hint)]
+        case .keys(let keys):
+            parameters.append(("keys", #"{"keys":[\#(keys.joined(separator: ","))]}"#))
+        case .absent: parameters.append(("public", "true"))
+        }
+        let client = try node.changeClient(
+            "create", id, parameters, remedy: "sunny oauth create --help explains the options")
+        output.tell(
+            Report(client: client, clientSecret: secret),
+            "Client: \(id)" + (secret.map { "\nSecret, shown this once: \($0)" } ?? ""))
+    }
+
+    /// Reads the key here: a private one, named by mistake, must not reach the audit log.
+    private func credential(_ secret: String?) throws(CommandFailure) -> ClientCredential {
+        guard let publicKey else { return secret.map { ClientCredential(secret: $0) } ?? .absent }
+        let text = String(decoding: try Files.contents(of: publicKey), as: UTF8.self)
+        do throws(APIError) {
+            return try ClientCredential(publicKeys: text, JWTSignatures())
+        } catch {
+            throw CommandFailure(
+                .usage, error.message, at: publicKey,
+                remedy: "openssl pkey -in PRIVATE.pem -pubout prints a public key")
+        }
+    }
+}
+
+struct OAuthListCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "List a merchant's clients, and those that act for it.",
+        discussion: """
+            EXAMPLE:
+              sunny oauth list acct_1a0… --dir /tmp/shop
+            """)
+
+    @Argument(help: "The merchant: acct_… from `sunny merchants list`.", transform: merchantID)
+    var merchant: MerchantID
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let page: OAuthPage = try node.page("oauth?merchant=\(merchant)")
+        if let problem = page.problem {
+            throw CommandFailure(
+                .usage, problem, remedy: "sunny merchants list shows the merchants")
+        }
+        var table = TextTable("CLIENT", "NAME", "STATUS", "SINCE", "SCOPE")
+        for one in page.clients { table.add(one.id, one.name, one.status, one.created, one.scope) }
+        for one in page.grants {
+            table.add(one.client, one.name, "connected", one.created, one.scope)
+        }
+        output.tell(page, table.text)
+    }
+}
+
+struct OAuthRevokeCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "revoke", abstract: "End a client now, with its tokens for all merchants.",
+        discussion: """
+            EXAMPLE:
+              sunny oauth revoke ca_test_1a0… --dir /tmp/shop
+            """)
+
+    @Argument(help: "The client: ca_… from `sunny oauth list`.", transform: clientID)
+    var client: OAuthClientID
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let revoked = try node.changeClient(
+            "revoke", client, remedy: "sunny oauth list \(client.owner.merchant) shows its status")
+        output.tell(revoked, "\(client) and its tokens have ended, at every node")
+    }
+}
+
+struct OAuthDisconnectCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "disconnect", abstract: "End one merchant's consent to a client.",
+        discussion: """
+            EXAMPLE:
+              sunny oauth disconnect acct_2b1… ca_test_1a0… --dir /tmp/shop
+            """)
+
+    @Argument(help: "The merchant who has consented.", transform: merchantID)
+    var merchant: MerchantID
+
+    @Argument(help: "The client: ca_… from `sunny oauth list`.", transform: clientID)
+    var client: OAuthClientID
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let answer = try node.change(
+            "oauth", "disconnect?merchant=\(merchant)&client=\(client)",
+            remedy: "sunny oauth list \(merchant) shows the clients that act for it")
+        output.tell(["merchant": "\(merchant)", "client": "\(client)"], answer.line)
+    }
+}
