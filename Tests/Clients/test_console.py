@@ -226,10 +226,12 @@ def needed(route: str) -> set[str]:
     method, path = route.split()
     first = path.removeprefix("/v1").split("/")[1]
     builders = {"owner", "admin", "developer"}
-    if first in ("members", "audit"):
+    if first in ("members", "audit", "sso"):
         return {"owner", "admin"}
     if first in (
         "keys",
+        "oauth",
+        "firewall",
         "publishable_keys",
         "requests",
         "deliveries",

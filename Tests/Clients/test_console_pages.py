@@ -174,7 +174,9 @@ FOR_ALL = (
     "Overview, Payments, Refunds, Disputes, Reviews, Rules, Customers, Products, Balance, "
     "Payouts, Events"
 )
-FOR_DEVELOPERS = f"{FOR_ALL}, Webhooks, API keys, Requests, Faults, Payment methods, Branding"
+FOR_DEVELOPERS = (
+    f"{FOR_ALL}, Webhooks, API keys, Apps, Firewall, Requests, Faults, Payment methods, Branding"
+)
 ALL_ACTIONS = {"Refund", "Respond", "Edit", "Pay out", "Export", "Make a test payment"}
 
 
@@ -546,6 +548,31 @@ def test_script_stays_text(shop, open_tab):
         expect(tab.main).to_contain_text(SCRIPT)
         expect(tab.page.get_by_role("banner")).to_contain_text(SCRIPT)
         expect(tab.page.locator("img")).to_have_count(0)
+
+
+def test_a_firewall_rule_counts_in_the_shadow_and_then_refuses(
+    shop: Merchant, open_tab: OpenTab
+) -> None:
+    def status() -> int:
+        key = {"Authorization": f"Bearer {shop.key}"}
+        return shop.demo.send("GET", "/v1/balance", headers=key).status
+
+    tab = open_tab(shop, "developer")
+    tab.open("firewall")
+    tab.begin("Add rule", {"Rule": "Block if :colour: = 'red'"})
+    tab.send()
+    expect(tab.dialog).to_contain_text("Invalid rule")
+    example = tab.dialog.locator(".field-hint").inner_text().split("as in: ")[1]
+    tab.fill({"Rule": example}, tab.dialog)
+    tab.send()
+    expect(tab.main).to_contain_text("In the shadow")
+    assert status() == 200
+    tab.act("Enforce")
+    expect(tab.main).to_contain_text("1 match")
+    assert status() == 403
+    tab.review("firewall")
+    tab.act("Remove")
+    assert status() == 200
 
 
 def test_ids_of_another_merchant_and_odd_addresses_find_nothing(stocked, shop, open_tab):

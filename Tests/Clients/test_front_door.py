@@ -1,0 +1,334 @@
+"""Every route with every kind of credential, and a scanner at the address of a shop."""
+
+import http.client
+import io
+import itertools
+import time
+from collections.abc import Callable, Iterator
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlsplit
+
+import pytest
+import requests
+import stripe
+from requests_oauth2client import OAuth2Client, OAuth2ClientCredentialsAuth
+from support import cards, checkout, wire
+from support.apps import METADATA, App
+from support.console import Authenticator, Person, invite
+from support.console_pages import stock
+from support.demo import Demo, address
+from support.hooks import hook_server
+from support.money import PDF, Merchant, operate
+from support.site import THREE, Site, SiteCluster, must
+from support.waiting import eventually
+
+# The headers for a method and a URL.
+Credential = Callable[[str, str], dict[str, str]]
+
+ONLY_FOR_BROWSERS = [
+    "POST /v1/payment_intents/:id/source_cancel",
+    "POST /v1/setup_intents/:id/source_cancel",
+    "GET /v1/elements/sessions",
+    "GET /v1/payment_pages/:id",
+]
+# Without these a route refuses its form before it looks for its object.
+PARAMETERS = {
+    "POST /v1/payment_intents/:id/increment_authorization": "amount=99000",
+    "POST /v1/payment_methods/:id/attach": "customer={own_customer}",
+    "POST /v1/events/:id/retry": "webhook_endpoint={webhook_endpoints}",
+    "POST /firewall/rules/:id": "enforced=true",
+    "POST /members/:id": "role=viewer",
+}
+SALE = "POST /v1/payment_intents?amount=900&currency=usd"
+IDS_IN_FORMS = [
+    SALE + "&customer={customers}",
+    SALE + "&confirm=true&payment_method={payment_methods}",
+    "POST /v1/charges?amount=900&currency=usd&source={tokens}",
+    "POST /v1/refunds?charge={charges}",
+    "POST /v1/setup_intents?customer={customers}",
+    "POST /v1/prices?currency=usd&unit_amount=900&product={products}",
+    "POST /v1/payment_links?line_items[0][quantity]=1&line_items[0][price]={prices}",
+]
+
+_sources = (f"127.0.1.{number}" for number in itertools.count(1))
+
+
+def bearer(text: str) -> Credential:
+    return lambda _method, _url: {"Authorization": f"Bearer {text}"}
+
+
+def proving(token: Any) -> Credential:
+    return lambda method, url: dict(token(requests.Request(method, url).prepare()).headers)
+
+
+def cookie(person: Person) -> Credential:
+    return lambda _method, _url: {"Cookie": person.cookie}
+
+
+class Shop(Merchant):
+    """A merchant with an owner and an app."""
+
+    def __init__(self, demo: Demo):
+        super().__init__(demo)
+        self.owner = Person(demo, invite(demo, self.id), Authenticator())
+        eventually(lambda: self.owner.get("/oauth/clients").status == 200)
+        self.app = App(demo, self.id)
+
+    def new_key(self, *options: str) -> str:
+        made = operate(self.demo, "keys", "create", self.id, *options)
+        return made.get("secret_key") or made["publishable_key"]
+
+    def fill(self, hook_url: str) -> dict[str, str]:
+        """The id of one object of each kind, by the path of its collection."""
+        v1, objects = self.v1, stock(self, hook_url)
+        rule = self.owner.must("POST", "/v1/radar/rules", {"rule": "Review if :amount_in_usd: > 1"})
+        wall = self.owner.must("POST", "/firewall/rules", {"rule": "Block if :method: = 'PUT'"})
+        warned = self.pay(1000, "createIssuerFraudRecord")
+        debit = v1.setup_intents.create(
+            {
+                "confirm": True,
+                "payment_method_types": ["sepa_debit"],
+                "payment_method_data": {
+                    "type": "sepa_debit",
+                    "sepa_debit": {"iban": "AT611904300234573201"},
+                    "billing_details": {"name": "Ada", "email": "ada@example.com"},
+                },
+                "mandate_data": {"customer_acceptance": {"type": "offline"}},
+            }
+        )
+        eventually(lambda: v1.payouts.retrieve(objects.payout).status == "paid")
+        session = checkout.new_session(v1, 900).id
+        listed = "refunds prices payment_links balance_transactions payment_method_configurations"
+        warnings = eventually(lambda: v1.radar.early_fraud_warnings.list().data)
+        return {name: getattr(v1, name).list().data[0].id for name in listed.split()} | {
+            "accounts": self.id,
+            "payment_intents": objects.hold,
+            "charges": warned.latest_charge,
+            "reviews": warned.review,
+            "radar/rules": rule["id"],
+            "radar/early_fraud_warnings": warnings[0].id,
+            "customers": objects.customer,
+            "payment_methods": v1.customers.payment_methods.list(objects.customer).data[0].id,
+            "tokens": v1.tokens.create({"card": cards.card()}).id,
+            "setup_intents": v1.setup_intents.create().id,
+            "mandates": debit.mandate,
+            "checkout/sessions": session,
+            "payment_pages": session,
+            "products": objects.product,
+            "events": objects.event,
+            "webhook_endpoints": objects.endpoint,
+            "payouts": objects.payout,
+            "disputes": objects.dispute,
+            "files": v1.files.create({"purpose": "dispute_evidence", "file": io.BytesIO(PDF)}).id,
+            # Of the console alone.
+            "payment_events": objects.payment,
+            "payment_risk": objects.payment,
+            "payout_totals": objects.payout,
+            "members": self.owner.id,
+            "me/sessions": self.owner.must("GET", "/me/sessions")["data"][0]["id"],
+            "me/passkeys": self.owner.must("GET", "/session")["member"]["passkeys"][0]["id"],
+            "oauth/clients": self.app.id,
+            "firewall/rules": wall["data"][0]["id"],
+        }
+
+
+class World:
+    """A merchant with objects of all kinds, and a stranger. A new route with an id fails every
+    walk until `Shop.fill` makes its object."""
+
+    def __init__(self, demo: Demo, hook_url: str):
+        self.demo, self.victim, self.stranger = demo, Shop(demo), Shop(demo)
+        self.ids = self.victim.fill(hook_url)
+        self.own_customer = self.stranger.v1.customers.create().id
+        routes = self.victim.owner.must("GET", "/roles")["routes"]
+        self.api = [route for route in routes if " /v1/" in route]
+        self.console = [route for route in routes if " /v1/" not in route]
+        assert len(self.api) > 100
+
+    def target(self, route: str) -> str:
+        path = route.split()[1]
+        collection = path.removeprefix("/v1").split("/:id")[0][1:]
+        # Keys and exports have names that mean something only within an account.
+        ids = self.ids | {"keys": "99", "exports": "nothing", "oauth/grants": self.stranger.app.id}
+        if ":id" in path:
+            path = path.replace(":id", ids[collection])
+        target = f"{path}?{PARAMETERS[route]}" if route in PARAMETERS else path
+        return target.format(own_customer=self.own_customer, **ids)
+
+    def walk(
+        self, routes: list[str], credential: Credential, root: str = ""
+    ) -> dict[str, wire.Answer]:
+        """From an address of its own, as wrong keys are counted by address."""
+        base, answers = self.demo.base, {}
+        connection = http.client.HTTPConnection(
+            urlsplit(base).netloc, timeout=wire.TIMEOUT_SECONDS, source_address=(next(_sources), 0)
+        )
+        with closing(connection):
+            for route in routes:
+                method, target = route.split()[0], root + self.target(route)
+                headers = {"Sunny-Console": "test"} | credential(method, base + target)
+                connection.request(method, target, headers=headers)
+                response = connection.getresponse()
+                answers[route] = wire.Answer(response.status, {}, response.read())
+        return answers
+
+    def objects(self) -> dict[str, Any]:
+        """As their owner reads them."""
+        routes = [route for route in self.api if route.startswith("GET") and route.endswith(":id")]
+        found = self.walk(routes, bearer(self.victim.key))
+        assert other_than(found, 200) == {}
+        return {route: it.json | {"pending_webhooks": 0} for route, it in found.items()}
+
+    def assert_nothing_shown(self, answers: dict[str, wire.Answer]) -> None:
+        for route, answer in answers.items():
+            named = self.target(route) if answer.status != 200 else ""
+            shown = [it for it in self.ids.values() if it.encode() in answer.body]
+            assert answer.status < 500 and all(it in named for it in shown), (route, answer)
+
+
+def other_than(answers: dict[str, wire.Answer], *statuses: int) -> dict[str, wire.Answer]:
+    return {route: it for route, it in answers.items() if it.status not in statuses}
+
+
+@pytest.fixture(scope="module")
+def world(module_path: Path) -> Iterator[World]:
+    demo = Demo(module_path / "demo", methods=True)
+    try:
+        with hook_server() as hooks:
+            yield World(demo.start(), hooks.url)
+    finally:
+        demo.stop()
+
+
+def test_no_credential_of_a_stranger_finds_or_changes_an_object(world: World) -> None:
+    victim, stranger = world.victim, world.stranger
+    # The consent of each to the other's app must not widen any token.
+    scope = stranger.app.tokens(victim.owner)["scope"]
+    credentials = {
+        "secret key": bearer(stranger.key),
+        "restricted key": bearer(stranger.new_key("--access", scope.replace(" ", ","))),
+        "token": bearer(stranger.app.tokens()["access_token"]),
+        "bound token": proving(stranger.app.library().client_credentials(dpop=True)),
+        "token by consent": bearer(victim.app.tokens(stranger.owner)["access_token"]),
+        "sign-in": cookie(stranger.owner),
+    }
+    before = world.objects()
+    for kind, credential in credentials.items():
+        root = "/console/api" if kind == "sign-in" else ""
+        answers = world.walk(world.api + IDS_IN_FORMS, credential, root)
+        assert answers["GET /v1/account"].json["id"] == stranger.id, kind
+        world.assert_nothing_shown(answers)
+        with_ids = {route: it for route, it in answers.items() if ":id" in route or "{" in route}
+        found = {route: it for route, it in with_ids.items() if b"resource_missing" not in it.body}
+        assert found == {}, kind
+    routes = [route for route in world.console if ":id" in route]
+    answers = world.walk(routes, cookie(stranger.owner), "/console/api")
+    assert answers.pop("GET /payment_events/:id").json["data"] == []
+    assert other_than(answers, 404) == {}
+    answers = world.walk(world.api + ONLY_FOR_BROWSERS, bearer(stranger.new_key("--publishable")))
+    world.assert_nothing_shown(answers)
+    assert list(other_than(answers, 400, 403, 404)) == ["GET /v1/elements/sessions"]
+    assert world.objects() == before
+
+
+def test_a_token_stays_within_its_scope_and_its_mode(world: World) -> None:
+    victim, scope = world.victim, "customers:read"
+    allowed = {route for route in world.api if route.startswith("GET /v1/customers")}
+    for credential in [
+        bearer(victim.new_key("--access", scope)),
+        bearer(victim.app.tokens(scope=scope)["access_token"]),
+        bearer(world.stranger.app.tokens(victim.owner, scope=scope)["access_token"]),
+    ]:
+        assert set(other_than(world.walk(world.api, credential), 403)) == allowed
+    # An account and its configuration have one id for both modes.
+    shared = ("/v1/accounts/", "/v1/payment_method_configurations/")
+    routes = [it for it in world.api if ":id" in it and not it.split()[1].startswith(shared)]
+    live = bearer(App(world.demo, victim.id, "--live").tokens()["access_token"])
+    assert other_than(world.walk(routes, live), 400, 404) == {}
+
+
+def test_a_revoked_token_that_the_node_remembers_opens_no_route(world: World) -> None:
+    app = App(world.demo, world.victim.id)
+    # One for each route, as the first refusal makes the node forget a token.
+    tokens = [{"Authorization": f"Bearer {app.tokens()['access_token']}"} for _ in world.api]
+    assert {world.demo.send("GET", "/v1/balance", headers=it).status for it in tokens} == {200}
+    operate(world.demo, "oauth", "revoke", app.id)
+    answers = world.walk(world.api, lambda _method, _url: tokens.pop())
+    # As with a key, the shard is not asked for this constant, nor for an incomplete form.
+    assert not answers.pop("GET /v1/accounts").json.get("data")
+    assert other_than(answers, 400, 401) == {}
+    assert [route for route in other_than(answers, 401) if ":id" in route] == []
+
+
+def test_other_secrets_of_the_merchant_open_no_route(world: World) -> None:
+    victim, app = world.victim, world.victim.app
+    tokens = app.tokens(victim.owner)
+    for kind, credential in {
+        "none": lambda _method, _url: {},
+        "sign-in": cookie(victim.owner),
+        "client secret": bearer(app.secret),
+        "refresh token": bearer(tokens["refresh_token"]),
+        "code": bearer(app.code(victim.owner)),
+        "bound token alone": bearer(app.library().client_credentials(dpop=True).access_token),
+    }.items():
+        assert other_than(world.walk(world.api + ONLY_FOR_BROWSERS, credential), 401) == {}, kind
+    for text in (victim.key, tokens["access_token"]):
+        answers = world.walk(world.api + world.console, bearer(text), "/console/api")
+        assert other_than(answers, 401) == {}
+
+
+def test_a_scanner_is_refused_at_all_nodes_while_a_shop_at_its_address_pays(site: Site) -> None:
+    cluster = SiteCluster(site, *THREE, trusted_proxies=["127.0.0.1"]).start()
+    bases = [address(node["http"]) for node in cluster.nodes]
+    # Only named in the header: every connection stays on the loopback.
+    shared, other = {"X-Forwarded-For": "203.0.113.9"}, {"X-Forwarded-For": "203.0.113.10"}
+    must("firewall", "decoys", "plant", "path", "/old/dump", "--place", "wiki", *cluster.asked)
+    merchant = must("merchants", "create", "--name", "Shop", *cluster.asked)["merchant"]["id"]
+    terms = ["--name", "Till", "--scope", "payment_intents:write", "--dpop"]
+    made = must("oauth", "create", merchant, *terms, *cluster.asked)
+
+    def start_shop(base: str) -> requests.Session:
+        for_tokens, session = requests.Session(), requests.Session()
+        for one in (for_tokens, session):
+            one.headers.update(shared)
+        client = OAuth2Client.from_discovery_endpoint(
+            base + METADATA,
+            auth=(made["client"]["id"], made["client_secret"]),
+            session=for_tokens,
+            testing=True,
+        )
+        session.auth = OAuth2ClientCredentialsAuth(client, dpop=True)
+        return session
+
+    def pay_everywhere(session: requests.Session) -> None:
+        sale = {"amount": 900, "currency": "usd", "payment_method": "pm_card_visa", "confirm": True}
+        for base in bases:
+            sdk = stripe.StripeClient(
+                "unused",
+                base_addresses={"api": base},
+                http_client=stripe.RequestsClient(session=session),
+                max_network_retries=0,
+            )
+            assert sdk.v1.payment_intents.create(sale).status == "succeeded"
+
+    def statuses(headers: dict[str, str]) -> set[int]:
+        return {wire.send(base, "GET", "/openapi.yaml", None, headers).status for base in bases}
+
+    shop = start_shop(bases[1])
+    pay_everywhere(shop)
+    assert statuses(shared) == {200}
+
+    unknown = wire.send(bases[0], "GET", "/old/page", None, other)
+    decoy = wire.send(bases[0], "GET", "/old/dump", None, shared)
+    touched = time.monotonic()
+    assert (decoy.status, decoy.body) == (unknown.status, unknown.body)
+    eventually(lambda: statuses(shared) == {403}, within=2, what="all nodes refuse the scanner")
+    print(f"refused at all nodes after {time.monotonic() - touched:.2f} s")
+
+    pay_everywhere(shop)
+    pay_everywhere(start_shop(bases[2]))
+    assert (statuses(shared), statuses(other)) == ({403}, {200})
+    must("firewall", "lift", "203.0.113.9", *cluster.asked)
+    eventually(lambda: statuses(shared) == {200})
