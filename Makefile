@@ -34,9 +34,13 @@ PYTEST = "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q
 # Debian's packages: for the program and its demo, and what tests and tools need beyond them.
 BUILD_PACKAGES := pkg-config libuv1-dev libssl-dev libsqlite3-dev libsofthsm2-dev libxgboost-dev \
   libexpat1-dev libmimalloc-dev libtcmalloc-minimal4 esbuild node-react node-react-dom \
-  node-qrcode-generator python3-yaml
+  node-qrcode-generator python3-yaml libmodsecurity-dev modsecurity-crs libmaxminddb-dev
 TEST_PACKAGES := openssl python3 python3-venv nodejs node-typescript spin gcc libc6-dev \
-  debootstrap iproute2 nftables gdb prometheus buildah haproxy jq curl
+  debootstrap iproute2 nftables gdb prometheus buildah haproxy jq curl \
+  libcbor0.8 libconfig9 libhoel1.4 libiddawc1.1 libldap-2.5-0 liboath0
+# Servers that tests run with the libraries above. They are only unpacked: their install scripts
+# would start services, and register with CrowdSec's central service.
+UNPACKED := crowdsec glewlwyd glewlwyd-common
 BROWSER := chromium-headless-shell fonts-noto-core
 # Only `bench-payments` needs these.
 RIVALS := etcd-server postgresql
@@ -80,6 +84,13 @@ $(SUNNY_VENV)/installed.txt: $(REQUIREMENTS) | system
 $(SUNNY_VENV)/old-stripe: | $(SUNNY_VENV)/installed.txt
 	@"$(SUNNY_VENV)/bin/python" -m pip install -q --disable-pip-version-check --no-deps \
 	  --target "$@" $(OLD_STRIPE)
+
+$(SUNNY_VENV)/debian: | setup
+	@rm -rf "$@.new" && mkdir "$@.new"
+	@cd "$@.new" && { apt-get download -qq $(UNPACKED) 2>/dev/null \
+	  || { $(AS_ROOT) apt-get update -qq && apt-get download -qq $(UNPACKED); }; } \
+	  && for package in *.deb; do dpkg -x "$$package" . && rm "$$package" || exit; done
+	@mv "$@.new" "$@"
 
 # The lists are complete, and Python compiles the small part that is imported.
 $(SUNNY_VENV)/shops/%/installed.txt: Tests/Clients/shops/%/requirements.txt | setup
@@ -143,7 +154,7 @@ test: system ## Check the format, build everything, run every test, and time eac
 # The parts that Tests/run.py calls.
 .PHONY: check test-setup build-tests test-clients
 test-setup: setup browser web $(BUILD_INFO)
-	@$(MAKE) -s -j2 $(SHOPS)
+	@$(MAKE) -s -j2 $(SHOPS) $(SUNNY_VENV)/debian
 
 build-tests:
 	$(SWIFT_BUILD) $(SWIFT_FLAGS) --build-tests --explicit-target-dependency-import-check error
@@ -271,6 +282,12 @@ bench-search: build setup ## Measure lists and searches of a million payments.
 bench-waiting: build setup ## Measure a node while a million payments wait for their payers.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_waiting.py $(ARGS)
+
+.PHONY: bench-firewall
+bench-firewall: build setup ## Measure the firewall's cost, its errors, and payments beside floods.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  bench_firewall.py $(ARGS)
+	@$(if $(ARGS),,"$(BINARY)" simulate reputation)
 
 .PHONY: bench-card-ranges
 bench-card-ranges: build setup ## Measure a pack of three million card ranges.

@@ -212,6 +212,8 @@ import Testing
 
     @Test("version 7 has no word that its nodes would leave out")
     func olderVocabulary() throws {
+        #expect(RuleAttributes(version: .thirteenth).attribute(named: "ip_country") == nil)
+        #expect(RuleAttributes().attribute(named: "ip_country") != nil)
         let (old, new) = (RuleAttributes(version: .seventh), RuleAttributes(version: .eighth))
         #expect(throws: RuleError.self) { try Condition(":cvc_check: = 'fail'", old) }
         #expect(try Condition(":cvc_check: = 'fail'", new).readsRisk == false)

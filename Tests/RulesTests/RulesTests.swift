@@ -8,6 +8,7 @@ private struct Shop: Vocabulary, RuleFacts {
         ("amount", .number, .number(thousandths: 10_500)), ("score", .number, nil),
         ("funding", .word(["credit", "prepaid"]), .text("prepaid")),
         ("email", .text, .text("Ada@Example.com")), ("name", .text, nil),
+        ("description", .text, .text(String(repeating: "É", count: 40))),
         ("customer", .identifier, .text("cus_A")), ("is_checkout", .flag, .flag(true)),
         ("level", .word(["normal", "highest", "not_assessed"]), .placeholder("not_assessed")),
     ]
@@ -21,7 +22,10 @@ private struct Shop: Vocabulary, RuleFacts {
     func value(of attribute: Attribute) -> RuleValue? { entries[attribute.id].value }
 
     func metadata(_ key: String) -> String? {
-        ["Item ID": "5A-9", "age": "22", "buyer": "ADA@example.com"][key]
+        [
+            "Item ID": "5A-9", "age": "22", "buyer": "ADA@example.com", "run": "aabaaabaaac",
+            "long": String(repeating: "é", count: 40),
+        ][key]
     }
 }
 
@@ -37,6 +41,10 @@ private let conditions: [(String, Bool)] = [
     (":is_checkout:", true), ("not :is_checkout:", false), ("!!:is_checkout:", true),
     ("::Item ID:: = '5A-9'", true), ("::Item ID:: = '5a-9'", false), ("::age:: < 30", true),
     ("::age:: > :amount:", true), ("::buyer:: = :email:", true),
+    // A match that begins within a failed one, and a long text that is read twice.
+    ("::run:: includes 'aabaaac'", true), ("::run:: includes 'aaaa'", false),
+    ("::run:: like '%ab%%ab%c'", true), ("::run:: like '%aaab%baaa%'", false),
+    (":description: includes 'éé' and :description: = ::long::", true),
     // Missing values.
     (":score: > 1", false), (":score: <= 1", false), ("not :score: > 1", false),
     (":name: != 'x'", false), (":name: = :name:", false), ("not ::Item ID:: > 1", false),

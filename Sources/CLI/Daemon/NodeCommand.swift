@@ -68,6 +68,7 @@ package struct NodeCommand: ParsableCommand {
             let signal = signals.next()
             guard signal == SIGHUP else { return signal }
             node.reloadCertificate()
+            node.firewallParts.reload()
         }
     }
 }

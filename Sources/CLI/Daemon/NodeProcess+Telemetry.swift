@@ -70,6 +70,7 @@ extension NodeProcess {
         case "metrics": Array((metrics.exposition() + (await presentMetrics())).utf8)
         case "activity": node.service.activity.page(name)
         case "cluster": JSON.line(await ClusterPage(served))
+        case "firewall": JSON.line(await FirewallCounts(served))
         case "routing": JSON.line(await RoutingPage.Member(node, file.configuration))
         case "payment": await PaymentStories.part(argument, node)
         case "logs": Int(argument).map { JSON.line(LineLog.page(from: $0)) }

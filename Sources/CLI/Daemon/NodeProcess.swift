@@ -5,6 +5,7 @@ import ConfigText
 import Environment
 import Gateway
 import Ingress
+import Inspection
 import Journal
 import Logging
 import MerchantAPI
@@ -15,6 +16,7 @@ import PostQuantum
 import Settings
 import StateStore
 import Telemetry
+import Tokens
 import Transport
 import Vault
 import Webhooks
@@ -41,6 +43,7 @@ struct NodeProcess: Sendable {
     let monitoringCertificate: IngressCertificate?
     let certificates: CertificateWatch
     let hostLinks: HostLinks
+    let firewallParts: FirewallParts
     /// The subject of the admin pages.
     var served: ServedNode {
         ServedNode(
@@ -65,6 +68,7 @@ struct NodeProcess: Sendable {
         ingressCertificate = try Self.readCertificate(file)
         monitoringCertificate = try Self.readCertificate(monitoring: file.monitoring)
         hostLinks = try HostLinks(file, logger: logger)
+        firewallParts = try FirewallParts(file, logger: logger)
         certificates = CertificateWatch(
             file, channels, hostLinks, https: ingressCertificate, monitoring: monitoringCertificate)
         let folder = file.configuration.dataDirectory
@@ -92,7 +96,7 @@ struct NodeProcess: Sendable {
             // it, and the installation of a snapshot, or the end, can.
             workers = try [
                 "journal", "state writer", "state reader", "vault", "snapshots", "folders",
-                "passwords",
+                "passwords", "inspection",
             ].map {
                 try WorkerThread(
                     name: $0, loop: loop, yields: $0 == "state writer" || $0 == "snapshots")
@@ -134,6 +138,10 @@ struct NodeProcess: Sendable {
             onNotice: { notices.tell($0) })
         environment.archive = objects.map { ($0, archivists[0], archivists[1]) }
         environment.tracer = tracer
+        environment.signatures = JWTSignatures()
+        environment.atlas = firewallParts.atlas
+        environment.inspector = firewallParts.inspector(
+            on: loop, worker: workers[7], metrics: metrics)
         do throws(NodeStartError) {
             node = try Node(configuration, seat, in: environment, metrics: metrics)
         } catch {
@@ -142,7 +150,7 @@ struct NodeProcess: Sendable {
                 remedy: "the folder is left as it was; keep a copy of it before anything else")
         }
         console = ConsoleService(
-            api: node.service, peers: node.pages, worker: workers[6],
+            api: node.service, peers: node.pages, worker: workers[6], web: webhooks,
             passkeyDomain: file.passkeyDomain)
     }
 

@@ -33,6 +33,8 @@ final class NodeService: Sendable {
         let monitoring = try Self.monitoringListener(process)
         if monitoring != nil { names.insert("monitoring") }
         try process.startExport()
+        process.firewallParts.followCrowdSec(
+            for: process.node, on: process.loop, metrics: process.metrics)
         let addresses = BoundAddresses(names: names) { bound in
             for (name, address) in bound.sorted(by: { $0.key > $1.key }) {
                 let hasTLS =

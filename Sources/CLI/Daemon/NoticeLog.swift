@@ -3,6 +3,7 @@ import Gateway
 import Journal
 import Links
 import Logging
+import MerchantAPI
 import Node
 import Payments
 import Primitives
@@ -26,6 +27,31 @@ final class NoticeLog: Sendable {
         self.loop = loop
     }
 
+    /// Strangers cause these, so each kind has a line a minute.
+    private func tell(_ notice: ReputationNotice) {
+        func log(_ level: Logger.Level, _ text: String, of key: String, _ facts: [String: String]) {
+            guard let heldBack = failures.withLock({ $0.admit(text + key, at: loop.now) }) else {
+                return
+            }
+            var metadata = facts.mapValues { Logger.MetadataValue.string($0) }
+            metadata["not_logged"] = "\(heldBack)"
+            logger.log(level: level, "\(text)", metadata: metadata)
+        }
+        switch notice {
+        case .banned(let address, let cause):
+            log(.info, "address banned", of: cause, ["address": address, "cause": cause])
+        case .decoyTouched(let id, let kind, let place, let address):
+            let facts = ["decoy": id, "kind": kind, "place": place, "address": address]
+            log(.error, "decoy touched", of: id, facts)
+        case .surgeBegan(let surge):
+            let facts = [
+                "merchant": surge.merchant, "route": surge.route, "requests": "\(surge.count)",
+                "baseline": "\(surge.baseline)",
+            ]
+            log(.warning, "unusual traffic detected", of: surge.route, facts)
+        }
+    }
+
     func tell(_ notice: NodeNotice) {
         switch notice {
         case .linksOwned(let region, let term?):
@@ -44,6 +70,8 @@ final class NoticeLog: Sendable {
         case .gateway(let notice):
             tell(notice)
         case .vault(let notice):
+            tell(notice)
+        case .reputation(let notice):
             tell(notice)
         case .backupEnded(let id, nil):
             logger.info("backup completed", metadata: ["backup": "\(id)"])

@@ -1,3 +1,4 @@
+public import Environment
 public import Payments
 import Primitives
 public import Routing
@@ -36,6 +37,7 @@ public struct GatewayOptions: Sendable {
     public var splitRowCount = 2048
     /// Set by the node.
     public var rates: (any RateSource)?
+    public var atlas: (any AddressAtlas)?
 
     public init() {}
 

@@ -24,6 +24,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     }
 
     public nonisolated let admission: AdmissionGate?
+    public nonisolated let atlas: (any AddressAtlas)?
     private nonisolated let node: ClusterNode
     nonisolated let shards: ShardDirectory
     private let survey: ShardSurvey
@@ -77,6 +78,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
             ShardAdmission.isBehind(shards.shard(of: $0.stem.slot).replica)
         }
         admission = gate
+        atlas = options.atlas
         let archive = archive.map { NodeArchiver($0, node) }
         let makeShard: @Sendable (Replica<GatewayMachine>) -> MerchantShard = { replica in
             MerchantShard(

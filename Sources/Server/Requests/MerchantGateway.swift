@@ -1,3 +1,4 @@
+public import Environment
 public import Payments
 public import Primitives
 
@@ -9,6 +10,8 @@ public protocol MerchantGateway: Sendable {
     var agreedTime: Timestamp? { get }
     /// Nil where every request begins at once.
     var admission: AdmissionGate? { get }
+    /// Nil on a node without files of countries and networks.
+    var atlas: (any AddressAtlas)? { get }
     func perform(_ request: MerchantRequest) async -> CommandReply
     func answer(
         _ query: MerchantQuery, by asker: MerchantAsker, deadline: MonotonicInstant
@@ -20,6 +23,7 @@ public protocol MerchantGateway: Sendable {
 extension MerchantGateway {
     public var agreedTime: Timestamp? { nil }
     public var admission: AdmissionGate? { nil }
+    public var atlas: (any AddressAtlas)? { nil }
 
     public func hasModel(for _: MerchantID, deadline _: MonotonicInstant) async -> Bool? { nil }
 }

@@ -1,3 +1,4 @@
+package import Environment
 package import Payments
 package import Primitives
 package import Risk
@@ -24,6 +25,7 @@ package struct RuleSet: Sendable {
     private let rules: [(stored: StoredRule, condition: Condition)]
     let readsEmail: Bool
     let readsCheck: Bool
+    let readsCountry: Bool
 
     /// Leaves out rules with attributes of a newer release.
     package init(_ stored: [StoredRule]) {
@@ -32,6 +34,7 @@ package struct RuleSet: Sendable {
         }
         readsEmail = rules.contains { $0.condition.readsEmail }
         readsCheck = rules.contains { $0.condition.reads("cvc_check") }
+        readsCountry = rules.contains { $0.condition.reads("ip_country") }
     }
 
     fileprivate func first(_ action: StoredRule.Action, _ facts: ScreenedPayment) -> StoredRule? {
@@ -46,11 +49,12 @@ package struct Radar: Sendable {
     package var profiles: ProfileTable?
     /// Of this term's payments only.
     var rings = RingFinder()
+    private let atlas: (any AddressAtlas)?
 
     /// Larger rings count as this size: the search is within the request.
     private static let ringSizeMax = 10
 
-    package init() {}
+    package init(atlas: (any AddressAtlas)? = nil) { self.atlas = atlas }
 
     package mutating func decide(
         _ payment: Payment, _ method: PaymentMethodSnapshot, _ presence: ConfirmationContext,
@@ -65,6 +69,7 @@ package struct Radar: Sendable {
             terms: payment.terms, amount: amount, method: method, presence: presence,
             features: features, decision: decision, customerEmail: customerEmail,
             check: method.instrument.certainCheck)
+        if rules.readsCountry { facts.locate(in: atlas) }
         facts.decision.ringSize = link(seen, at: now)
         if !payment.isLive, let risk = method.instrument.card.flatMap(TestCards.risk) {
             facts.decision.findings.insert(.testCard)

@@ -24,7 +24,7 @@ actor Screener: LoopActor {
     private let replica: Replica<GatewayMachine>
     private var host: ShardHost { replica.host }
     private let clock: ShardClock
-    private var radar = Radar()
+    private var radar: Radar
     private var ruleSets: [MerchantMode: RuleSet] = [:]
     /// The start of the reading of stored profiles.
     private var loadingSince: MonotonicInstant?
@@ -36,7 +36,8 @@ actor Screener: LoopActor {
     /// Merchants whose rules stay parsed.
     private static let ruleSetCountMax = 1024
 
-    init(_ replica: Replica<GatewayMachine>, clock: ShardClock) {
+    init(_ replica: Replica<GatewayMachine>, clock: ShardClock, atlas: (any AddressAtlas)?) {
+        radar = Radar(atlas: atlas)
         self.replica = replica
         self.clock = clock
         loop = replica.host.loop
@@ -93,6 +94,7 @@ actor Screener: LoopActor {
         let rules = if let known = ruleSets[owner] { known } else { await loadRules(owner) }
         // Such a rule is accepted only in that version.
         if rules.readsCheck { host.noteInUse(.issuerCheckRules) }
+        if rules.readsCountry { host.noteInUse(.firewall) }
         var email: String?
         if rules.readsEmail, let id = payment.terms.details.customer {
             email = await replica.customer(id)?.details?.contact.email

@@ -96,7 +96,7 @@ actor ShardGateway: LoopActor {
             onNotice: onNotice)
         routing = LinkChooser(
             replica.host, directory: links, traces: traces, hasPolicy: options.routing != nil)
-        screener = Screener(replica, clock: clock)
+        screener = Screener(replica, clock: clock, atlas: options.atlas)
         reserves = BalanceReserves(replica)
         decider = Decider(
             replica, options: options, clock: clock, routing: routing, screener: screener,

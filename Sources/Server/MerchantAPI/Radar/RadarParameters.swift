@@ -57,7 +57,10 @@ enum RadarParameters {
         let rule = try Rule(text, param: param)
         // An older leader would leave it out.
         let known = RuleAttributes(version: context.clusterVersion)
-        guard (try? Condition(rule.predicate, known)) != nil else { throw .beingUpdated }
+        let isNewest = context.clusterVersion == SupportedVersions.current.newest
+        guard isNewest || (try? Condition(rule.predicate, known)) != nil else {
+            throw .beingUpdated
+        }
         let action: StoredRule.Action =
             switch rule.action {
             case .allow: .allow

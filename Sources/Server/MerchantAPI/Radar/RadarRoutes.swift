@@ -79,7 +79,7 @@ enum RadarRoutes {
             try PaymentID.named(text)
         }
         try call.parameters.finish()
-        var (tally, hasMore) = (RuleTally(), true)
+        var (tally, hasMore) = (RuleTally(call.reader.service.gateway.atlas), true)
         for _ in 0..<testedPageCountMax where hasMore {
             let page = PaymentPage(
                 limit: 100, cursor: last.map { .after($0) }, createdFrom: nil, createdThrough: nil)
@@ -133,7 +133,9 @@ extension MerchantReader {
             let deadline = min(self.deadline, service.loop.now + Self.modelPatience)
             hasModel = await service.gateway.hasModel(for: caller.merchant, deadline: deadline)
         }
-        return RuleWarnings(hasModel: hasModel, hasCardRanges: service.tokenizer.hasCardRanges)
+        return RuleWarnings(
+            hasModel: hasModel, hasCardRanges: service.tokenizer.hasCardRanges,
+            hasCountries: service.gateway.atlas?.hasCountries ?? false)
     }
 
     /// The present addresses of the payments' customers.
@@ -166,8 +168,11 @@ private struct RuleTally {
     private var matched: [Fate: Int64] = [:]
     /// The newest charges that match.
     private var examples: [String] = []
+    private let atlas: (any AddressAtlas)?
 
     private static let exampleCountMax = 10
+
+    init(_ atlas: (any AddressAtlas)?) { self.atlas = atlas }
 
     mutating func add(_ payment: Payment, customerEmail: String?, _ condition: Condition) {
         for attempt in payment.attempts.reversed() where attempt.isCharge {
@@ -180,7 +185,8 @@ private struct RuleTally {
                     payment.amountRefunded > 0 ? .refunded : .succeeded
                 }
             tested[fate, default: 0] += 1
-            let facts = ScreenedPayment(attempt, of: payment, customerEmail: customerEmail)
+            var facts = ScreenedPayment(attempt, of: payment, customerEmail: customerEmail)
+            facts.locate(in: atlas)
             guard condition.matches(facts) else { continue }
             matched[fate, default: 0] += 1
             if examples.count < Self.exampleCountMax { examples.append(payment.chargeID(attempt)) }

@@ -1,3 +1,4 @@
+package import Environment
 public import Payments
 public import Primitives
 package import Risk
@@ -30,6 +31,7 @@ public struct RuleAttributes: Vocabulary, Sendable {
             if name == "cvc_check" { return nil }
             if name == "card_brand" { return Attribute(id: id, kind: .word(Self.firstBrands)) }
         }
+        if !version.supports(.firewall), name == "ip_country" { return nil }
         if !version.supports(.regionalMethods), name == "payment_method_type" { return nil }
         if !version.supports(.cardRanges), ["card_country", "card_product"].contains(name) {
             return nil
@@ -87,6 +89,7 @@ public struct RuleAttributes: Vocabulary, Sendable {
         text("email") { $0.email },
         text("email_domain") { $0.email?.split(separator: "@").last.map(String.init) },
         text("ip_address") { $0.presence.screening?.payer.address },
+        text("ip_country", .word(Country.all.map { $0.code.lowercased() })) { $0.payerCountry },
         text("radar_session", .identifier) { $0.presence.screening?.payer.device },
         Entry(name: "has_cvc", kind: .flag) {
             let instrument = $0.method.instrument
@@ -172,6 +175,7 @@ public struct ScreenedPayment: RuleFacts {
     let customerEmail: String?
     /// Nil until the issuer has approved, unless the card has no code.
     package var check: VerificationCodeCheck?
+    fileprivate var payerCountry: String?
 
     package init(
         terms: PaymentTerms, amount: Money, method: PaymentMethodSnapshot,
@@ -186,6 +190,12 @@ public struct ScreenedPayment: RuleFacts {
         self.decision = decision
         self.customerEmail = customerEmail
         self.check = check
+    }
+
+    /// Looks up the country of the payer's address, which is not stored.
+    package mutating func locate(in atlas: (any AddressAtlas)?) {
+        guard let atlas, let text = presence.screening?.payer.address else { return }
+        payerCountry = PayerAddress(text).flatMap { atlas.country(of: $0.bytes) }
     }
 
     /// The first of the charge, the card and the customer, as in Radar.

@@ -5,11 +5,14 @@ public import Rules
 public struct RuleWarnings: Sendable {
     private let hasModel: Bool?
     private let hasCardRanges: Bool?
+    private let hasCountries: Bool?
 
     /// - Parameters:
     ///   - hasModel: whether a model decides; nil where that is not known.
     ///   - hasCardRanges: the same for a pack of card ranges.
-    public init(hasModel: Bool?, hasCardRanges: Bool? = nil) {
+    ///   - hasCountries: the same for a file with the countries of addresses.
+    public init(hasModel: Bool?, hasCardRanges: Bool? = nil, hasCountries: Bool? = nil) {
+        self.hasCountries = hasCountries
         self.hasModel = hasModel
         self.hasCardRanges = hasCardRanges
     }
@@ -31,6 +34,12 @@ public struct RuleWarnings: Sendable {
                     + " in live mode :card_country: and :card_product: are missing, and "
                     + ":card_funding: matches nothing but = 'unknown'. An operator installs them "
                     + "with sunny packs install.")
+        }
+        if hasCountries != true, condition.reads("ip_country") {
+            warnings.append(
+                (hasCountries == nil ? "Without countries," : "No countries are installed, so")
+                    + " :ip_country: is missing. An operator names a MaxMind file under "
+                    + "firewall.countries at every node.")
         }
         if requestsChallenge {
             warnings.append(
