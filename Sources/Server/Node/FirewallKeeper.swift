@@ -33,6 +33,7 @@ package actor FirewallKeeper: LoopActor, FirewallStore, AskHandler {
     private let random: any RandomSource
     private var book = FirewallBook()
     private var current = FirewallPolicy()
+    private var hasReadReplica = false
     private var isStopped = false
 
     private static let group = GroupID(.max - 220)
@@ -52,10 +53,15 @@ package actor FirewallKeeper: LoopActor, FirewallStore, AskHandler {
         loop = cluster.loop
     }
 
+    /// Returns once the stored policy is in force, so that no request comes before its rules.
     func start() async {
         await door.use(self)
         await cluster.answer(for: Self.group, by: self)
         _ = Task { await self.follow() }
+        guard cluster.version.supports(.firewall), replica.host.isReplica else { return }
+        // Bounded, as a damaged row is repaired by peers, which connect only after this.
+        let end = loop.now + Self.timeout
+        while !hasReadReplica, loop.now < end { await loop.sleep(for: .milliseconds(1)) }
     }
 
     func stop() { isStopped = true }
@@ -124,6 +130,7 @@ package actor FirewallKeeper: LoopActor, FirewallStore, AskHandler {
         let startEnd = loop.now + .seconds(3)
         while !isStopped {
             await readReplica()
+            hasReadReplica = true
             let peers = await cluster.connectedPeers
             let due = book.version > 0 && !peers.isEmpty ? peers[turn % peers.count] : nil
             greeted.formUnion(
