@@ -174,6 +174,21 @@ def test_shards_and_links_are_in_their_jurisdictions(cluster: TwoJurisdictions) 
     assert places == {"eu": ["eu-1"], "us": ["us-1"]}
 
 
+def test_a_decoy_card_from_abroad_is_known_at_home(cluster: TwoJurisdictions) -> None:
+    admin = cluster.node_called(cluster.abroad)["admin"]
+    asked = ["--admin", admin, "--operator", cluster.reader(), "-o", "json"]
+    # Refused until the new cluster's version has risen.
+    planting = ["firewall", "decoys", "plant", "card", "--place", "backup", *asked]
+    number = json.loads(eventually(lambda: must(*planting), within=30))["text"]
+
+    def is_touched() -> bool:
+        key = {"Authorization": f"Bearer {cluster.key}"}
+        wire.send(cluster.base(cluster.home), "POST", "/v1/tokens", cards.flat_card(number), key)
+        return any(it["touches"] for it in json.loads(must("firewall", "decoys", "list", *asked)))
+
+    eventually(is_touched)
+
+
 def test_flags_are_the_clusters(cluster: TwoJurisdictions) -> None:
     def flags(name: str) -> dict[str, bool]:
         admin = cluster.node_called(name)["admin"]

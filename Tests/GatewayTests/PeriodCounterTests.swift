@@ -19,6 +19,16 @@ struct PeriodCounterTests {
         #expect(counter.count(of: "a", at: Self.at(21)) == 1)
     }
 
+    @Test("looks for room once a second at most")
+    func sweeps() {
+        var counter = PeriodCounter<Int>(period: .seconds(10))
+        for key in 0..<20_000 { counter.add(key, at: Self.at(0)) }
+        for milliseconds in [9500, 10_100, 10_500] {
+            counter.add(-1, at: Self.at(0) + .milliseconds(milliseconds))
+        }
+        #expect(counter.count(of: -1, at: Self.at(11)) == 1)
+    }
+
     @Test("has a bound, and room again once periods have ended")
     func bound() {
         var counter = PeriodCounter<Int>(period: .seconds(10))

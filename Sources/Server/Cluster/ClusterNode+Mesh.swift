@@ -150,6 +150,27 @@ extension ClusterNode {
 
     // MARK: Gossip
 
+    /// The connected peers that carry gossip, sorted by id. Loop only.
+    package nonisolated var gossipPeers: [MemberID] {
+        onLoop { node in
+            let all = node.currentMembers.peers.map(\.id)
+            return (isLarge ? node.mesh.directory.sources : all).filter(node.isConnected)
+        }
+    }
+
+    /// Sets an observer that is called with each peer whose connection opens, and with nil at each
+    /// look at the connections.
+    package func observeGossipPeers(_ observer: @escaping @Sendable (MemberID?) -> Void) {
+        gossipObserver = observer
+    }
+
+    /// Asks over the present connection, without a relay, and without keeping it open.
+    package func gossip(
+        _ payload: [UInt8], to peer: MemberID, of group: GroupID, deadline: MonotonicInstant
+    ) async -> AskOutcome {
+        await askDirectly(peer, of: group, payload, deadline: deadline)
+    }
+
     /// Keeps a connection to the next node that runs, and returns it: the nodes that are left stay
     /// in one ring, whichever fail. A removed node tries all, and hears of its removal.
     private func closeRing(_ successors: [MemberID]) -> [MemberID] {

@@ -46,6 +46,7 @@ extension ClusterNode {
         }
         judgeItself(at: now)
         tendMesh(connected)
+        gossipObserver?(nil)
     }
 
     private func judgeItself(at now: MonotonicInstant) {

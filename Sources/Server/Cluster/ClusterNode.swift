@@ -94,6 +94,7 @@ public actor ClusterNode: LoopActor {
     weak var linkShardHosting: (any LinkShardHosting)?
     var hostedLinkCount = 0
     var topologyObserver: (@Sendable (Topology) -> Void)?
+    var gossipObserver: (@Sendable (_ opened: MemberID?) -> Void)?
 
     var liveness: Liveness?
     var livenessIndex: LogIndex
@@ -129,6 +130,8 @@ public actor ClusterNode: LoopActor {
     package static let noticeGroup = GroupID(.max - 11)
     /// The group of asks for the packs that a node has.
     package static let packGroup = GroupID(.max - 12)
+    /// The address of gossip about addresses and limits.
+    package static let reputationGroup = GroupID(.max - 230)
 
     /// The versions that this node supports.
     nonisolated let supportedVersions: SupportedVersions
@@ -385,6 +388,7 @@ extension ClusterNode: PeerReceiver {
             node.watch.hear(member)
             node.use(member)
             node.report(to: member)
+            node.gossipObserver?(member)
             if let frame = node.mesh.unsent.removeValue(forKey: member) {
                 _ = node.connections?.post(frame, to: member)
             }

@@ -20,6 +20,7 @@ extension Node {
         await reportCluster(found)
         await reportVault(found)
         await reportPacks(found)
+        await reputation.reportMetrics(found)
         let name = "sunny_api_requests_total"
         let requests = await service.requestCounts.map {
             "\(name){route=\"\($0.route)\",status_class=\"\($0.statusClass)xx\"} \($0.count)\n"

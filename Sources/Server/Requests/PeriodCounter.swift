@@ -4,6 +4,7 @@ package import Primitives
 package struct PeriodCounter<Key: Hashable & Sendable>: Sendable {
     private var counts: [Key: (count: Int, since: MonotonicInstant)] = [:]
     private let period: Duration
+    private var nextSweep = MonotonicInstant(nanoseconds: .min)
 
     /// About 2 MiB. An attacker with more cards or addresses is not stopped by counting them.
     private static var keyCountMax: Int { 20_000 }
@@ -22,6 +23,9 @@ package struct PeriodCounter<Key: Hashable & Sendable>: Sendable {
     @_specialize(where Key == Int)
     package mutating func add(_ key: Key, at now: MonotonicInstant) {
         if counts.count >= Self.keyCountMax, counts[key] == nil {
+            // A sweep visits every key: a flood of new ones must not cause one each.
+            guard now >= nextSweep else { return }
+            nextSweep = now + .seconds(1)
             let period = period
             counts = counts.filter { now - $0.value.since < period }
             guard counts.count < Self.keyCountMax else { return }

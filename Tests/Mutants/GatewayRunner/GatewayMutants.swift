@@ -59,6 +59,8 @@ private enum PlayedWorld: String, CaseIterable {
     case methods
     /// Three to six nodes whose shards split, and which are replaced.
     case growth
+    /// Three nodes that share bans and a limit.
+    case reputation
 
     /// The worlds of a seed, where a bug names none.
     static func ofSeed(_ seed: UInt64, hasBug: Bool) -> [PlayedWorld] {
@@ -118,6 +120,9 @@ private enum PlayedWorld: String, CaseIterable {
                 }.first
             case .methods: return try MethodScenario.run(seed: seed).violations.first
             case .growth: return try GrowthScenario.run(seed: seed).violations.first
+            case .reputation:
+                _ = try ReputationScenario.run(nodeCount: 3, seed: seed)
+                return nil
             case .full:
                 return try FullDiskScenario.run(seed: seed).first
             }

@@ -20,7 +20,7 @@ package struct SimulateCommand: ParsableCommand {
         subcommands: [
             SimulateGatewayCommand.self, SimulateMoneyCommand.self, SimulateProcessorsCommand.self,
             SimulateMethodsCommand.self, SimulateGrowthCommand.self, SimulateRaftCommand.self,
-            SimulateNodesCommand.self,
+            SimulateNodesCommand.self, SimulateReputationCommand.self,
         ])
 
     package init() {}

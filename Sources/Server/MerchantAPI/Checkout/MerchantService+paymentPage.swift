@@ -224,7 +224,10 @@ extension MerchantService {
         guard
             callerLimits.exceededDeclines(of: caller, from: request.remoteAddress, at: loop.now)
                 == nil
-        else { throw .tooMany }
+        else {
+            reputation?.noteCardTesting(by: caller, from: request.remoteAddress)
+            throw .tooMany
+        }
         // Counted before the answer, so that forms that arrive together are bounded too.
         var link: PaymentLinkID?
         if case .session(let session) = view.record { link = session.link }

@@ -47,6 +47,26 @@ actor RequestDigests: LoopActor, AskHandler {
         guard let jurisdiction = otherJurisdiction(of: merchant.stem.slot),
             !alike.contains(jurisdiction)
         else { return own(messages) }
+        return await digests(of: messages, in: jurisdiction, deadline: deadline)
+    }
+
+    /// A message's digest in each jurisdiction; nil when one does not answer.
+    func digestsEverywhere(of message: [UInt8]) async -> [[UInt8]]? {
+        var all = own([message])
+        let deadline = loop.now + Self.timeout * 5
+        for other in Set(cluster.knownNodes.map(\.jurisdiction)).sorted()
+        where other != guide.jurisdiction {
+            guard let found = await digests(of: [message], in: other, deadline: deadline) else {
+                return nil
+            }
+            all += found
+        }
+        return all
+    }
+
+    private func digests(
+        of messages: [[UInt8]], in jurisdiction: String, deadline: MonotonicInstant
+    ) async -> [[UInt8]]? {
         while loop.now < deadline {
             let nodes = cluster.knownNodes.filter { $0.jurisdiction == jurisdiction }
             guard !nodes.isEmpty else { return nil }
@@ -80,7 +100,7 @@ actor RequestDigests: LoopActor, AskHandler {
 
     private nonisolated var lineage: [UInt8] { Array("\(keys.fingerprint)".utf8) }
 
-    private nonisolated func own(_ messages: [[UInt8]]) -> [[UInt8]] {
+    nonisolated func own(_ messages: [[UInt8]]) -> [[UInt8]] {
         messages.map { keys.fingerprint(Secret($0), domain: .idempotentRequest(scope: "")).bytes }
     }
 
