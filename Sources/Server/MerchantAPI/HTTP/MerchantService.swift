@@ -258,6 +258,7 @@ public actor MerchantService {
         var parameters = try exchange.request.parameters()
         try parameters.refuseCardNumbers(key: exchange.headers.idempotencyKey)
         var expansion = try Expansion.read(&parameters, root: match.route.answer)
+        try ExpansionScope.check(expansion, by: caller)
         if expansion.reaches("account") {
             expansion.objects.account = try await reader.shownAccount()
         }
