@@ -249,6 +249,18 @@ def test_a_token_stays_within_its_scope_and_its_mode(world: World) -> None:
     assert other_than(world.walk(routes, live), 400, 404) == {}
 
 
+def test_a_token_expands_only_within_its_scope(world: World) -> None:
+    victim, scope = world.victim, "refunds:write,charges:read"
+    within, beyond = (f"GET /v1/refunds?expand[]=data.{it}" for it in ("charge", "charge.customer"))
+    change = "POST /v1/refunds?charge={charges}&expand[]=customer"
+    token = bearer(victim.app.tokens(scope=scope)["access_token"])
+    refused = other_than(world.walk([within, beyond, change], token), 200)
+    assert list(refused) == [beyond, change]
+    assert all(it.status == 403 and b"scope customers:read." in it.body for it in refused.values())
+    assert victim.v1.charges.retrieve(world.ids["charges"]).amount_refunded == 0
+    assert other_than(world.walk([beyond], bearer(victim.new_key("--access", scope))), 200) == {}
+
+
 def test_a_revoked_token_that_the_node_remembers_opens_no_route(world: World) -> None:
     app = App(world.demo, world.victim.id)
     # One for each route, as the first refusal makes the node forget a token.

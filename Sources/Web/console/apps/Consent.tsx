@@ -63,8 +63,7 @@ function Question({ review, request }: { review: Review; request: string }): JSX
         <Notice tone="warn">Events and webhooks show all your payments and customers.</Notice>
       )}
       <p className="soft">
-        It also sees what these refer to, such as a payment's customer. Sunny has not checked this
-        app. It keeps this access until you disconnect it under Apps.
+        Sunny has not checked this app. It keeps this access until you disconnect it under Apps.
       </p>
       {task.error && <Failure error={task.error} />}
       <Button kind="primary" busy={task.isBusy} onClick={allow}>Allow</Button>
