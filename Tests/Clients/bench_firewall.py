@@ -160,15 +160,17 @@ def dearest(site: Site, scale: float) -> None:
 
 
 def errors(site: Site, scale: float) -> None:
-    node, start = GuardedNode(site).open_shop(), time.monotonic()
+    node, since, counted = GuardedNode(site).open_shop(), time.monotonic(), 0.0
 
     def outcomes(samples: Iterator[Sample]) -> Counter[str]:
+        nonlocal since, counted
         found: Counter[str] = Counter()
         for number, sample in enumerate(samples):
             # Stays within the inspector's share of the processor, so that it sees every request.
             if number % 100 == 0:
                 used = node.metric("sunny_inspection_seconds_sum")
-                time.sleep(max(0, start + 5 * used - time.monotonic()))
+                time.sleep(max(0, since + 5 * (used - counted) - time.monotonic()))
+                since, counted = time.monotonic(), used
             status, refusal, answer = node.send(sample)
             if status == 200:
                 node.assert_stored_as_sent(sample, answer)
