@@ -127,6 +127,17 @@ public enum ClusterFeature: Hashable, Sendable {
     /// Rules of requests, reputation, decoys, and limits for the whole cluster.
     case firewall
 
+    /// Cards' history across merchants, stored rings and rates, scores without labels.
+    case sharedRisk
+    /// Value lists, the further attributes of rules, and screened setup intents.
+    case valueLists
+    /// Report runs, and saved charts.
+    case reports
+    /// The changes of shards, as the lake reads them.
+    case lake
+    /// Encrypted totals of jurisdictions.
+    case totals
+
     /// The first version that has it.
     public var version: ClusterVersion {
         switch self {
@@ -151,6 +162,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .regionalMethods, .conversion: .twelfth
         case .splits, .largeClusters, .healing, .loadBalancing, .compactRows: .thirteenth
         case .oauth, .singleSignOn, .firewall: .fourteenth
+        case .sharedRisk, .valueLists, .reports, .lake, .totals: .fifteenth
         }
     }
 }

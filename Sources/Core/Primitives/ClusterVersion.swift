@@ -26,7 +26,8 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let twelfth = ClusterVersion(rawValue: 12)
     public static let thirteenth = ClusterVersion(rawValue: 13)
     public static let fourteenth = ClusterVersion(rawValue: 14)
-    public static let newest = fourteenth
+    public static let fifteenth = ClusterVersion(rawValue: 15)
+    public static let newest = fifteenth
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }
