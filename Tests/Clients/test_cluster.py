@@ -8,6 +8,7 @@ import subprocess
 import uuid
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -126,21 +127,25 @@ def test_every_node_tells_the_same_of_the_cluster(cluster: Cluster) -> None:
 
 
 def test_a_shard_is_handed_over_and_back(cluster: Cluster) -> None:
-    shard = cluster.merchant_shard()
-    names = [name for name in cluster.names if name != shard["leader"]]
-    for source, target in [(shard["leader"], names[0]), (names[0], names[1])]:
-        admin = cluster.node_called(source)["admin"].removeprefix("http://")
-        done = run("cluster", "transfer", shard["shard"], "--to", target, "--admin", admin)
+    number = cluster.merchant_shard()["shard"]
+
+    def hand_over(step: int, at_leader: bool) -> bool:
+        source = cluster.status(cluster.names[0])["shards"][number]["leader"]
+        target = cluster.names[(cluster.names.index(source) + step) % len(cluster.names)]
+        # Any node takes it, also as the demo prints its address.
+        admin = cluster.node_called(source if at_leader else target)["admin"]
+        admin = admin.removeprefix("http://") if at_leader else admin
+        done = run("cluster", "transfer", number, "--to", target, "--admin", admin)
         assert done.returncode == 0, done.stderr
-        assert done.stdout == f"{target} leads shard {shard['shard']}\n"
+        assert done.stdout == f"{target} leads shard {number}\n"
+        return cluster.status(target)["shards"][number]["role"] == "leader"
+
+    for step, at_leader in [(1, True), (1, True), (-1, False)]:
+        # Every five seconds the nodes balance their leaderships, also between two looks.
+        eventually(partial(hand_over, step, at_leader), what="the target leads the shard")
         for client in cluster.clients():
             assert pay(client).status == "succeeded"
-    assert cluster.leader() == names[1]
-    # Any node takes it, also as the demo prints its address.
-    admin = cluster.node_called(names[0])["admin"]
-    done = run("cluster", "transfer", shard["shard"], "--to", names[0], "--admin", admin)
-    assert done.returncode == 0, done.stderr
-    assert cluster.leader() == names[0]
+    admin = cluster.node["admin"]
     done = run("cluster", "transfer", 0, "--to", "mars-1", "--admin", admin)
     assert done.returncode == 64
     assert "eu-1, us-1, ap-1" in done.stderr
@@ -164,14 +169,18 @@ def test_no_page_in_a_browser_moves_a_shard(cluster: Cluster, headers: dict[str,
 
 
 def test_metrics_tell_of_the_links(cluster: Cluster) -> None:
-    total = 0.0
-    for node in cluster.nodes:
-        _, _, text = read_page(address(node["admin"]) + "/metrics")
-        assert text.count("sunny_peer_link_up{peer=") == 2
-        assert text.count("} 1\n# ") >= 1
-        [line] = [line for line in text.splitlines() if line.startswith("sunny_shards_led ")]
-        total += float(line.split()[1])
-    assert total == 4
+    def shards_led() -> float:
+        total = 0.0
+        for node in cluster.nodes:
+            _, _, text = read_page(address(node["admin"]) + "/metrics")
+            assert text.count("sunny_peer_link_up{peer=") == 2
+            assert text.count("} 1\n# ") >= 1
+            [line] = [line for line in text.splitlines() if line.startswith("sunny_shards_led ")]
+            total += float(line.split()[1])
+        return total
+
+    # A shard that changes hands between two pages is counted twice, or not at all.
+    eventually(lambda: shards_led() == 4, what="each shard has one leader")
 
 
 # Losing nodes

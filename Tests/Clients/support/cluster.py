@@ -89,7 +89,10 @@ class Cluster(Demo, Endpoints):
         def when_ready() -> dict[str, Any]:
             done = run("cluster", "status", "--admin", admin, "--output", "json")
             assert done.returncode == 0, f"{done.stdout}\n{done.stderr}"
-            return json.loads(done.stdout)
+            status: dict[str, Any] = json.loads(done.stdout)
+            # A shard has no leader for a moment while it changes hands.
+            assert all(shard.get("leader") for shard in status["shards"]), done.stdout
+            return status
 
         return eventually(when_ready)
 
