@@ -38,7 +38,7 @@ import Testing
             rules, at: Samples.now)
         radar.count(
             payment, card(number).instrument, Screening(payer, decision: decision), at: Samples.now)
-        let rows = radar.profiles?.takeRows() ?? []
+        let rows = radar.takeRows()
         for row in rows { stored[row.id] = row }
         return (decision, rows)
     }
@@ -47,7 +47,7 @@ import Testing
         radar = Radar()
         var table = ProfileTable(countMax: countMax)
         for (_, row) in stored.sorted(by: { $0.key < $1.key }) {
-            if let read = ProfileTable.Stored(try RadarRow(encoded: row.encoded)) {
+            if case .profile(let read)? = StoredSlot(try RadarRow(encoded: row.encoded)) {
                 table.admit(read)
             }
         }

@@ -20,6 +20,10 @@ public struct Observation: Hashable, Sendable {
     public var expiry: UInt64?
     /// `Rhythm.robotLikeness`.
     public var rhythm: Int?
+    public var signals = Signals()
+    /// The card's name at all merchants of its jurisdiction; nil where it has no shared history.
+    public var historyKey: UInt64?
+    public var isTest = false
 
     public init(
         amount: Int64, currency: UInt32 = 0, card: UInt64? = nil, customer: UInt64? = nil,

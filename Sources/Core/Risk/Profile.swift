@@ -58,6 +58,17 @@ public struct Profile: Hashable, Sendable {
     /// Payments reported as fraud, since the last month without any.
     public var fraudCount: Int64 { frauds?.count ?? 0 }
 
+    var withoutFrauds: Profile {
+        var copy = self
+        copy.frauds = nil
+        return copy
+    }
+
+    var paymentsLastWeek: Int64 { counts.paymentsWeek.count(at: age, window: SlidingCount.week) }
+    var newCardsLastHour: Int64 { counts.partnersHour.count(at: age, window: SlidingCount.hour) }
+    var partnerCount: Int64 { Int64(partners.count) }
+    func hasPartner(_ partner: UInt64) -> Bool { place(of: partner) != nil }
+
     // MARK: Changing
 
     /// Slides the windows to `now`.
@@ -106,10 +117,11 @@ public struct Profile: Hashable, Sendable {
         if let partner = seen.partner(of: subject) { suspect(partner) }
     }
 
-    mutating func reportFraud(isUsual: Bool, secondsAgo: Int64) {
+    mutating func reportFraud(isUsual: Bool, isUsualAnywhere: Bool? = nil, secondsAgo: Int64) {
         let paidAt = age - min(max(secondsAgo, 0), Self.stepMax)
         frauds = FraudStreak(
-            after: frauds, paidAt: paidAt, isUsual: isUsual, paymentCount: paymentCount)
+            after: frauds, paidAt: paidAt, isUsual: isUsual,
+            isUsualAnywhere: isUsualAnywhere ?? isUsual, paymentCount: paymentCount)
     }
 
     private static func mark(of partner: UInt64) -> UInt32 {

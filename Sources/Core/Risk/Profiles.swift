@@ -11,6 +11,22 @@ public struct Profiles: Hashable, Sendable {
     public private(set) var address: Profile?
     public private(set) var device: Profile?
     public private(set) var merchant: Profile?
+    /// The card at all merchants. Only scores may depend on it.
+    private(set) var history: CardHistory?
+    /// The key of `history`, once that has counted something.
+    package private(set) var changedHistoryKey: UInt64?
+
+    /// The features that models take from `history`. Stored decisions keep this order.
+    package static let sharedFeatures: [Feature] =
+        [
+            .merchantUsualFrauds, .cardAgeHours, .cardIdleMinutes, .cardPaymentsHour,
+            .cardPaymentsDay, .cardPaymentsMonth, .cardDeclinesDay, .cardExpiriesDay,
+            .cardAmountPercent, .cardAmountDistance, .cardRecentPercent, .cardOutliers,
+            .cardOutlierHours,
+        ] + fraudFeatures
+    private static let fraudFeatures: [Feature] = [
+        .cardFrauds, .cardUnusualFrauds, .cardFirstFraudHours, .cardLastFraudHours,
+    ]
 
     /// - Parameter stored: the profile of a subject's digest; nil for one that is new.
     public init(
@@ -29,6 +45,48 @@ public struct Profiles: Hashable, Sendable {
         address = read(.address)
         device = read(.device)
         merchant = read(.merchant)
+    }
+
+    mutating func share(_ stored: CardHistory?) {
+        history = stored ?? CardHistory(continuing: card ?? Profile())
+        history?.advance(to: now)
+    }
+
+    /// The features for scores: the merchant's own, with the card as all merchants have seen it.
+    public func modelFeatures(_ own: FeatureVector) -> FeatureVector {
+        var features = own
+        if let frauds = merchant?.frauds {
+            features[.merchantUsualFrauds] = frauds.usualAnywhereCount
+        }
+        guard let shared = history?.reportedProfile(at: now, isTest: observation.isTest) else {
+            return features
+        }
+        features.read(card: shared, observation)
+        // A merchant's reports count at that merchant also beyond their caps.
+        if card?.fraudCount ?? 0 > shared.fraudCount {
+            for feature in Self.fraudFeatures { features[feature] = own[feature] }
+        }
+        return features
+    }
+
+    /// Whether a report at another merchant stops the card. It stops none that this merchant has
+    /// charged and has known for a day before the fraud: subscriptions go on.
+    public var isReportedElsewhere: Bool {
+        guard let history, history.isProtected else { return false }
+        let knownSince = card.flatMap { $0.approvedCount > 0 ? now.seconds - $0.age : nil } ?? .max
+        return history.reports(at: now, isTest: observation.isTest).contains {
+            $0.merchant != observation.merchant && $0.stopsCard(at: now)
+                && knownSince > $0.paidAt / 1000 - SlidingCount.day
+        }
+    }
+
+    /// The same after the way through their binary forms.
+    package var recoded: Profiles {
+        var copy = self
+        copy.change { profile, _ in profile = (try? Profile(encoded: profile.encoded)) ?? Profile()
+        }
+        copy.history = history.flatMap { try? CardHistory(encoded: $0.encoded) }
+        return copy
     }
 
     /// Hands over each profile, to be stored.
@@ -57,6 +115,10 @@ public struct Profiles: Hashable, Sendable {
         let seen = observation
         let isProbe = isProbe(upTo: CardTesting.probeAmountMax(chargeMinimum: chargeMinimum))
         change { $0.observe(seen, as: $1, isProbe: isProbe, isBlocked: isBlocked) }
+        // Blocked attempts cost a merchant nothing, and no issuer sees them.
+        guard !isBlocked else { return }
+        history?.change { $0.observe(seen, as: .card, isProbe: isProbe, isBlocked: false) }
+        changedHistoryKey = seen.historyKey
     }
 
     /// Counts the issuer's decline; an approval changes nothing. Failures of links and acquirers
@@ -64,18 +126,53 @@ public struct Profiles: Hashable, Sendable {
     public mutating func decline() {
         let seen = observation
         change { $0.decline(seen, as: $1) }
+        history?.change { $0.decline(seen, as: .card) }
+        changedHistoryKey = seen.historyKey
     }
 
     /// Counts a report that the attempt was fraud: once for a payment.
     public mutating func reportFraud(paidAt: Timestamp) {
         let secondsAgo = now.seconds - paidAt.seconds
-        let distance = card?.spending.distance(of: observation.amount, in: observation.currency)
-        let isUsual = distance ?? 0 < 250
-        change { profile, _ in profile.reportFraud(isUsual: isUsual, secondsAgo: secondsAgo) }
+        let (here, anywhere) = (isUsual(for: card), isUsual(for: history?.profile ?? card))
+        change { profile, subject in
+            profile.reportFraud(
+                isUsual: here, isUsualAnywhere: subject == .merchant ? anywhere : nil,
+                secondsAgo: secondsAgo)
+        }
+    }
+
+    /// Adds a report about an approved attempt to the card's history, after `reportFraud`.
+    ///
+    /// A merchant's own word counts once for a card, and while its frauds are at most ten and 1 %
+    /// of its payments.
+    public mutating func shareReport(by source: FraudReport.Source, paidAt: Timestamp) {
+        guard let known = history else { return }
+        let owner = observation.merchant ?? 0
+        let earlier = known.reports(at: now, isTest: observation.isTest).filter {
+            $0.merchant == owner
+        }
+        let counts =
+            switch source {
+            case .issuer: true
+            case .withdrawn: earlier.contains { $0.paidAt == paidAt.milliseconds }
+            case .merchant:
+                earlier.isEmpty
+                    && merchant.map { $0.fraudCount <= 10 + $0.approvedCount / 100 } ?? false
+            }
+        guard counts else { return }
+        let report = FraudReport(
+            merchant: owner, paidAt: paidAt.milliseconds, reportedAt: now.milliseconds,
+            source: source, isUsual: isUsual(for: known.profile))
+        history?.add(report)
+        changedHistoryKey = observation.historyKey
+    }
+
+    private func isUsual(for card: Profile?) -> Bool {
+        card?.spending.distance(of: observation.amount, in: observation.currency) ?? 0 < 250
     }
 
     /// A tiny amount, unless the merchant is known to sell for such amounts.
-    private func isProbe(upTo amountMax: Int64) -> Bool {
+    func isProbe(upTo amountMax: Int64) -> Bool {
         guard observation.amount <= amountMax else { return false }
         guard let spending = merchant?.spending, spending.samples >= 100,
             let usual = spending.usualAmount(in: observation.currency)

@@ -158,10 +158,10 @@ extension ClusterNode {
         }
     }
 
-    /// Sets an observer that is called with each peer whose connection opens, and with nil at each
+    /// Adds an observer that is called with each peer whose connection opens, and with nil at each
     /// look at the connections.
     package func observeGossipPeers(_ observer: @escaping @Sendable (MemberID?) -> Void) {
-        gossipObserver = observer
+        gossipObservers.append(observer)
     }
 
     /// Asks over the present connection, without a relay, and without keeping it open.

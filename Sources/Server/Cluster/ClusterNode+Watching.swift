@@ -46,7 +46,7 @@ extension ClusterNode {
         }
         judgeItself(at: now)
         tendMesh(connected)
-        gossipObserver?(nil)
+        for observer in gossipObservers { observer(nil) }
     }
 
     private func judgeItself(at now: MonotonicInstant) {

@@ -94,7 +94,7 @@ public actor ClusterNode: LoopActor {
     weak var linkShardHosting: (any LinkShardHosting)?
     var hostedLinkCount = 0
     var topologyObserver: (@Sendable (Topology) -> Void)?
-    var gossipObserver: (@Sendable (_ opened: MemberID?) -> Void)?
+    var gossipObservers: [@Sendable (_ opened: MemberID?) -> Void] = []
 
     var liveness: Liveness?
     var livenessIndex: LogIndex
@@ -388,7 +388,7 @@ extension ClusterNode: PeerReceiver {
             node.watch.hear(member)
             node.use(member)
             node.report(to: member)
-            node.gossipObserver?(member)
+            for observer in node.gossipObservers { observer(member) }
             if let frame = node.mesh.unsent.removeValue(forKey: member) {
                 _ = node.connections?.post(frame, to: member)
             }

@@ -28,6 +28,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
     private nonisolated let node: ClusterNode
     nonisolated let shards: ShardDirectory
     private let survey: ShardSurvey
+    private let histories: CardExchange
     private let makeShard: @Sendable (Replica<GatewayMachine>) -> MerchantShard
     private var isStarted = false
     /// Those of the last topology.
@@ -79,6 +80,9 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
         }
         admission = gate
         atlas = options.atlas
+        let histories = CardExchange(
+            node, shards: shards, countMax: options.cardHistoryCount, metrics: metrics.registry)
+        self.histories = histories
         let archive = archive.map { NodeArchiver($0, node) }
         let makeShard: @Sendable (Replica<GatewayMachine>) -> MerchantShard = { replica in
             MerchantShard(
@@ -88,7 +92,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
                 ShardGateway(
                     replica: replica, term: term, links: directory, options: options,
                     webhooks: webhooks, exchange: exchange, loop: loop, random: random,
-                    metrics: metrics,
+                    cards: histories.cards, metrics: metrics,
                     onNotice: onNotice)
             }
         }
@@ -128,6 +132,7 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
 
     /// Joins the elections of the shards. The links come with their shards (`LinkDirectory.add`).
     public func start() async {
+        await histories.start()
         for shard in shards { await shard.start() }
         isStarted = true
         for reader in readers { await reader.start() }

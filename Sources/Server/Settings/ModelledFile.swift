@@ -1,6 +1,7 @@
 public import Cluster
 public import ConfigText
 public import Environment
+import Gateway
 import Node
 import NodeTLS
 public import Primitives
@@ -54,6 +55,10 @@ public struct ModelledFile: Sendable {
         tree["monitoring"]?["listen"] = listeners.monitoring.map { .text("\($0)") }
         tree["node"]?["data_directory"] = .text(dataDirectory)
         tree["node"]?["cache_megabytes"] = effective["node"]?["cache_megabytes"]
+        // Only where it is set, as earlier releases reject the key.
+        if model.configuration.gateway.cardHistoryCount != GatewayOptions().cardHistoryCount {
+            tree["node"]?["card_histories"] = effective["node"]?["card_histories"]
+        }
         if model.operators.authorities != model.credentials?.files.authorities {
             tree["operators"] = effective["operators"]
         }

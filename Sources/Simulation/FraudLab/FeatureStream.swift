@@ -1,38 +1,43 @@
 import Primitives
 public import Risk
 
-/// Computes features as a shard's leader does, for transactions in the order of time. A fraud
-/// reaches the profiles only after the labels' delay, so no feature looks ahead.
+/// Computes features with the tables and bounds of a node that leads one shard, for transactions in
+/// the order of time. A fraud reaches them as an issuer's report, and only after the labels' delay,
+/// so no feature looks ahead.
 public struct FeatureStream: Sendable {
-    private struct Key: Hashable {
-        let subject: Subject
-        let digest: UInt64
-    }
-
     private let delayMilliseconds: Int64
     private let storesBytes: Bool
-    private var profiles: [Key: Profile] = [:]
+    private var profiles: ProfileTable
+    private var cards: CardTable
     /// Frauds that are not reported yet, from `nextReport` on.
     private var reports: [Transaction] = []
     private var nextReport = 0
 
-    /// About 400 MB. Beyond it the half that was idle for longest is forgotten.
-    private static let profileCountMax = 750_000
-
-    /// - Parameter storesBytes: passes every profile through its binary form, as a shard does.
-    public init(delayDays: Int, storesBytes: Bool = false) {
+    /// - Parameters:
+    ///   - storesBytes: passes every profile through its binary form, as a shard does.
+    ///   - countMax: of each table, in place of a node's bounds.
+    ///   - historyCountMax: of the cards' histories alone.
+    public init(
+        delayDays: Int, storesBytes: Bool = false, countMax: Int? = nil, historyCountMax: Int? = nil
+    ) {
         delayMilliseconds = Int64(delayDays) * CivilDay.milliseconds
         self.storesBytes = storesBytes
+        profiles = ProfileTable(countMax: countMax ?? ProfileTable.usualCountMax)
+        cards = CardTable(countMax: historyCountMax ?? countMax ?? CardTable.usualCountMax)
     }
 
     /// The features before the transaction, which is counted then.
     public mutating func next(_ one: Transaction) -> (features: FeatureVector, run: CardTesting?) {
         report(through: one.at)
         var found = read(one.observation, at: one.at)
-        let (features, run) = (FeatureVector(found), found.cardTesting)
+        let (features, run) = (found.modelFeatures(FeatureVector(found)), found.cardTesting)
         found.observe(isBlocked: run != nil)
-        if one.isDeclined, run == nil { found.decline() }
         store(found)
+        if one.isDeclined, run == nil {
+            found = read(one.observation, at: one.at)
+            found.decline()
+            store(found)
+        }
         if one.isFraud, !one.isDeclined, run == nil { reports.append(one) }
         return (features, run)
     }
@@ -43,6 +48,7 @@ public struct FeatureStream: Sendable {
         {
             var found = read(reports[nextReport].observation, at: now)
             found.reportFraud(paidAt: reports[nextReport].at)
+            found.shareReport(by: .issuer, paidAt: reports[nextReport].at)
             store(found)
             nextReport += 1
         }
@@ -52,17 +58,13 @@ public struct FeatureStream: Sendable {
     }
 
     private func read(_ seen: Observation, at now: Timestamp) -> Profiles {
-        Profiles(of: seen, at: now) { profiles[Key(subject: $0, digest: $1)] }
+        var shared = seen
+        shared.historyKey = seen.card
+        return profiles.profiles(of: shared, at: now, cards)
     }
 
     private mutating func store(_ found: Profiles) {
-        found.forEach { subject, digest, profile in
-            profiles[Key(subject: subject, digest: digest)] =
-                storesBytes ? try? Profile(encoded: profile.encoded) : profile
-        }
-        guard profiles.count > Self.profileCountMax else { return }
-        let median = profiles.values.map { $0.changedAt }.sorted()[profiles.count / 2]
-        profiles = profiles.filter { $0.value.changedAt > median }
+        profiles.store(storesBytes ? found.recoded : found, &cards)
     }
 }
 

@@ -238,10 +238,14 @@ public struct CardFacts: Hashable, Sendable {
     /// Whether the number came with a card verification code.
     public let hasVerificationCode: Bool
     public let issuance: CardIssuance
+    /// A keyed digest that is the same at all merchants of a jurisdiction, and shown to none; 0 for
+    /// a card without a shared history. From version 15 of the cluster on.
+    public let historyKey: UInt64
 
     public init(
         brand: CardBrand, lastFour: String, expiry: CardExpiry, funding: CardFunding,
-        fingerprint: String, hasVerificationCode: Bool, issuance: CardIssuance = .unknown
+        fingerprint: String, hasVerificationCode: Bool, issuance: CardIssuance = .unknown,
+        historyKey: UInt64 = 0
     ) {
         self.brand = brand
         self.lastFour = lastFour
@@ -250,6 +254,7 @@ public struct CardFacts: Hashable, Sendable {
         self.fingerprint = fingerprint
         self.hasVerificationCode = hasVerificationCode
         self.issuance = issuance
+        self.historyKey = historyKey
     }
 
     /// The same card with another expiry; a month or year that is none changes nothing.
@@ -257,19 +262,24 @@ public struct CardFacts: Hashable, Sendable {
         let changed = CardExpiry(month: month ?? expiry.month, year: year ?? expiry.year)
         return CardFacts(
             brand: brand, lastFour: lastFour, expiry: changed ?? expiry, funding: funding,
-            fingerprint: fingerprint, hasVerificationCode: hasVerificationCode, issuance: issuance)
+            fingerprint: fingerprint, hasVerificationCode: hasVerificationCode, issuance: issuance,
+            historyKey: historyKey)
     }
 }
 
 extension CardFacts: BinaryCodable {
     /// In the byte of the funding: the issuance follows at the end.
     private static let issuanceFlag: UInt8 = 0x80
+    /// Another: the key of the history follows that.
+    private static let historyFlag: UInt8 = 0x40
 
     public func encode(to writer: inout ByteWriter) {
         writer.fields(brand.rawValue, lastFour, UInt64(expiry.month), UInt64(expiry.year))
         let flag = issuance.isUnknown ? 0 : Self.issuanceFlag
-        writer.fields(funding.rawValue | flag, fingerprint, hasVerificationCode)
+        let flags = flag | (historyKey == 0 ? 0 : Self.historyFlag)
+        writer.fields(funding.rawValue | flags, fingerprint, hasVerificationCode)
         if flag != 0 { writer.fields(issuance.country, issuance.product, issuance.pack) }
+        if historyKey != 0 { writer.writeFixed(historyKey) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -284,7 +294,8 @@ extension CardFacts: BinaryCodable {
         self.expiry = expiry
         let fundingStart = reader.offset
         let byte = try reader.readByte()
-        guard let funding = CardFunding(rawValue: byte & ~Self.issuanceFlag) else {
+        guard let funding = CardFunding(rawValue: byte & ~(Self.issuanceFlag | Self.historyFlag))
+        else {
             throw .invalid(what: "enumeration", offset: fundingStart)
         }
         self.funding = funding
@@ -295,5 +306,6 @@ extension CardFacts: BinaryCodable {
             ? .unknown
             : CardIssuance(
                 country: try reader.field(), product: try reader.field(), pack: try reader.field())
+        historyKey = byte & Self.historyFlag == 0 ? 0 : try reader.readFixed(UInt64.self)
     }
 }

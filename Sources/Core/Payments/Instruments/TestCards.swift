@@ -37,6 +37,12 @@ public enum TestCards {
         allNumbers.contains(where: number.hasDigits)
     }
 
+    /// Whether its history counts across merchants, so that this can be tried: the cards of
+    /// countries. The others, that of the United States among them, are in all merchants' tests.
+    public static func sharesHistory(_ number: CardNumber) -> Bool {
+        countries.first { number.hasDigits($0.number) }.map { $0.code != "us" } ?? false
+    }
+
     /// The reason why a test card cannot be used yet; nil for other cards.
     public static func missingFeature(of number: CardNumber) -> MissingFeature? {
         unbuilt.first { $0.numbers.contains(where: number.hasDigits) }?.feature

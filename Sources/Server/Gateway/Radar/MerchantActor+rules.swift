@@ -13,6 +13,9 @@ extension MerchantActor {
         switch book.applying(change) {
         case .failure(let refusal): return .failure(.object(.rules(refusal)))
         case .success(let next):
+            if let refusal = await listRefusal(from: book, to: next) {
+                return .failure(.object(.rules(refusal)))
+            }
             facts.append(.recordChanged(.rules(next), told: nil))
             return .success(.rules(next))
         }

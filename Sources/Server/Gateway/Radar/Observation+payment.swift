@@ -27,12 +27,14 @@ extension Observation {
         self.init(amount: 0, expiry: expiry)
         merchant = digest(of: owner.merchant.stem.text.utf8) ^ (owner.isLive ? 1 : 0)
         card = instrument.fingerprint.isEmpty ? nil : digest(of: instrument.fingerprint.utf8)
+        historyKey = instrument.card.flatMap { $0.historyKey == 0 ? nil : $0.historyKey }
+        isTest = !owner.isLive
         self.customer = customer.map { digest(of: $0.stem.text.utf8) }
     }
 
     /// FNV-1a, which goes on from the merchant's. It only names a profile among those of one
     /// merchant, in rows that are sealed.
-    private func digest(of bytes: some Sequence<UInt8>) -> UInt64 {
+    func digest(of bytes: some Sequence<UInt8>) -> UInt64 {
         bytes.reduce(merchant ?? 0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
     }
 }

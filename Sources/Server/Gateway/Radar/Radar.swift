@@ -15,7 +15,8 @@ import Rules
 //     a Block rule, the level highest              block
 //     a Review rule, the level elevated            review
 //
-// A model is the only way from the page's rhythm to a level.
+// A model is the only way from the page's rhythm to a level. Scores see a card's history at all
+// merchants, and a report there makes the level highest. Rules see the merchant's own payments.
 //
 // Rules with `:cvc_check:` are held against each result that the issuer may give. The payment is
 // sent unless all of them block it, and the decision keeps the action for each.
@@ -23,7 +24,7 @@ import Rules
 /// A merchant's rules, ready for payments.
 package struct RuleSet: Sendable {
     private let rules: [(stored: StoredRule, condition: Condition)]
-    let readsEmail: Bool
+    let needs: RuleNeeds
     let readsCheck: Bool
     let readsCountry: Bool
 
@@ -32,7 +33,7 @@ package struct RuleSet: Sendable {
         rules = stored.compactMap { rule in
             (try? Condition(rule.predicate, RuleAttributes())).map { (rule, $0) }
         }
-        readsEmail = rules.contains { $0.condition.readsEmail }
+        needs = RuleNeeds(rules.map(\.condition))
         readsCheck = rules.contains { $0.condition.reads("cvc_check") }
         readsCountry = rules.contains { $0.condition.reads("ip_country") }
     }
@@ -47,30 +48,51 @@ package struct Radar: Sendable {
     package var scorers = Scorers()
     /// Nil until all stored profiles are read.
     package var profiles: ProfileTable?
-    /// Of this term's payments only.
-    var rings = RingFinder()
+    package var rings = RingFinder()
+    package var trails = TrailTable()
+    package var histories: HistoryRows
+    /// Whether the cluster has version 15.
+    package var hasSharedRisk = false
+    private var signals = SignalReader()
     private let atlas: (any AddressAtlas)?
 
     /// Larger rings count as this size: the search is within the request.
     private static let ringSizeMax = 10
+    /// Of a card that was reported at another merchant.
+    private static let reportedScore = 90
+    /// Of accounts, and of histories, in one entry: those from before a rise of the version or from
+    /// a term's first moments would not fit.
+    private static let rowCountMax = 64
 
-    package init(atlas: (any AddressAtlas)? = nil) { self.atlas = atlas }
+    package init(atlas: (any AddressAtlas)? = nil, cards: SharedCards = SharedCards()) {
+        self.atlas = atlas
+        histories = HistoryRows(cards)
+    }
 
     package mutating func decide(
         _ payment: Payment, _ method: PaymentMethodSnapshot, _ presence: ConfirmationContext,
-        authenticates: Bool, _ rules: RuleSet, customerEmail: String? = nil, at now: Timestamp
+        authenticates: Bool, _ rules: RuleSet, customerEmail: String? = nil,
+        records: RuleRecords = RuleRecords(), at now: Timestamp
     ) -> RiskDecision {
         let amount = payment.terms.amount
-        let seen = Observation(
-            payment, amount: amount.minorUnits, instrument: method.instrument,
-            presence.screening?.payer ?? Payer())
-        let (decision, features) = assess(seen, at: now)
+        let payer = presence.screening?.payer ?? Payer()
+        var seen = Observation(
+            payment, amount: amount.minorUnits, instrument: method.instrument, payer)
+        if hasSharedRisk {
+            seen.signals = signals.read(seen, method, payment.terms, payer, atlas: atlas)
+        }
+        var records = records
+        let run = follow(
+            payment, method, payer, customerEmail: customerEmail, rules.needs, &records, at: now)
+        let (decision, features) = assess(
+            seen, otherRun: run, isOffSession: presence.isOffSession, at: now)
         var facts = ScreenedPayment(
             terms: payment.terms, amount: amount, method: method, presence: presence,
             features: features, decision: decision, customerEmail: customerEmail,
             check: method.instrument.certainCheck)
+        facts.records = records
         if rules.readsCountry { facts.locate(in: atlas) }
-        facts.decision.ringSize = link(seen, at: now)
+        facts.decision.ringSize = link(seen, of: payment, at: now)
         if !payment.isLive, let risk = method.instrument.card.flatMap(TestCards.risk) {
             facts.decision.findings.insert(.testCard)
             facts.decision.rate(risk.score)
@@ -118,15 +140,21 @@ package struct Radar: Sendable {
     }
 
     /// The size of the payer's ring, with this payment. A card alone links nothing.
-    private mutating func link(_ seen: Observation, at now: Timestamp) -> UInt8 {
+    private mutating func link(_ seen: Observation, of payment: Payment, at now: Timestamp) -> UInt8
+    {
         guard seen.customer != nil || seen.device != nil || seen.address != nil else { return 0 }
-        rings.observe(seen, at: now)
-        return UInt8(clamping: rings.size(of: seen, countMax: Self.ringSizeMax))
+        let size = rings.link(seen, at: now, countMax: Self.ringSizeMax) {
+            payment.terms.details.customer?.description ?? payment.id.description
+        }
+        return UInt8(clamping: size)
     }
 
-    private func assess(_ seen: Observation, at now: Timestamp) -> (RiskDecision, FeatureVector) {
+    /// The decision so far, and the features that the merchant may know.
+    private func assess(
+        _ seen: Observation, otherRun: CardTesting?, isOffSession: Bool, at now: Timestamp
+    ) -> (RiskDecision, FeatureVector) {
         var decision = RiskDecision()
-        guard let known = profiles?.profiles(of: seen, at: now) else {
+        guard let known = profiles?.profiles(of: seen, at: now, histories.cards.table) else {
             let bare = Observation(amount: seen.amount, rhythm: seen.rhythm)
             let features = FeatureVector(Profiles(of: bare, at: now) { _, _ in nil })
             (decision.level, decision.findings) = (.unknown, .featuresMissing)
@@ -134,8 +162,20 @@ package struct Radar: Sendable {
             return (decision, features)
         }
         let unit = AmountUnit(currency: seen.currency)
-        let (assessment, run) = (scorers.assess(FeatureVector(known), in: unit), known.cardTesting)
+        let (own, run) = (FeatureVector(known), known.cardTesting ?? otherRun)
+        let assessment = scorers.assess(known.modelFeatures(own), in: unit)
         decision.keep(assessment, run)
+        if seen.historyKey != nil
+            || own[.merchantUsualFrauds] != assessment.features[.merchantUsualFrauds]
+        {
+            decision.keep(own: own, beside: assessment.features)
+        }
+        if hasSharedRisk { decision.anomalyScore = UInt8(Anomaly.score(of: assessment.features)) }
+        // A busy shard has evicted a subscriber's profile by the next payment.
+        if !isOffSession, known.isReportedElsewhere {
+            decision.findings.insert(.reportedElsewhere)
+            decision.rate(Self.reportedScore)
+        }
         if let model = scorers.champion, model.unit != unit {
             decision.findings.insert(.amountLeftOut)
         }
@@ -144,7 +184,7 @@ package struct Radar: Sendable {
             decision.findings.insert(.cardTesting)
             decision.rate(99)
         }
-        return (decision, assessment.features)
+        return (decision, own)
     }
 
     private static func action(
@@ -184,20 +224,60 @@ package struct Radar: Sendable {
         }
     }
 
-    mutating func countFraud(of payment: Payment, at now: Timestamp) {
+    /// - Parameter isFirst: whether the payment was not known as fraud before.
+    package mutating func countFraud(
+        of payment: Payment, by source: FraudReport.Source, isFirst: Bool, at now: Timestamp
+    ) {
         guard let attempt = payment.attempts.last else { return }
-        change(Observation(attempt, of: payment), at: now) {
-            $0.reportFraud(paidAt: attempt.created)
+        let seen = Observation(attempt, of: payment)
+        if isFirst { rings.reportFraud(seen) }
+        change(seen, at: now) {
+            if isFirst { $0.reportFraud(paidAt: attempt.created) }
+            // Knowing a card's number must not be enough to stop it.
+            if attempt.hold != nil { $0.shareReport(by: source, paidAt: attempt.created) }
         }
     }
 
     private mutating func change(
         _ seen: Observation, at now: Timestamp, _ body: (inout Profiles) -> Void
     ) {
+        let cards = histories.cards
         // An erased payment must not bring its customer's profile back.
-        guard seen.card != nil, var known = profiles?.profiles(of: seen, at: now) else { return }
+        guard seen.card != nil, var known = profiles?.profiles(of: seen, at: now, cards.table)
+        else { return }
         body(&known)
-        profiles?.store(known)
+        profiles?.store(known, &cards.table)
+        guard let key = known.changedHistoryKey else { return }
+        histories.noteChange(of: key)
+        cards.onChange([])
+    }
+
+    // MARK: Rows
+
+    /// The rows that have changed since the last call.
+    package mutating func takeRows() -> [RadarRow] {
+        var rows = profiles?.takeRows().map { RadarRow(profile: $0) } ?? []
+        for row in trails.takeRows() { rows.append(RadarRow(trail: row)) }
+        // The slots of rings are read with the profiles.
+        if hasSharedRisk, profiles != nil {
+            for row in rings.takeRows(countMax: Self.rowCountMax) {
+                rows.append(RadarRow(account: row))
+            }
+        }
+        rows += histories.take(countMax: Self.rowCountMax)
+        return rows
+    }
+
+    /// Removes a person, and returns the rows that replace theirs.
+    mutating func forget(_ seen: Observation, at now: Timestamp) -> [RadarRow] {
+        var rows = profiles?.forget(seen).map { RadarRow(profile: $0) } ?? []
+        let accounts = rings.forget(seen)
+        if hasSharedRisk { rows += accounts.map { RadarRow(account: $0) } }
+        if let key = seen.historyKey {
+            histories.cards.table.erase(key, by: seen.merchant ?? 0, at: now)
+            histories.noteChange(of: key)
+        }
+        return rows
     }
 }
 

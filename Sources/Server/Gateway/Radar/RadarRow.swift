@@ -13,7 +13,7 @@ public struct RadarRow: Hashable, Sendable {
     let bytes: [UInt8]
 
     static func holds(_ kind: AggregateKind) -> Bool {
-        kind == .profile || kind == .models || kind == .pack
+        kind == .profile || kind == .models || kind == .pack || kind == .cardHistory
             || RowKind.reservedForModels.contains(kind.rawValue)
     }
 

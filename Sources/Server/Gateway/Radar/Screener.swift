@@ -25,19 +25,28 @@ actor Screener: LoopActor {
     private var host: ShardHost { replica.host }
     private let clock: ShardClock
     private var radar: Radar
+    private let sources: RuleSources
     private var ruleSets: [MerchantMode: RuleSet] = [:]
     /// The start of the reading of stored profiles.
     private var loadingSince: MonotonicInstant?
     private var hasEnded = false
+    /// Nil outside the term.
+    private var shard: ShardGateway?
 
     /// The time for which a term's payments wait for the stored profiles, before they go by rules
     /// alone.
     private static let profilePatience = Duration.milliseconds(250)
     /// Merchants whose rules stay parsed.
     private static let ruleSetCountMax = 1024
+    /// Less than half of an entry.
+    private static let rowCountMax = 512
 
-    init(_ replica: Replica<GatewayMachine>, clock: ShardClock, atlas: (any AddressAtlas)?) {
-        radar = Radar(atlas: atlas)
+    init(
+        _ replica: Replica<GatewayMachine>, clock: ShardClock, atlas: (any AddressAtlas)?,
+        cards: SharedCards, sources: RuleSources
+    ) {
+        self.sources = sources
+        radar = Radar(atlas: atlas, cards: cards)
         self.replica = replica
         self.clock = clock
         loop = replica.host.loop
@@ -45,7 +54,14 @@ actor Screener: LoopActor {
 
     func use(_ models: ModelShelf) { radar.scorers = models.scorers }
 
-    func end() { hasEnded = true }
+    /// Also an idle shard reads its histories: after a restart no other may have them.
+    func begin(in shard: ShardGateway) {
+        guard !hasEnded else { return }
+        self.shard = shard
+        _ = Task { await readHistories() }
+    }
+
+    func end() { (hasEnded, shard) = (true, nil) }
 
     /// Nil for a command that needs no screening.
     func screen(_ command: PaymentCommand, of payment: Payment) async -> Screened? {
@@ -53,6 +69,7 @@ actor Screener: LoopActor {
             let method = given ?? payment.method, !continues(payment, with: method)
         else { return nil }
         if context.screening != nil { host.noteInUse(.radar) }
+        if method.instrument.card?.historyKey ?? 0 != 0 { host.noteInUse(.sharedRisk) }
         guard host.clusterVersion.supports(.radar) else { return nil }
         return await screen(payment, method, context, authenticates)
     }
@@ -62,6 +79,11 @@ actor Screener: LoopActor {
     func count(_ screened: Screened, of payment: Payment, _ events: [PaymentEvent])
         -> [PaymentEvent]
     {
+        if case .confirm(let method?, _, _) = screened.command {
+            radar.countTrail(
+                payment, method, screened.screening,
+                customerEmail: sources.email(of: payment.terms.details.customer), at: screened.at)
+        }
         radar.count(payment, screened.instrument, screened.screening, at: screened.at)
         guard case .attemptStarted(let start)? = events.first, start.isBlocked else {
             return events
@@ -76,8 +98,34 @@ actor Screener: LoopActor {
         radar.count(decline, of: payment.attempts[number], payment, at: now)
     }
 
+    func countAnswers(_ events: [PaymentEvent], of payment: Payment) {
+        for event in events {
+            radar.countTrail(
+                event, of: payment,
+                customerEmail: sources.email(of: payment.terms.details.customer),
+                at: clock.now(isLive: payment.isLive))
+        }
+    }
+
+    /// Counts a setup intent's verification, and returns whether it is card testing.
+    func blocks(setup trail: Trail) async -> Bool {
+        await loadProfiles(within: Self.profilePatience)
+        return radar.blocks(setup: trail, at: clock.now(isLive: !trail.seen.isTest))
+    }
+
+    func count(_ decline: Decline, ofSetup trail: Trail) {
+        radar.count(decline, ofSetup: trail, at: clock.now(isLive: !trail.seen.isTest))
+    }
+
     /// The rows of the profiles that have changed since the last call.
-    func takeChangedProfiles() -> [RadarRow] { radar.profiles?.takeRows() ?? [] }
+    func takeChangedProfiles() -> [RadarRow] { radar.takeRows() }
+
+    /// Nil when the term ends first.
+    func rings(of owner: MerchantMode) async -> [RingGraph]? {
+        await loadProfiles(within: nil)
+        let seen = Observation(of: owner, instrument: .processorPage, customer: nil)
+        return hasEnded ? nil : radar.rings.graphs(of: seen.merchant ?? 0)
+    }
 
     /// Whether a confirmation follows a passed challenge, whose own confirmation was screened.
     private func continues(_ payment: Payment, with method: PaymentMethodSnapshot) -> Bool {
@@ -95,14 +143,15 @@ actor Screener: LoopActor {
         // Such a rule is accepted only in that version.
         if rules.readsCheck { host.noteInUse(.issuerCheckRules) }
         if rules.readsCountry { host.noteInUse(.firewall) }
-        var email: String?
-        if rules.readsEmail, let id = payment.terms.details.customer {
-            email = await replica.customer(id)?.details?.contact.email
-        }
+        let records =
+            rules.needs.readsRecords
+            ? await sources.records(rules.needs, for: payment) : RuleRecords()
+        let email = sources.email(of: payment.terms.details.customer)
         let now = clock.now(isLive: payment.isLive)
+        radar.hasSharedRisk = host.clusterVersion.supports(.sharedRisk)
         var risk = radar.decide(
             payment, method, given, authenticates: authenticates, rules, customerEmail: email,
-            at: now)
+            records: records, at: now)
         if !host.clusterVersion.supports(.modelUnits) { risk.findings.remove(.amountLeftOut) }
         let screening = Screening(given.screening?.payer ?? Payer(), decision: risk)
         var context = given
@@ -126,28 +175,77 @@ actor Screener: LoopActor {
     private func loadProfiles(within patience: Duration?) async {
         if loadingSince == nil {
             loadingSince = loop.now
-            _ = Task { radar.profiles = await readProfiles() }
+            _ = Task { await readProfiles() }
         }
         while radar.profiles == nil, !hasEnded, let since = loadingSince,
             patience.map({ loop.now < since + $0 }) ?? true
         { await loop.sleep(for: .milliseconds(1)) }
     }
 
-    private func readProfiles() async -> ProfileTable {
-        var table = ProfileTable()
-        var portions = replica.portions(.profile) { aggregates in
-            aggregates.compactMap {
-                if case .radar(let row) = $0 { ProfileTable.Stored(row) } else { nil }
+    /// Waits for all stored rows.
+    private func load() async {
+        await loadProfiles(within: nil)
+        while !radar.histories.isRead, !hasEnded { await loop.sleep(for: .milliseconds(1)) }
+        radar.hasSharedRisk = host.clusterVersion.supports(.sharedRisk)
+    }
+
+    private func portions(_ kind: AggregateKind) -> AggregatePortions<GatewayMachine, [StoredSlot]>
+    {
+        replica.portions(kind) { aggregates in
+            aggregates.compactMap { if case .radar(let row) = $0 { StoredSlot(row) } else { nil } }
+        }
+    }
+
+    private func readProfiles() async {
+        var (table, rings, portions) = (ProfileTable(), RingFinder(), portions(.profile))
+        while !hasEnded, let portion = await portions.next() {
+            for case .profile(let stored) in portion { table.admit(stored) }
+            for case .trail(let stored) in portion { radar.trails.admit(stored) }
+            for case .account(let stored) in portion {
+                host.noteInUse(.sharedRisk)
+                rings.admit(stored)
             }
         }
+        (radar.profiles, radar.rings) = (table, rings)
+    }
+
+    private func readHistories() async {
+        let cards = radar.histories.cards
+        var portions = portions(.cardHistory)
         while !hasEnded, let portion = await portions.next() {
-            for stored in portion { table.admit(stored) }
+            var erased: [UInt64] = []
+            let now = host.clusterTime.timestamp
+            for case .history(let stored, let slot) in portion
+            where radar.histories.admit(stored, slot: slot, at: now) { erased.append(stored.key) }
+            if !portion.isEmpty { cards.onChange(erased) }
         }
-        return table
+        radar.histories.endReading()
+    }
+
+    /// Rewrites the rows of cards that were erased at another shard.
+    func followErasure(of keys: [UInt64]) {
+        guard keys.count(where: { radar.histories.followErasure(of: $0) }) > 0 else { return }
+        _ = Task { await commitChanges() }
+    }
+
+    /// Commits the changed rows without waiting for the next payment.
+    private func commitChanges() async {
+        var rows: [RadarRow] = []
+        repeat {
+            rows = []
+            // All at once, as a busy shard always has further ones.
+            while rows.count < Self.rowCountMax, case let more = radar.takeRows(), !more.isEmpty {
+                rows += more
+            }
+            guard !rows.isEmpty, await shard?.proposeCertainly([.radar(rows)]) == true else {
+                return
+            }
+        } while rows.count >= Self.rowCountMax
     }
 
     /// Follows committed changes of rules, and reports of fraud.
     func committed(_ facts: [ShardEvent]) {
+        sources.lists.onLoop { $0.committed(facts) }
         for fact in facts {
             switch fact {
             case .recordChanged(.rules(let book), _), .recordCarried(.rules(let book)):
@@ -157,26 +255,38 @@ actor Screener: LoopActor {
                 && host.clusterVersion.supports(.radar):
                 let key = AggregateKey.payment(scope.payment, in: host.group)
                 guard case .payment(let recorded)? = replica.aggregate(key),
-                    recorded.payment.isReportedAsFraud,
-                    recorded.state(at: base)?.isReportedAsFraud == false
+                    let before = recorded.state(at: base),
+                    before.fraudSource != recorded.payment.fraudSource
                 else { continue }
                 _ = Task {
-                    await loadProfiles(within: nil)
-                    let now = clock.now(isLive: scope.isLive)
-                    radar.countFraud(of: recorded.payment, at: now)
+                    await countFraud(of: recorded.payment, isFirst: !before.isReportedAsFraud)
                 }
             default: continue
             }
         }
     }
 
+    private func countFraud(of payment: Payment, isFirst: Bool) async {
+        await load()
+        radar.countFraud(
+            of: payment, by: payment.fraudSource ?? .withdrawn, isFirst: isFirst,
+            at: clock.now(isLive: payment.isLive))
+        // Other merchants rely on it.
+        if payment.attempts.last?.method.instrument.card?.historyKey ?? 0 != 0 {
+            await commitChanges()
+        }
+    }
+
     /// The facts that remove the profiles of the people in rows that are about to be erased.
     func forgetting(_ rows: [RowName]) async -> [ShardEvent] {
         guard host.clusterVersion.supports(.radar) else { return [] }
-        await loadProfiles(within: nil)
+        await load()
         var people: [Observation] = []
+        var trails: [Trail] = []
         for row in rows {
-            switch await replica.fetch(row.key(in: host.group)) {
+            let found = await replica.fetch(row.key(in: host.group))
+            trails += found.flatMap(PersonalValues.init)?.trails ?? []
+            switch found {
             case .payment(let recorded)?:
                 people += recorded.payment.attempts.map { Observation($0, of: recorded.payment) }
                 // A cardholder who has failed a challenge has no attempt.
@@ -192,8 +302,13 @@ actor Screener: LoopActor {
             default: continue
             }
         }
-        if !people.isEmpty { radar.rings = RingFinder() }
-        let emptied = people.flatMap { radar.profiles?.forget($0) ?? [] }
+        var emptied = people.flatMap { radar.forget($0, at: clock.now(isLive: !$0.isTest)) }
+        emptied += trails.flatMap { radar.trails.forget($0) }.map { RadarRow(trail: $0) }
+        let (cards, keys) = (radar.histories.cards, people.compactMap(\.historyKey))
+        if !keys.isEmpty {
+            emptied += radar.histories.take(countMax: keys.count)
+            cards.onChange(keys)
+        }
         return emptied.isEmpty ? [] : [.radar(emptied)]
     }
 }
@@ -210,12 +325,20 @@ extension PaymentCommand {
     }
 }
 
+extension Payment {
+    fileprivate var fraudSource: FraudReport.Source? {
+        guard isReportedAsFraud else { return nil }
+        let isIssuers = fraudWarning != nil || disputes.contains { $0.reason == .fraudulent }
+        return isIssuers ? .issuer : .merchant
+    }
+}
+
 extension PaymentEvent {
     fileprivate var mayReportFraud: Bool {
         switch self {
         case .disputeOpened, .cleared(.fraudWarned): true
         case .refundCreated(let refund): refund.reason == .fraudulent
-        case .updated(let terms, _): terms.details.judgement.report == .fraudulent
+        case .updated(let terms, _): terms.details.judgement.report != nil
         default: false
         }
     }

@@ -6,7 +6,7 @@ import Primitives
 // Completes and judges the replies of a shard's leader.
 
 extension QueryReply {
-    /// Adds the facts of links and webhooks, which only the gateway of the term has.
+    /// Adds the facts of links, webhooks and rings, which only the gateway of the term has.
     func completed(for asker: MerchantAsker, by gateway: ShardGateway?) async -> QueryReply {
         var offer: LinkOffer? {
             gateway?.routing.directory.offer(to: asker.merchant, isLive: asker.isLive)
@@ -15,6 +15,10 @@ extension QueryReply {
             guard let offer else { return .failure(.unavailable) }
             (methods.served, methods.creditor) = (offer.methods, offer.creditor)
             return .methods(methods)
+        }
+        if case .report(.rings) = self {
+            let graphs = await gateway?.screener.rings(of: MerchantMode(asker))
+            return graphs.map { .report(.rings($0)) } ?? .failure(.unavailable)
         }
         if case .offer = self {
             return offer.map { .offer(needsProcessorPage: $0.needsProcessorPage) }

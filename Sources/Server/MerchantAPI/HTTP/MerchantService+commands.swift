@@ -58,6 +58,10 @@ extension MerchantService {
             throw error(failure, of: subject.caller, key: exchange.headers.idempotencyKey)
         case .outcome(.refused(.noLinkAvailable, nil), nil):
             throw .noLink(isLive: subject.caller.isLive)
+        case .outcome(.record(.valueList(let list)), let replayOf) where list.version > 1:
+            var answer = try await reader.answer(showing: list)
+            (answer.replayOf, answer.outcome) = (replayOf, .record(.valueList(list)))
+            return answer
         case .outcome(.record(.rules(let book)), let replayOf):
             var answer = await reader.answer(to: draft, showing: book)
             answer.replayOf = replayOf
@@ -178,7 +182,8 @@ extension MerchantService {
         let facts = CardFacts(
             brand: draft.number.brand, lastFour: draft.number.lastFour, expiry: draft.expiry,
             funding: token.funding, fingerprint: token.fingerprint,
-            hasVerificationCode: draft.verificationCode != nil, issuance: token.issuance)
+            hasVerificationCode: draft.verificationCode != nil, issuance: token.issuance,
+            historyKey: token.historyKey)
         return NewPaymentMethod(
             id: id, instrument: .card(facts), sealedCard: token.sealedCard,
             verificationCode: draft.verificationCode, billing: draft.billing,

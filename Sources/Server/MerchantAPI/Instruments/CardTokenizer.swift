@@ -45,6 +45,8 @@ public struct TokenizedCard: Sendable {
     public let fingerprint: String
     public var funding = CardFunding.unknown
     public var issuance = CardIssuance.unknown
+    /// See `CardFacts.historyKey`.
+    public var historyKey: UInt64 = 0
 
     public init(sealedCard: [UInt8], fingerprint: String) {
         self.sealedCard = sealedCard

@@ -35,6 +35,11 @@ struct NodeCards: CardTokenizer, CardOpener {
                 digits, domain: .cardNumber(scope: "\(merchant):\(isLive ? "live" : "test")"))
             var card = TokenizedCard(
                 sealedCard: sealed.bytes, fingerprint: Self.text(digest.bytes.prefix(16)))
+            if cluster.version.supports(.sharedRisk), isLive || TestCards.sharesHistory(number) {
+                let scope = "history:\(isLive ? "live" : "test"):\(jurisdiction)"
+                card.historyKey = keys.fingerprint(digits, domain: .cardNumber(scope: scope))
+                    .bytes.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+            }
             if let pack, case .cardRanges(let table) = pack.content {
                 let range = table.facts(of: number)
                 card.funding = range?.funding ?? .unknown

@@ -1,0 +1,60 @@
+import Primitives
+package import Risk
+import StateStore
+
+// The rows of a term's slots.
+//
+//   kind          id       bytes
+//   profile       17       the merchant's digest, and a profile
+//   profile       r17      the merchant's digest, and an account of rings
+//   profile       t17      the merchant's digest, and an entry of `TrailTable`
+//   cardHistory   17       a card's history
+
+extension RadarRow {
+    fileprivate static let ringPrefix = "r"
+    fileprivate static let trailPrefix = "t"
+
+    init(profile row: SlotRow) { self.init(.profile, String(row.slot), row) }
+    init(account row: SlotRow) { self.init(.profile, Self.ringPrefix + String(row.slot), row) }
+    init(trail row: SlotRow) { self.init(.profile, Self.trailPrefix + String(row.slot), row) }
+    init(history row: SlotRow) { self.init(.cardHistory, String(row.slot), row) }
+
+    private init(_ kind: AggregateKind, _ id: String, _ row: SlotRow) {
+        // By the day, so that the store's index of expiry seldom changes.
+        let day = row.changedAt.milliseconds / 86_400_000
+        self.init(kind: kind, id: id, created: day * 86_400_000, bytes: row.bytes)
+    }
+
+    /// Of a row of the kind `profile`; nil for an empty one.
+    var merchantDigest: UInt64? {
+        var reader = ByteReader(bytes)
+        return try? reader.readFixed(UInt64.self)
+    }
+}
+
+/// The contents of such a row.
+package enum StoredSlot: Sendable {
+    case profile(ProfileTable.Stored)
+    case account(RingFinder.Stored)
+    case trail(TrailTable.Stored)
+    case history(KeyedHistory, slot: Int)
+
+    /// Nil for an empty row, and for one that cannot be read.
+    package init?(_ row: RadarRow) {
+        let isAccount = row.id.hasPrefix(RadarRow.ringPrefix)
+        let isTrail = row.id.hasPrefix(RadarRow.trailPrefix)
+        guard let slot = Int(row.id.dropFirst(isAccount || isTrail ? 1 : 0)) else { return nil }
+        let found: StoredSlot? =
+            if row.kind == .cardHistory {
+                try? .history(KeyedHistory(encoded: row.bytes), slot: slot)
+            } else if isTrail {
+                TrailTable.Stored(slot: slot, row.bytes).map { .trail($0) }
+            } else if isAccount {
+                RingFinder.Stored(slot: slot, row.bytes).map { .account($0) }
+            } else {
+                ProfileTable.Stored(slot: slot, row.bytes).map { .profile($0) }
+            }
+        guard let found else { return nil }
+        self = found
+    }
+}

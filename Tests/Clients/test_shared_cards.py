@@ -1,0 +1,135 @@
+"""A card's history across merchants, shards and nodes."""
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+import stripe
+from support.demo import Demo, address, run
+from support.money import Merchant
+from support.site import THREE, SiteCluster, must, running_site
+from support.waiting import eventually
+
+FRAUD = {"fraud_details": {"user_report": "fraudulent"}}
+STOLEN, GOOD, ERASED = "4111111111111111", "4012888888881881", "5431111111111111"
+
+
+def attempt(v1: Any, method: str, **more: Any) -> stripe.Charge:
+    """The charge of a payment that had its features, which the first of a term may lack."""
+
+    def screened() -> stripe.Charge:
+        card = {"number": method, "exp_month": 12, "exp_year": 2044, "cvc": "123"}
+        made = method.isdigit() and v1.payment_methods.create({"type": "card", "card": card}).id
+        sale = {"amount": 2000, "currency": "usd", "payment_method": made or method, **more}
+        try:
+            name = v1.payment_intents.create({**sale, "confirm": True}).latest_charge
+        except stripe.CardError as error:
+            name = error.error.charge
+        charge: stripe.Charge = v1.charges.retrieve(name)
+        assert charge.outcome.risk_level != "unknown"
+        assert charge.paid or charge.outcome.type == "blocked"
+        return charge
+
+    return eventually(screened)
+
+
+class Shop:
+    """A merchant in live mode."""
+
+    def __init__(self, cluster: SiteCluster):
+        self.cluster = cluster
+        self.id = must("merchants", "create", "--name", "Shop", *cluster.asked)["merchant"]["id"]
+        self.key = must("keys", "create", self.id, "--live", *cluster.asked)["secret_key"]
+        self.slot = int(self.id.removeprefix("acct_")[:3], 32)
+        bases = {"api": address(cluster.nodes[0]["http"])}
+        self.v1 = stripe.StripeClient(self.key, base_addresses=bases, max_network_retries=5).v1
+
+    @property
+    def shard(self) -> dict[str, Any]:
+        def has(slots: str) -> bool:
+            first, last = map(int, slots.split("-"))
+            return first <= self.slot <= last
+
+        shards = self.cluster.page(self.cluster.names[0])["shards"]
+        return next(it for it in shards if has(it["slots"]))
+
+    def move_to(self, node: str) -> None:
+        def is_there() -> bool:
+            run("cluster", "transfer", self.shard["shard"], "--to", node, *self.cluster.asked)
+            return self.shard.get("leader") == node
+
+        eventually(is_there, within=30)
+
+    def stopped(self, number: str) -> stripe.Charge:
+        return eventually(lambda: not (it := attempt(self.v1, number)).paid and it)
+
+    def explain(self, charge: stripe.Charge) -> str:
+        return eventually(lambda: run("payments", "explain", charge.id, *self.cluster.asked).stdout)
+
+
+@pytest.fixture
+def cluster(tmp_path: Path) -> Iterator[SiteCluster]:
+    with running_site(tmp_path) as site:
+        link = {"name": "live", "mode": "live", "address": f"127.0.0.1:{site.port}"}
+        links = [link | {"quiet_period": "1s"}]
+        yield SiteCluster(site, *THREE, links=links, banks=None, merchants=[], backup=None).start()
+
+
+def test_a_card_that_was_caught_at_one_merchant_is_stopped_at_the_next(
+    cluster: SiteCluster,
+) -> None:
+    first, second = Shop(cluster), Shop(cluster)
+    while second.shard["shard"] == first.shard["shard"]:
+        second = Shop(cluster)
+    first.move_to(cluster.names[1])
+    second.move_to(cluster.names[2])
+    first.v1.refunds.create({"charge": attempt(first.v1, STOLEN).id, "reason": "fraudulent"})
+    stopped = second.stopped(STOLEN)
+    assert (stopped.outcome.reason, stopped.outcome.risk_score) == ("highest_risk_level", 90)
+    assert stopped.outcome.network_status == "not_sent_to_network"
+    eventually(lambda: "reported as fraud at another merchant" in second.explain(stopped))
+    assert attempt(second.v1, GOOD).paid
+
+    # Its rules learn nothing of it.
+    asked = ["--key", second.key, "--api", cluster.nodes[0]["http"].removeprefix("http://")]
+    tally = must("rules", "test", "Block if :card_frauds: > 0", *asked)
+    assert tally["tested"]["blocked"] >= 1 and not any(tally["matched"].values())
+
+    customer = first.v1.customers.create().id
+    first.v1.charges.update(attempt(first.v1, ERASED, customer=customer).id, FRAUD)
+    second.stopped(ERASED)
+    must("vault", "erase", customer, *cluster.asked)
+    eventually(lambda: attempt(second.v1, ERASED).paid)
+
+    must("rules", "add", "Review if :ring_size: >= 6", *asked)
+
+    def join_ring() -> stripe.Charge:
+        return attempt(second.v1, GOOD, customer=second.v1.customers.create().id)
+
+    for _ in range(5):
+        join_ring()
+    shard = second.shard
+    if not shard["slots"].startswith(f"{second.slot}-"):
+        must("cluster", "split", shard["shard"], "--at", second.slot, *cluster.asked)
+    cluster.kill(*cluster.names)
+    cluster.start()
+    second.stopped(STOLEN)
+    assert attempt(second.v1, ERASED).paid
+    assert join_ring().outcome.type == "manual_review"
+
+
+def test_of_the_test_cards_only_those_of_countries_are_shared(new_demo: Demo) -> None:
+    first, second = Merchant(new_demo), Merchant(new_demo)
+    eventually(lambda: "anomaly_score" in attempt(first.v1, "pm_card_amex").outcome)
+    for card in ("visa", "nz"):
+        charge = attempt(first.v1, f"pm_card_{card}")
+        first.v1.charges.update(charge.id, FRAUD)
+    stopped = attempt(second.v1, "pm_card_nz")
+    story = run("payments", "explain", stopped.id, "--dir", new_demo.folder).stdout
+    assert not stopped.paid and re.findall(r"card_payments_month=(\d+)", story) == ["1"]
+    assert attempt(second.v1, "pm_card_visa").paid
+    assert attempt(second.v1, "pm_card_nz", off_session=True).paid
+    first.v1.charges.update(charge.id, {"fraud_details": {"user_report": "safe"}})
+    assert attempt(second.v1, "pm_card_nz").paid
