@@ -11,7 +11,7 @@ enum CommandCase: CaseIterable {
     case account, createCustomer, updateCustomer, attachMethod, detachMethod
     case edit, resendEvent, log, team
     case confirmPaymentPresent, authenticatePayment, setUp, answerDispute, money, checkout, rules
-    case returnFromProcessor, catalog, oauth, spend
+    case returnFromProcessor, lists, catalog, oauth, spend
 
     init(_ command: MerchantCommand) {
         self =
@@ -49,6 +49,7 @@ enum CommandCase: CaseIterable {
             case .setUp: .setUp
             case .money: .money
             case .rules: .rules
+            case .lists: .lists
             case .catalog: .catalog
             case .oauth: .oauth
             case .spend: .spend
@@ -89,6 +90,7 @@ enum SourceCase: CaseIterable {
 enum QueryCase: CaseIterable {
     case payment, paymentMethod, newest, after, before
     case key, account, record, objects, charges, refunds, customerPayments, event, events, search
+    case lists
     case disputes, fraudWarnings, money, checkout, console, reviews, offer, catalog, methods
 
     init(_ query: MerchantQuery) {
@@ -118,6 +120,7 @@ enum QueryCase: CaseIterable {
         case .offer: self = .offer
         case .methods: self = .methods
         case .catalog: self = .catalog
+        case .lists: self = .lists
         case .payments(let page):
             self =
                 switch page.cursor {

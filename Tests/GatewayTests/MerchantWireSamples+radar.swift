@@ -2,10 +2,16 @@ import Gateway
 import Payments
 import Primitives
 
-// Messages of fraud screening, of version 7.
+// Messages of fraud screening, of version 7, and of its lists, of version 15.
 extension WireSamples {
     private static let rule = StoredRule(
         id: RuleID(stem: Samples.payment(1).stem), action: .block, predicate: ":risk_score: > 50")
+
+    private static let valueList = ValueList(
+        id: ValueListID(stem: rule.id.stem),
+        owner: MerchantMode(merchant: Samples.merchant, isLive: false), created: Samples.now,
+        itemType: .email
+    ).applying(ValueListUpdate(alias: "bad", name: "Bad"))
 
     static let radarCommands: [(name: String, command: MerchantCommand)] = {
         let changes: [RuleChange] = [.add(rule), .remove(rule.id), .replace([rule])]
@@ -16,13 +22,26 @@ extension WireSamples {
         (decision.findings, decision.rule, decision.evidence) = (.cardTesting, rule, [1, 2])
         let payer = Payer(address: "192.0.2.1", device: "browser", robotScore: 0)
         let presence = ConfirmationContext(screening: Screening(payer, decision: decision))
-        return changes.map { ("rules", .object(.rules($0))) } + [
+        let (list, names) = (valueList.id, ValueListUpdate(alias: "bad", name: nil))
+        let listChanges: [ValueListChange] = [
+            .create(.email, names), .update(list, names), .delete(list), .add("a@b", to: list),
+            .remove(ListItemID(stem: list.stem)),
+        ]
+        let lists: [(name: String, command: MerchantCommand)] = listChanges.map {
+            ("lists", .object(.lists($0)))
+        }
+        return lists + changes.map { ("rules", .object(.rules($0))) } + [
             ("judgement", .updatePayment(Samples.payment(1), update, method: nil)),
             ("payer", .confirmPayment(Samples.payment(1), method: nil, presence)),
         ]
     }()
 
     static let radarQueries: [(name: String, query: MerchantQuery)] = [
+        ("valueList", .record(RecordID(.valueList, rule.id.stem))),
+        ("listItem", .record(RecordID(.listItem, rule.id.stem))),
+        ("lists", .lists(ValueListPage(kind: .lists(alias: "bad", containing: "a@b"), limit: 1))),
+        ("lists", .lists(ValueListPage(kind: .items(of: valueList.id, including: "a"), limit: 1))),
+        ("lists", .lists(ValueListPage(kind: .matches(in: valueList.id, ["a@b"]), limit: 1))),
         (
             "ruleBooks",
             .objects(
@@ -41,6 +60,11 @@ extension WireSamples {
     static let radarReplies: [(name: String, reply: QueryReply)] = {
         let owner = MerchantMode(merchant: Samples.merchant, isLive: false)
         let book = try! RuleBook(owner: owner, created: Samples.now).applying(.add(rule)).get()
-        return [("ruleBooks", .objects([.rules(book)], hasMore: false))]
+        let item = ListItem(
+            id: ListItemID(stem: rule.id.stem), of: valueList, created: Samples.now, value: "a@b")
+        return [
+            ("ruleBooks", .objects([.rules(book)], hasMore: false)),
+            ("valueList", .object(.valueList(valueList))), ("listItem", .object(.listItem(item))),
+        ]
     }()
 }

@@ -32,8 +32,17 @@ struct CardRun: Hashable, Sendable {
 
 /// A run of card testing or enumeration, which the present attempt would continue.
 public struct CardTesting: Hashable, Sendable {
-    /// The customer, device or address that the cards share; or the card whose expiry is guessed.
-    public let subject: Subject
+    /// The thing that the cards share; or the card whose expiry is guessed.
+    public enum Source: UInt8, Hashable, Sendable {
+        case card, customer, address, device
+        /// This and later cases need version 15 of the cluster.
+        case email = 5
+        case network
+        /// Only their tiny amounts.
+        case anywhere
+    }
+
+    public let subject: Source
     /// The cards before this one.
     public let cardCount: Int64
     /// Those of them that were declined, or tried with a tiny amount.
@@ -47,7 +56,7 @@ public struct CardTesting: Hashable, Sendable {
     static func probeAmountMax(chargeMinimum: Int64) -> Int64 { max(200, 4 * chargeMinimum) }
 
     /// Nil where the subject's cards are no run.
-    init?(_ profile: Profile?, _ subject: Subject) {
+    init?(_ profile: Profile?, _ subject: Source) {
         guard let run = profile?.run, run.cardCount >= Self.cardLimit - 1 else { return nil }
         // A carrier's address, or a merchant's server, has many cards too: good ones.
         guard run.suspectCount * 2 >= run.cardCount else { return nil }
@@ -62,8 +71,13 @@ extension CardTesting: CustomStringConvertible {
         guard subject != .card else {
             return "\(cardCount) expiry dates in a row for one card, \(suspectCount) declined"
         }
+        guard subject != .anywhere else {
+            return "\(cardCount) cards in a row with tiny amounts from changing addresses, "
+                + "\(suspectCount) declined"
+        }
+        let name = subject == .email ? "e-mail address" : "\(subject)"
         return
-            "\(cardCount) cards in a row from one \(subject), \(suspectCount) of them declined or "
+            "\(cardCount) cards in a row from one \(name), \(suspectCount) of them declined or "
             + "tried with a tiny amount"
     }
 }
@@ -87,7 +101,7 @@ extension CardTesting: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        guard let subject = Subject(rawValue: try reader.readByte()) else {
+        guard let subject = Source(rawValue: try reader.readByte()) else {
             throw .invalid(what: "subject", offset: reader.offset - 1)
         }
         self.subject = subject

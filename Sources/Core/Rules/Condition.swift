@@ -4,6 +4,7 @@ public struct Condition: Hashable, Sendable {
     enum Field: Hashable, Sendable {
         case attribute(Attribute)
         case metadata(String)
+        case customerMetadata(String)
     }
 
     enum Relation: Hashable, Sendable {
@@ -21,6 +22,31 @@ public struct Condition: Hashable, Sendable {
         /// The parts between the wildcards, in UTF-8: at least one.
         case like(Field, parts: [[UInt8]])
         case within(Field, prefixes: [String])
+        case listed(Field, alias: String)
+    }
+
+    /// A look-up in a named list.
+    public struct ListUse: Sendable {
+        public let alias: String
+        fileprivate let field: Field
+
+        /// Nil for metadata.
+        public var attribute: Attribute? {
+            if case .attribute(let attribute) = field { attribute } else { nil }
+        }
+
+        /// The text that is looked up. The list decides whether its case counts.
+        public func text(in facts: some RuleFacts) -> String? {
+            switch field.written(in: facts) {
+            case .text(let text)?, .placeholder(let text)?: text
+            case .number?, .flag?, nil: nil
+            }
+        }
+
+        /// Whether a rule can name a list so.
+        public static func isAlias(_ text: String) -> Bool {
+            !text.isEmpty && text.unicodeScalars.allSatisfy(\.isOfWord)
+        }
     }
 
     let root: Node
@@ -38,18 +64,32 @@ public struct Condition: Hashable, Sendable {
         return root.truth(facts, &folder) == true
     }
 
-    public func reads(_ attribute: Attribute) -> Bool { root.reads(.attribute(attribute)) }
+    public func reads(_ attribute: Attribute) -> Bool { attributes.contains(attribute) }
+
+    public var attributes: [Attribute] {
+        root.uses.compactMap { if case .attribute(let found) = $0.field { found } else { nil } }
+    }
+
+    public var readsCustomerMetadata: Bool {
+        root.uses.contains { if case .customerMetadata = $0.field { true } else { false } }
+    }
+
+    public var lists: [ListUse] {
+        root.uses.compactMap { field, alias in alias.map { ListUse(alias: $0, field: field) } }
+    }
 }
 
 extension Condition.Node {
-    fileprivate func reads(_ wanted: Condition.Field) -> Bool {
+    /// The fields, each with the list that it is looked up in.
+    fileprivate var uses: [(field: Condition.Field, alias: String?)] {
         switch self {
-        case .any(let nodes), .all(let nodes): nodes.contains { $0.reads(wanted) }
-        case .not(let node): node.reads(wanted)
+        case .any(let nodes), .all(let nodes): nodes.flatMap(\.uses)
+        case .not(let node): node.uses
         case .missing(let field), .compare(let field, _, _), .among(let field, _, _),
             .like(let field, _), .within(let field, _):
-            field == wanted
-        case .compareFields(let left, _, let right): left == wanted || right == wanted
+            [(field, nil)]
+        case .compareFields(let left, _, let right): [(left, nil), (right, nil)]
+        case .listed(let field, let alias): [(field, alias)]
         }
     }
 
@@ -92,6 +132,13 @@ extension Condition.Node {
                 return nil
             }
             return prefixes.contains { text.hasPrefix($0) }
+        case .listed(let field, let alias):
+            switch field.written(in: facts) {
+            case .text(let text)?: return facts.isListed(text, in: alias)
+            case .placeholder(let word)?:
+                return facts.isListed(word, in: alias) == true ? true : nil
+            case .number?, .flag?, nil: return nil
+            }
         }
     }
 
@@ -179,12 +226,16 @@ extension Condition.Field {
     fileprivate func value(_ facts: some RuleFacts, _ folder: inout CaseFolder, asNumber: Bool)
         -> RuleValue?
     {
+        let value = written(in: facts)
+        if asNumber, case .text(let text)? = value { return RuleValue(decimal: text) }
+        return ignoresCase ? value.map { folder.fold($0) } : value
+    }
+
+    fileprivate func written(in facts: some RuleFacts) -> RuleValue? {
         switch self {
-        case .attribute(let attribute):
-            let value = facts.value(of: attribute)
-            return ignoresCase ? value.map { folder.fold($0) } : value
-        case .metadata(let key):
-            return facts.metadata(key).flatMap { asNumber ? RuleValue(decimal: $0) : .text($0) }
+        case .attribute(let attribute): facts.value(of: attribute)
+        case .metadata(let key): facts.metadata(key).map { .text($0) }
+        case .customerMetadata(let key): facts.customerMetadata(key).map { .text($0) }
         }
     }
 }

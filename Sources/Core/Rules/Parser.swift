@@ -128,7 +128,7 @@ struct Parser<Words: Vocabulary> {
                 !relation.isOrder || right.isNumber || right.kind == nil
             else { throw error("the two sides are of different types", start) }
             return .compareFields(left, relation, right)
-        case .word, .value, .sign, .end:
+        case .word, .value, .list, .sign, .end:
             let value = try value(for: left)
             guard value.isNumber || !relation.isOrder else {
                 throw error("expected a number", start)
@@ -138,6 +138,14 @@ struct Parser<Words: Vocabulary> {
     }
 
     private mutating func list(_ field: Field) throws(RuleError) -> Node {
+        if case .list(let alias) = next.kind {
+            guard vocabulary.hasRecords else {
+                throw error("named lists are not supported: write the values, as in ('a', 'b')")
+            }
+            guard !field.isNumber else { throw error("only texts can be looked up in a list") }
+            place += 1
+            return .listed(field, alias: alias)
+        }
         try expect("(")
         let first = try value(for: field)
         var values: Set = [first]
@@ -182,12 +190,15 @@ struct Parser<Words: Vocabulary> {
                 throw error("unknown attribute" + hint)
             }
             field = .attribute(attribute)
+        case .metadata(let key)
+        where vocabulary.hasRecords && key.hasPrefix("customer:") && key != "customer:":
+            field = .customerMetadata(String(key.dropFirst("customer:".count)))
         case .metadata(let key):
             guard !key.isEmpty, !key.hasPrefix("customer:"), !key.hasPrefix("destination:") else {
                 throw error("expected a key of the payment's own metadata")
             }
             field = .metadata(key)
-        case .word, .value, .sign, .end:
+        case .word, .value, .list, .sign, .end:
             throw error("expected an attribute, as in :risk_level:, or metadata, as in ::order::")
         }
         place += 1

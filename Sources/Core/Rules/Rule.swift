@@ -6,8 +6,9 @@
 //   all         single { ("and" | "&&") single }
 //   single      ("not" | "!") single | "(" condition ")" | "is_missing(" field ")" | comparison
 //   comparison  field [ ("=" | "!=" | "<" | "<=" | ">" | ">=") (value | field)
-//                     | "in" "(" value { "," value } ")" | ("includes" | "like") text ]
-//   field       ":" attribute ":" | "::" metadata key "::"
+//                     | "in" "(" value { "," value } ")" | "in" "@" alias
+//                     | ("includes" | "like") text ]
+//   field       ":" attribute ":" | "::" [ "customer:" ] metadata key "::"
 
 /// An action, and the condition under which it is taken.
 public struct Rule: Hashable, Sendable {
@@ -71,9 +72,12 @@ public protocol Vocabulary {
     var names: [String] { get }
     /// The text with which the values of all addresses in a range begin; nil for no range.
     func prefix(ofRange text: String) -> String?
+    /// Whether rules may name lists and the metadata of customers.
+    var hasRecords: Bool { get }
 }
 
 extension Vocabulary {
+    public var hasRecords: Bool { false }
     public func prefix(ofRange text: String) -> String? { nil }
 }
 
@@ -91,6 +95,14 @@ public enum RuleValue: Hashable, Sendable {
 public protocol RuleFacts {
     func value(of attribute: Attribute) -> RuleValue?
     func metadata(_ key: String) -> String?
+    func customerMetadata(_ key: String) -> String?
+    /// Nil without such a list.
+    func isListed(_ value: String, in alias: String) -> Bool?
+}
+
+extension RuleFacts {
+    public func customerMetadata(_ key: String) -> String? { nil }
+    public func isListed(_ value: String, in alias: String) -> Bool? { nil }
 }
 
 /// The reason why a text is no rule.

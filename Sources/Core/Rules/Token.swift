@@ -5,6 +5,7 @@ struct Token: Hashable {
         case word(String)
         case attribute(String)
         case metadata(String)
+        case list(String)
         case value(RuleValue)
         case sign(String)
         case end
@@ -42,13 +43,19 @@ struct Token: Hashable {
             rest = rest.dropFirst(sign.utf8.count)
             return .sign(sign)
         }
+        if rest.first == "@", case let alias = rest.dropFirst().prefix(while: \.isOfWord),
+            !alias.isEmpty
+        {
+            rest = rest.dropFirst(alias.count + 1)
+            return .list(String(alias))
+        }
         let letters = rest.prefix { $0.isOfWord }
         rest = rest.dropFirst(letters.count)
         let word = String(letters).lowercased()
         guard !word.isEmpty else {
             let message =
                 rest.first == "@"
-                ? "named lists are not supported: write the values, as in ('a', 'b')"
+                ? "expected the alias of a list, as in @blocked"
                 : "unexpected character; texts stand in straight quotes, as in 'usd'"
             throw RuleError(column: column, message: message)
         }
@@ -65,7 +72,7 @@ extension Unicode.Scalar {
         value < 0x20 && self != "\t" || (0x7F...0x9F).contains(value)
     }
 
-    fileprivate var isOfWord: Bool {
+    var isOfWord: Bool {
         switch self {
         case "a"..."z", "A"..."Z", "0"..."9", "_", ".", "-": true
         default: false

@@ -23,6 +23,7 @@ public enum MerchantQuery: Sendable {
     /// Whether the merchant's links take card numbers. From version 10 on.
     case offer
     case catalog(CatalogPage)
+    indirect case lists(ValueListPage)
     /// The methods that are switched on, and those that links serve. From version 12 on.
     case methods
 
@@ -54,6 +55,7 @@ extension MerchantQuery: BinaryCodable {
         case .offer: writer.fields(70)
         case .methods: writer.fields(115)
         case .catalog(let page): writer.fields(77, page)
+        case .lists(let page): writer.fields(213 as UInt8, page)
         }
     }
 
@@ -74,6 +76,7 @@ extension MerchantQuery: BinaryCodable {
         case 13: self = .money(try reader.field())
         case 14: self = .checkout(try reader.field())
         case 77: self = .catalog(try reader.field())
+        case 213: self = .lists(try reader.field())
         case 70: self = .offer
         case 115: self = .methods
         case let tag:

@@ -39,7 +39,9 @@ package struct DroppedSettings: Sendable {
                 if [.ruleBook, .methodConfiguration].contains(record.kind) {
                     later[key] = .record(record)
                 }
-                if [.paymentLink, .product, .price, .branding].contains(record.kind) {
+                if [.paymentLink, .product, .price, .branding, .valueList, .listItem]
+                    .contains(record.kind)
+                {
                     later[key] = event.outlivesRestore ? nil : .record(record)
                 }
             case .radar(let rows):
@@ -89,6 +91,10 @@ package struct DroppedSettings: Sendable {
                 }
         case .record(.checkout(.link(let link)))?:
             return lines(from: old, to: link.header, "payment link \(link.id)")
+        case .record(.valueList(let list))?:
+            return lines(from: old, to: list.header, "value list @\(list.alias)")
+        case .record(.listItem(let item))?:
+            return lines(from: old, to: item.header, "item \(item.id) of \(item.list)")
         case .record(.product(let product))?:
             let state = product.isActive ? "" : ", which was archived"
             return lines(from: old, to: product.header, "product \(product.id)\(state)")

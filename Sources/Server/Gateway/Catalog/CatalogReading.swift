@@ -88,7 +88,7 @@ extension Replica where Machine == GatewayMachine {
 }
 
 extension MerchantRecord {
-    fileprivate var listPosition: ListPosition {
+    var listPosition: ListPosition {
         ListPosition(created: created.milliseconds, id: stem?.text ?? "")
     }
 

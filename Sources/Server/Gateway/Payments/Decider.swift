@@ -51,6 +51,7 @@ actor Decider: LoopActor {
         let decision = await decideWithinBalance(payment, command)
         if case .success(let events) = decision, !events.isEmpty {
             screener.onLoop { $0.countDecline(in: command, of: payment) }
+            screener.onLoop { $0.countAnswers(events, of: payment) }
         }
         return decision
     }

@@ -46,6 +46,7 @@ extension MerchantActor {
         case .account(let command): await decide(command, &facts)
         case .team(let command): await decide(command, &facts)
         case .rules(let change): await decide(change, isLive: request.isLive, &facts)
+        case .lists(let change): await decide(change, of: request.owner, &facts)
         case .catalog(let command): await decide(command, of: request.owner, &facts)
         case .createCustomer(let update, let source):
             await createCustomer(update, source, request, &facts)

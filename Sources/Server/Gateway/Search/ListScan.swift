@@ -14,6 +14,7 @@ struct ListScan {
     let replica: Replica<GatewayMachine>
     /// Nil while the term begins.
     let indexes: SearchKeeper?
+    var lists: ListKeeper?
     let deadline: MonotonicInstant
 
     /// Objects that are read at a time: payments wait for the same thread.

@@ -41,6 +41,8 @@ extension Replica where Machine == GatewayMachine {
         case .money(let query): return await answer(query, of: MerchantMode(asker), scan)
         case .checkout(let query): return await answer(query, of: MerchantMode(asker), scan)
         case .catalog(let page): return await answer(page, of: MerchantMode(asker), scan)
+        case .lists(let page):
+            return await scan.lists?.answer(page, of: MerchantMode(asker)) ?? .failure(.unavailable)
         // Only the shard's server knows its links, and corrects this.
         case .offer: return .offer(needsProcessorPage: false)
         case .methods:

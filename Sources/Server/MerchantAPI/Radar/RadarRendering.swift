@@ -35,6 +35,7 @@ extension JSONWriter {
         member("reason", reason)
         member("risk_level", risk.level.name)
         if let score = risk.score { member("risk_score", Int64(score)) }
+        if let score = risk.anomalyScore { member("anomaly_score", Int64(score)) }
         if let rule = risk.rule {
             reference("rule", rule.id.description, expansion?["rule"]) { writer, _ in
                 writer.rule(rule)
@@ -122,10 +123,6 @@ extension JSONWriter {
     }
 }
 
-extension StoredRule {
-    var condition: Condition? { try? Condition(predicate, RuleAttributes()) }
-}
-
 extension Answer {
     init(rules: [StoredRule], _ warnings: RuleWarnings) {
         self.init(list: rules, url: "/v1/radar/rules", hasMore: false) { $0.rule($1, warnings) }
@@ -157,11 +154,44 @@ extension APIError {
     }
 
     init(_ refusal: RuleRefusal) {
+        func missing(_ name: String, status: Int = 404, param: String = "id") -> APIError {
+            APIError(
+                status: status, kind: .invalidRequest, code: "resource_missing",
+                message: "No such \(name).", param: param)
+        }
         switch refusal {
-        case .noSuchRule:
-            self.init(
-                status: 404, kind: .invalidRequest, code: "resource_missing",
-                message: "No such rule.", param: "id")
+        case .noSuchRule: self = missing("rule")
+        case .noSuchList: self = missing("value list")
+        case .noSuchItem: self = missing("value list item")
+        case .noSuchParent: self = missing("value list", status: 400, param: "value_list")
+        case .noSuchAlias:
+            self = .invalid(
+                "The rule names a value list that does not exist in this mode. Create it first.")
+        case .otherItemType:
+            self = .invalid(
+                "The rule looks an attribute up in a value list of another item_type. Use a list "
+                    + "of the attribute's type, or one of strings.")
+        case .aliasTaken:
+            self = .invalid(
+                "A value list with this alias already exists.", code: "resource_already_exists",
+                param: "alias")
+        case .listInUse:
+            self = .invalid(
+                "A rule names this value list. Remove the rule before you delete the list or "
+                    + "change its alias.")
+        case .listsExhausted:
+            self = .invalid(
+                "You can have \(ValueList.countMax) value lists with \(ListItem.countMax) items "
+                    + "together. Delete some first.")
+        case .unfitValue:
+            self = .invalid(
+                "Invalid value: it must be of the list's item_type, with at most "
+                    + "\(ListItem.byteCountMax) bytes, no control characters and no blanks at its "
+                    + "ends.", param: "value")
+        case .valueListed:
+            self = .invalid(
+                "This item already exists in this value list.", code: "resource_already_exists",
+                param: "value")
         case .rulesExhausted:
             self = .invalid(
                 "You can have \(RuleBook.countMax) rules with \(RuleBook.byteCountMax) bytes "

@@ -80,6 +80,7 @@ enum RadarRoutes {
         }
         try call.parameters.finish()
         var (tally, hasMore) = (RuleTally(call.reader.service.gateway.atlas), true)
+        tally.lists = try await call.reader.lists(of: rule.condition)
         for _ in 0..<testedPageCountMax where hasMore {
             let page = PaymentPage(
                 limit: 100, cursor: last.map { .after($0) }, createdFrom: nil, createdThrough: nil)
@@ -87,26 +88,27 @@ enum RadarRoutes {
                 case .payments(let payments, let more) = try await call.reader.ask(
                     .payments(page))
             else { throw .noSuchCursor("payment_intent", isBefore: false) }
-            let emails = try await call.reader.emails(
-                of: rule.condition.readsEmail ? payments : [])
-            for payment in payments {
-                let email = payment.terms.details.customer.flatMap { emails[$0] }
-                tally.add(payment, customerEmail: email, rule.condition)
+            let customers = try await call.reader.customers(
+                of: rule.condition.readsCustomer ? payments : [])
+            let charges = payments.flatMap { payment in
+                tally.charges(of: payment, payment.terms.details.customer.flatMap { customers[$0] })
             }
+            try await call.reader.fill(&tally.lists, for: rule.condition, charges.map(\.facts))
+            for charge in charges { tally.add(charge, rule.condition) }
             (last, hasMore) = (payments.last?.id, more && !payments.isEmpty)
         }
         let warnings = await call.reader.warnings([rule.condition])
             .about(rule.condition, requestsChallenge: rule.action == .challenge)
         return Answer { writer in
             tally.write(next: hasMore ? last : nil, to: &writer)
-            writer.warnings(warnings)
+            writer.warnings(warnings + RuleWarnings.aboutTest(of: rule.condition))
         }
     }
 }
 
 extension MerchantReader {
-    /// Customers that such a test asks for at once.
-    private static let customerCountMax = 25
+    /// Queries of one request that are in flight together.
+    private static let askCountMax = 25
     /// The wait for a warning, which must not hold up a change that is committed.
     private static let modelPatience = Duration.seconds(2)
 
@@ -138,32 +140,77 @@ extension MerchantReader {
             hasCountries: service.gateway.atlas?.hasCountries ?? false)
     }
 
-    /// The present addresses of the payments' customers.
-    fileprivate func emails(
-        of payments: [Payment]
-    ) async throws(APIError) -> [CustomerID: String] {
-        var seen: Set<CustomerID> = []
-        let ids = payments.compactMap(\.terms.details.customer).filter { seen.insert($0).inserted }
-        var emails: [CustomerID: String] = [:]
-        for start in stride(from: 0, to: ids.count, by: Self.customerCountMax) {
+    /// The replies are in no order.
+    func ask(inBatches queries: [MerchantQuery]) async throws(APIError) -> [QueryReply] {
+        var replies: [QueryReply] = []
+        for start in stride(from: 0, to: queries.count, by: Self.askCountMax) {
             guard service.loop.now < deadline else { throw .unavailable }
-            let batch = ids[start...].prefix(Self.customerCountMax)
-            for reply in await ask(all: batch.map { .customer($0) }) {
+            for reply in await ask(all: Array(queries[start...].prefix(Self.askCountMax))) {
                 if case .failure = reply { throw .unavailable }
-                guard case .object(.customer(let customer)?) = reply else { continue }
-                emails[customer.id] = customer.details?.contact.email
+                replies.append(reply)
             }
         }
-        return emails
+        return replies
+    }
+
+    /// The payments' customers as they are now.
+    fileprivate func customers(
+        of payments: [Payment]
+    ) async throws(APIError) -> [CustomerID: Customer] {
+        var seen: Set<CustomerID> = []
+        let ids = payments.compactMap(\.terms.details.customer).filter { seen.insert($0).inserted }
+        var customers: [CustomerID: Customer] = [:]
+        let replies = try await ask(inBatches: ids.map { .customer($0) })
+        for case .object(.customer(let customer)?) in replies { customers[customer.id] = customer }
+        return customers
+    }
+
+    /// The lists that a condition names, without their items.
+    fileprivate func lists(of condition: Condition) async throws(APIError) -> [ListedValues] {
+        var lists: [ListedValues] = []
+        for use in condition.lists where lists[alias: use.alias] == nil {
+            let page = ValueListPage(kind: .lists(alias: use.alias, containing: nil), limit: 1)
+            let reply = try await ask(.lists(page), requiring: .valueLists)
+            guard case .objects(let found, _) = reply else { throw .unavailable }
+            lists += found.compactMap(ValueList.init(record:)).map(ListedValues.init)
+        }
+        if let refusal = lists.refusal(of: condition) { throw APIError(refusal) }
+        return lists
+    }
+
+    /// Adds the items that the condition finds for these charges: a whole list may be large.
+    fileprivate func fill(
+        _ lists: inout [ListedValues], for condition: Condition, _ charges: [ScreenedPayment]
+    ) async throws(APIError) {
+        for place in lists.indices {
+            let list = lists[place].list
+            let texts = condition.lists.filter { $0.alias == list.alias }
+                .flatMap { use in charges.compactMap { use.text(in: $0) } }
+            let values = Set(texts).filter { list.itemType.key(of: $0) != nil }.sorted()
+            let pages = stride(from: 0, to: values.count, by: 100).map {
+                ValueListPage(
+                    kind: .matches(in: list.id, Array(values[$0...].prefix(100))), limit: 100)
+            }
+            for case .objects(let items, _) in try await ask(inBatches: pages.map { .lists($0) }) {
+                for case .listItem(let item) in items { lists[place].put(item) }
+            }
+        }
     }
 }
 
 /// Past charges by their fate: all of them, and those that a rule matches.
 private struct RuleTally {
-    private enum Fate: String, CaseIterable {
+    enum Fate: String, CaseIterable {
         case blocked, declined, fraudulent, refunded, succeeded
     }
 
+    struct Charge {
+        let id: String
+        let fate: Fate
+        let facts: ScreenedPayment
+    }
+
+    var lists: [ListedValues] = []
     private var tested: [Fate: Int64] = [:]
     private var matched: [Fate: Int64] = [:]
     /// The newest charges that match.
@@ -174,8 +221,8 @@ private struct RuleTally {
 
     init(_ atlas: (any AddressAtlas)?) { self.atlas = atlas }
 
-    mutating func add(_ payment: Payment, customerEmail: String?, _ condition: Condition) {
-        for attempt in payment.attempts.reversed() where attempt.isCharge {
+    func charges(of payment: Payment, _ customer: Customer?) -> [Charge] {
+        payment.attempts.reversed().filter(\.isCharge).map { attempt in
             let fate: Fate =
                 if attempt.hold == nil {
                     attempt.isBlocked ? .blocked : .declined
@@ -184,13 +231,21 @@ private struct RuleTally {
                 } else {
                     payment.amountRefunded > 0 ? .refunded : .succeeded
                 }
-            tested[fate, default: 0] += 1
-            var facts = ScreenedPayment(attempt, of: payment, customerEmail: customerEmail)
+            var facts = ScreenedPayment(
+                attempt, of: payment, customerEmail: customer?.details?.contact.email)
+            facts.records.customerMetadata = customer?.header.metadata ?? []
             facts.locate(in: atlas)
-            guard condition.matches(facts) else { continue }
-            matched[fate, default: 0] += 1
-            if examples.count < Self.exampleCountMax { examples.append(payment.chargeID(attempt)) }
+            return Charge(id: payment.chargeID(attempt), fate: fate, facts: facts)
         }
+    }
+
+    mutating func add(_ charge: Charge, _ condition: Condition) {
+        tested[charge.fate, default: 0] += 1
+        var facts = charge.facts
+        facts.records.lists = lists
+        guard condition.matches(facts) else { return }
+        matched[charge.fate, default: 0] += 1
+        if examples.count < Self.exampleCountMax { examples.append(charge.id) }
     }
 
     func write(next: PaymentID?, to writer: inout JSONWriter) {

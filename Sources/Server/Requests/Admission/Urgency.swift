@@ -20,7 +20,7 @@ package enum Urgency: Int, CaseIterable, Sendable {
 
     package init(_ query: MerchantQuery) {
         switch query {
-        case .payments, .objects, .parts, .events, .search, .catalog: self = .list
+        case .payments, .objects, .parts, .events, .search, .lists, .catalog: self = .list
         case .payment, .paymentMethod, .key, .account, .record, .event, .console, .money, .checkout,
             .offer, .methods:
             self = .payment

@@ -1,4 +1,3 @@
-package import Environment
 public import Payments
 public import Primitives
 package import Risk
@@ -7,9 +6,16 @@ public import Rules
 /// The attributes of rules: Radar's names where the meaning is Radar's, and every feature of the
 /// models under its own name.
 public struct RuleAttributes: Vocabulary, Sendable {
-    fileprivate struct Entry: Sendable {
+    /// The place where an attribute's value is found. Decisions keep only the first.
+    package enum Origin: Hashable, Sendable {
+        case payment, rates, counts
+        case outcomes(CardTesting.Source)
+    }
+
+    struct Entry: Sendable {
         let name: String
         let kind: Attribute.Kind
+        var origin = Origin.payment
         let read: @Sendable (ScreenedPayment) -> RuleValue?
     }
 
@@ -27,6 +33,7 @@ public struct RuleAttributes: Vocabulary, Sendable {
 
     public func attribute(named name: String) -> Attribute? {
         guard let id = Self.places[name] else { return nil }
+        if !version.supports(.valueLists), id >= Self.earlier.count { return nil }
         if !version.supports(.issuerCheckRules) {
             if name == "cvc_check" { return nil }
             if name == "card_brand" { return Attribute(id: id, kind: .word(Self.firstBrands)) }
@@ -39,13 +46,20 @@ public struct RuleAttributes: Vocabulary, Sendable {
         return Attribute(id: id, kind: Self.entries[id].kind)
     }
 
-    /// Of the amounts only one.
+    public var hasRecords: Bool { version.supports(.valueLists) }
+
+    /// Of the amounts only those in dollars.
     public var names: [String] {
-        Self.entries.map(\.name).filter { !$0.hasPrefix("amount_in_") || $0 == "amount_in_usd" }
+        Self.entries.map(\.name).filter {
+            !($0.hasPrefix("amount_in_") || $0.hasPrefix("converted_")) || $0.hasSuffix("_usd")
+        }
     }
 
-    fileprivate static let entries: [Entry] =
-        ofRisk + ofPayment + ofAddresses + ofFeatures + amounts
+    static func name(of attribute: Attribute) -> String { entries[attribute.id].name }
+
+    /// Those that nodes before version 15 know.
+    private static let earlier: [Entry] = ofRisk + ofPayment + ofAddresses + ofFeatures + amounts
+    static let entries: [Entry] = earlier + ofFifteenth + ofCounts + convertedAmounts
     private static let places: [String: Int] = Dictionary(
         entries.enumerated().map { ($1.name, $0) }, uniquingKeysWith: { first, _ in first })
 
@@ -119,15 +133,97 @@ public struct RuleAttributes: Vocabulary, Sendable {
 
     /// The feature `amount` has no currency, and would mislead.
     private static let ofFeatures: [Entry] =
-        (radarNames + Feature.allCases.filter { $0 != .amount }.map { ($0.name, $0) })
+        (radarNames
+        + Feature.allCases.filter { $0 != .amount && !$0.isRecent }.map { ($0.name, $0) })
         .map { name, feature in number(name) { $0.features[feature] } }
 
     /// Nothing is converted: the amount of a payment in another currency is missing.
     private static let amounts: [Entry] = Currency.all.map { currency in
+        Entry(name: "amount_in_\(currency.code)", kind: .number) {
+            $0.amount.currency == currency ? majorUnits($0.amount.minorUnits, currency) : nil
+        }
+    }
+
+    /// Radar's `amount_in_…`. That name keeps its meaning for the rules that have it.
+    private static let convertedAmounts: [Entry] = Currency.all.map { currency in
+        Entry(name: "converted_amount_in_\(currency.code)", kind: .number, origin: .rates) {
+            let (units, source) = ($0.amount.minorUnits, $0.amount.currency)
+            if source == currency { return majorUnits(units, currency) }
+            let rate = try? $0.records.rates?.rate(from: source, to: currency).rate
+            return rate.map { majorUnits($0.convert(units, to: currency), currency) }
+        }
+    }
+
+    private static func majorUnits(_ minorUnits: Int64, _ currency: Currency) -> RuleValue {
         let factor = (min(currency.apiExponent, 3)..<3).reduce(Int64(1)) { power, _ in power * 10 }
-        return Entry(name: "amount_in_\(currency.code)", kind: .number) {
-            $0.amount.currency == currency
-                ? .number(thousandths: $0.amount.minorUnits.multipliedOrSaturated(by: factor)) : nil
+        return .number(thousandths: minorUnits.multipliedOrSaturated(by: factor))
+    }
+
+    private static let wallets = ["android_pay", "apple_pay", "samsung_pay", "unknown", "none"]
+
+    private static let ofFifteenth: [Entry] = {
+        let entries: [Entry] = [
+            number("anomaly_score") { $0.decision.anomalyScore.map { Int64($0) } },
+            flag("is_3d_secure_authenticated") {
+                let proof = $0.presence.authentication
+                return $0.decision.findings.contains(.challenged)
+                    || proof?.imported != nil && [2, 5].contains(proof?.indicator)
+            },
+            // Only a processor's page takes wallets, and tells of them after the payment.
+            text("digital_wallet", .word(wallets)) {
+                $0.method.instrument.card == nil ? nil : "none"
+            },
+            flag("has_cryptogram") { _ in false },
+            text("sepa_debit_fingerprint", .identifier) {
+                $0.method.instrument.kind == .sepaDebit ? $0.method.instrument.fingerprint : nil
+            },
+            text("statement_descriptor") { $0.terms.statementDescriptor },
+            text("billing_address") { $0.method.billing.wholeAddress },
+            text("shipping_address") { $0.terms.details.shipping?.wholeAddress },
+            Entry(name: "is_new_card_on_customer", kind: .flag, origin: .counts) { payment in
+                payment.records.counts.map {
+                    .flag(
+                        payment.method.instrument.card != nil && $0[.customer]?.hasSeenCard == false
+                    )
+                }
+            },
+            count("seconds_since_card_first_seen", .card) { $0.secondsSinceFirstSeen },
+            count("seconds_since_email_first_seen", .email) { $0.secondsSinceFirstSeen },
+        ]
+        let features = Feature.allCases.filter { $0.isRecent && !$0.isPlace }
+        return entries + features.map { feature in number(feature.name) { $0.features[feature] } }
+    }()
+
+    private static let ofCounts: [Entry] = {
+        let subjects: [(String, CardTesting.Source)] = [
+            ("card_number", .card), ("customer", .customer), ("email", .email),
+            ("ip_address", .address),
+        ]
+        var entries: [Entry] = []
+        for (subject, source) in subjects {
+            for window in ChargeCounts.Window.allCases {
+                let end = subject + ["_hourly", "_daily", "_weekly", "_all_time"][window.rawValue]
+                entries.append(count("total_charges_per_\(end)", source) { $0.total(window) })
+                entries += ChargeCounts.Outcome.allCases.map { outcome in
+                    count("\(outcome)_charges_per_\(end)", source, .outcomes(source)) {
+                        $0.count(outcome, window)
+                    }
+                }
+                guard source != .card, window != .week else { continue }
+                entries.append(count("card_count_for_\(end)", source) { $0.cards(window) })
+            }
+        }
+        return entries.filter { entry in !radarNames.contains { $0.0 == entry.name } }
+    }()
+
+    /// A count that is not known is not missing either: no card may look new for that.
+    private static func count(
+        _ name: String, _ source: CardTesting.Source, _ origin: Origin = .counts,
+        _ read: @escaping @Sendable (ChargeCounts) -> Int64?
+    ) -> Entry {
+        Entry(name: name, kind: .number, origin: origin) { payment in
+            guard let counts = payment.records.counts else { return .placeholder("unknown") }
+            return counts[source].flatMap(read).map { .number(thousandths: $0 * 1000) }
         }
     }
 
@@ -164,76 +260,33 @@ public struct RuleAttributes: Vocabulary, Sendable {
     }
 }
 
-/// A confirmation as rules see it: the same when it is decided, and when a rule is tested on it.
-public struct ScreenedPayment: RuleFacts {
-    let terms: PaymentTerms
-    let amount: Money
-    let method: PaymentMethodSnapshot
-    let presence: ConfirmationContext
-    let features: FeatureVector
-    package var decision: RiskDecision
-    let customerEmail: String?
-    /// Nil until the issuer has approved, unless the card has no code.
-    package var check: VerificationCodeCheck?
-    fileprivate var payerCountry: String?
-
-    package init(
-        terms: PaymentTerms, amount: Money, method: PaymentMethodSnapshot,
-        presence: ConfirmationContext, features: FeatureVector, decision: RiskDecision,
-        customerEmail: String?, check: VerificationCodeCheck?
-    ) {
-        self.terms = terms
-        self.amount = amount
-        self.method = method
-        self.presence = presence
-        self.features = features
-        self.decision = decision
-        self.customerEmail = customerEmail
-        self.check = check
-    }
-
-    /// Looks up the country of the payer's address, which is not stored.
-    package mutating func locate(in atlas: (any AddressAtlas)?) {
-        guard let atlas, let text = presence.screening?.payer.address else { return }
-        payerCountry = PayerAddress(text).flatMap { atlas.country(of: $0.bytes) }
-    }
-
-    /// The first of the charge, the card and the customer, as in Radar.
-    fileprivate var email: String? {
-        [terms.receiptEmail, method.billing.email, customerEmail].lazy.compactMap { $0 }
-            .first { !$0.isEmpty }
-    }
-
-    public func value(of attribute: Attribute) -> RuleValue? {
-        RuleAttributes.entries[attribute.id].read(self)
-    }
-
-    public func metadata(_ key: String) -> String? { terms.metadata.first { $0.key == key }?.value }
-}
-
-extension ScreenedPayment {
-    /// A past attempt with the features and the score that it had then.
-    public init(_ attempt: Attempt, of payment: Payment, customerEmail: String?) {
-        let decision = attempt.presence.screening?.decision ?? RiskDecision()
-        self.init(
-            terms: payment.terms,
-            amount: Money(minorUnits: attempt.amount, currency: payment.terms.amount.currency),
-            method: attempt.method, presence: attempt.presence,
-            features: decision.assessment?.features ?? FeatureVector(), decision: decision,
-            customerEmail: customerEmail,
-            check: attempt.hold?.approval.verificationCodeCheck ?? attempt.blockedCheck
-                ?? attempt.method.instrument.certainCheck)
-    }
-}
-
 extension Condition {
     /// Whether it needs the customer, who may have to be read from the disk.
-    public var readsEmail: Bool { reads("email") || reads("email_domain") }
+    public var readsCustomer: Bool {
+        let words = attributes.flatMap { RuleAttributes.name(of: $0).split(separator: "_") }
+        return readsCustomerMetadata || words.contains("email")
+    }
+
+    package var origins: [RuleAttributes.Origin] {
+        attributes.map { RuleAttributes.entries[$0.id].origin }
+    }
+
     /// Whether it needs a risk model.
     public var readsRisk: Bool { reads("risk_level") || reads("risk_score") }
 
     package func reads(_ name: String) -> Bool {
         RuleAttributes().attribute(named: name).map { reads($0) } ?? false
+    }
+}
+
+extension StoredRule {
+    /// Nil for a rule of a newer release.
+    package var condition: Condition? { try? Condition(predicate, RuleAttributes()) }
+}
+
+extension BillingDetails {
+    fileprivate var wholeAddress: String {
+        [line1, line2, city, state, postalCode, country].compactMap { $0 }.joined(separator: " ")
     }
 }
 

@@ -41,6 +41,11 @@ public struct RuleWarnings: Sendable {
                     + " :ip_country: is missing. An operator names a MaxMind file under "
                     + "firewall.countries at every node.")
         }
+        if condition.origins.contains(.rates) {
+            warnings.append(
+                "In live mode a converted amount needs exchange rates, which an operator installs "
+                    + "with sunny packs install: without them it is missing in other currencies.")
+        }
         if requestsChallenge {
             warnings.append(
                 "In live mode 3-D Secure needs a link to Stripe or Adyen: without one, payments go "
@@ -56,5 +61,16 @@ public struct RuleWarnings: Sendable {
                     + "cards without a code. Use it in a Block or Review rule.")
         }
         return warnings
+    }
+
+    /// For a test against past charges.
+    public static func aboutTest(of condition: Condition) -> [String] {
+        let names = zip(condition.attributes, condition.origins).filter { $1 != .payment }
+            .map { ":\(RuleAttributes.name(of: $0.0)):" }
+        guard !names.isEmpty else { return [] }
+        return [
+            "Past charges do not keep \(Set(names).sorted().joined(separator: ", ")), so the rule "
+                + "can match more than this test shows. Try it as a Review rule first."
+        ]
     }
 }

@@ -20,6 +20,7 @@ public indirect enum ObjectCommand: Sendable {
     case money(MoneyCommand)
     case checkout(CheckoutCommand)
     case rules(RuleChange)
+    case lists(ValueListChange)
     case catalog(CatalogCommand)
     case oauth(OAuthClientID, OAuthChange)
     /// One use of a proof or an assertion, which the request's claim names.
@@ -49,6 +50,7 @@ extension ObjectCommand {
             order.encode(to: &writer)
         case .money(let command): writer.fields(13, command)
         case .rules(let change): writer.fields(50, change)
+        case .lists(let change): writer.fields(211 as UInt8, change)
         case .catalog(let command): writer.fields(74, command)
         case .oauth(let client, let change): writer.fields(195 as UInt8, client, change)
         case .spend(let use, let start, let end): writer.fields(196 as UInt8, use, start, end)
@@ -77,6 +79,7 @@ extension ObjectCommand {
         case 12: self = .setUp(try SetupOrder(from: &reader, code))
         case 13: self = .money(try reader.field())
         case 50: self = .rules(try reader.field())
+        case 211: self = .lists(try reader.field())
         case 74: self = .catalog(try reader.field())
         case 195: self = .oauth(try reader.field(), try reader.field())
         case 196:

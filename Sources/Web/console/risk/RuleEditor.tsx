@@ -32,6 +32,7 @@ function Attributes(): JSX.Element {
           <ul className="attributes">
             {data.map(({ id, type }) => <li key={id}><code>:{id}:</code> {type}</li>)}
             <li><code>::key::</code> metadata of the payment</li>
+            <li><code>::customer:key::</code> metadata of its customer</li>
           </ul>
         )}
       </Loaded>

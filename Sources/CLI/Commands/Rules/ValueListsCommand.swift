@@ -1,0 +1,176 @@
+import ArgumentParser
+import CommandKit
+import ConfigText
+
+struct ValueListsCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "lists", abstract: "Keep the lists of values that rules name as @alias.",
+        discussion: """
+            EXAMPLE:
+              sunny rules lists create blocked --type email --dir /tmp/shop
+              sunny rules lists add blocked eve@example.com --dir /tmp/shop
+              sunny rules add "Block if :email: in @blocked" --dir /tmp/shop
+            """,
+        subcommands: [Show.self, Create.self, Delete.self, Add.self, Remove.self])
+
+    struct Show: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Show all lists, or the values of one.",
+            discussion: "EXAMPLE:\n  sunny rules lists show blocked --dir /tmp/shop")
+
+        @Argument(help: "The list's alias.") var alias: String?
+        @OptionGroup var merchant: MerchantOption
+        @OptionGroup var output: OutputOption
+
+        func run() throws {
+            guard let alias else {
+                let lists: [ShownList] = try merchant.all(ShownList.url)
+                let lines = lists.map(\.text).joined(separator: "\n")
+                return output.tell(
+                    ["lists": lists],
+                    lists.isEmpty ? "No lists: sunny rules lists create makes one." : lines)
+            }
+            let list = try merchant.list(alias)
+            let items: [ShownItem] = try merchant.all(ShownItem.url, [("value_list", list.id)])
+            let lines = items.map(\.value).joined(separator: "\n")
+            output.tell(["items": items], items.isEmpty ? "@\(list.alias) is empty." : lines)
+        }
+    }
+
+    struct Create: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Create an empty list.",
+            discussion: "EXAMPLE:\n  sunny rules lists create blocked --type email --dir /tmp/shop")
+
+        @Argument(help: "The list's name in rules, without the @.") var alias: String
+        @Option(
+            help: """
+                string, case_sensitive_string, country, email, ip_address, customer_id, \
+                card_fingerprint or sepa_debit_fingerprint.
+                """)
+        var type = "string"
+        @OptionGroup var merchant: MerchantOption
+        @OptionGroup var output: OutputOption
+
+        func run() throws {
+            let form = [("alias", alias), ("name", alias), ("item_type", type)]
+            let answer = try merchant.call("POST", ShownList.url, form)
+            let list = try RuleText.read(ShownList.self, answer)
+            output.tell(list, list.text)
+        }
+    }
+
+    struct Delete: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Delete a list that no rule names, with its values.",
+            discussion: "EXAMPLE:\n  sunny rules lists delete blocked --dir /tmp/shop")
+
+        @Argument(help: "The list's alias.") var alias: String
+        @OptionGroup var merchant: MerchantOption
+        @OptionGroup var output: OutputOption
+
+        func run() throws {
+            let list = try merchant.list(alias)
+            try merchant.call("DELETE", "\(ShownList.url)/\(list.id)")
+            output.tell(["deleted": list.id], "@\(list.alias) deleted")
+        }
+    }
+
+    struct Add: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Add values to a list; those that it has are skipped.",
+            discussion: "EXAMPLE:\n  sunny rules lists add blocked eve@example.com --dir /tmp/shop")
+
+        @Argument(help: "The list's alias.") var alias: String
+        @Argument(help: "The values.") var values: [String]
+        @OptionGroup var merchant: MerchantOption
+        @OptionGroup var output: OutputOption
+
+        func run() throws {
+            let list = try merchant.list(alias)
+            var count = 0
+            for value in values {
+                let filter = [("alias", list.alias), ("contains", value)]
+                guard (try merchant.all(ShownList.url, filter) as [ShownList]).isEmpty else {
+                    continue
+                }
+                let form = [("value_list", list.id), ("value", value)]
+                try merchant.call("POST", ShownItem.url, form)
+                count += 1
+            }
+            output.tell(["added": count], "\(count) added to @\(list.alias)")
+        }
+    }
+
+    struct Remove: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Remove a value from a list.",
+            discussion:
+                "EXAMPLE:\n  sunny rules lists remove blocked eve@example.com --dir /tmp/shop")
+
+        @Argument(help: "The list's alias.") var alias: String
+        @Argument(help: "The value, as the list shows it.") var value: String
+        @OptionGroup var merchant: MerchantOption
+        @OptionGroup var output: OutputOption
+
+        func run() throws {
+            let list = try merchant.list(alias)
+            let items: [ShownItem] = try merchant.all(
+                ShownItem.url, [("value_list", list.id), ("value", value)])
+            guard let item = items.first(where: { $0.value == value }) else {
+                throw CommandFailure(
+                    .usage, "no such value", at: "@\(list.alias)",
+                    remedy: "sunny rules lists show \(list.alias) has its values")
+            }
+            try merchant.call("DELETE", "\(ShownItem.url)/\(item.id)")
+            output.tell(["removed": item.id], "removed from @\(list.alias)")
+        }
+    }
+}
+
+private struct ShownList: Codable, Identifiable {
+    static let url = "/v1/radar/value_lists"
+
+    let id: String
+    let alias: String
+    let name: String
+    let itemType: String
+
+    var text: String { "\(id)  @\(alias)  \(itemType)" }
+}
+
+private struct ShownItem: Codable, Identifiable {
+    static let url = "/v1/radar/value_list_items"
+
+    let id: String
+    let value: String
+}
+
+private struct ShownPage<Element: Decodable>: Decodable {
+    let data: [Element]
+    let hasMore: Bool
+}
+
+extension MerchantOption {
+    fileprivate func all<Element: Decodable & Identifiable<String>>(
+        _ url: String, _ filter: [(String, String)] = []
+    ) throws(CommandFailure) -> [Element] {
+        var found: [Element] = []
+        while true {
+            let cursor = found.last.map { [("starting_after", $0.id)] } ?? []
+            let answer = try call("GET", url, filter + cursor + [("limit", "100")])
+            let page = try RuleText.read(ShownPage<Element>.self, answer)
+            found += page.data
+            if !page.hasMore || page.data.isEmpty { return found }
+        }
+    }
+
+    fileprivate func list(_ alias: String) throws(CommandFailure) -> ShownList {
+        let lists: [ShownList] = try all(ShownList.url, [("alias", "\(alias.drop { $0 == "@" })")])
+        guard let list = lists.first else {
+            throw CommandFailure(
+                .usage, "no such list", at: alias, remedy: "sunny rules lists show has all of them")
+        }
+        return list
+    }
+}

@@ -1,0 +1,121 @@
+import Cluster
+import Environment
+import Payments
+import Primitives
+import StateStore
+
+/// Keeps the value lists of a term's merchants in memory, so that a rule reads no disk.
+actor ListKeeper: LoopActor {
+    nonisolated let loop: any NodeLoop
+    nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
+
+    private let replica: Replica<GatewayMachine>
+    private var shelves: [MerchantMode: (shelf: ListShelf, lastUse: Int)] = [:]
+    /// The records that were committed while their shelf is read.
+    private var arrivals: [MerchantMode: [MerchantRecord]] = [:]
+    private var useCount = 0
+
+    /// Items of all shelves, at some 250 bytes each. A shelf counts as a hundred more.
+    private static let weightMax = 500_000
+
+    init(_ replica: Replica<GatewayMachine>) {
+        self.replica = replica
+        loop = replica.host.loop
+    }
+
+    /// Waits for the first reading: a payment must not pass a list that is still on the disk.
+    func shelf(of owner: MerchantMode) async -> ListShelf {
+        while arrivals[owner] != nil { await loop.sleep(for: .milliseconds(1)) }
+        useCount += 1
+        shelves[owner]?.lastUse = useCount
+        if let known = shelves[owner] { return known.shelf }
+        arrivals[owner] = []
+        var shelf = ListShelf(of: owner)
+        await read(.valueList, into: &shelf)
+        if !shelf.lists.isEmpty { await read(.listItem, into: &shelf) }
+        for record in arrivals.removeValue(forKey: owner) ?? [] { shelf.put(record) }
+        evict()
+        useCount += 1
+        shelves[owner] = (shelf, useCount)
+        return shelf
+    }
+
+    private func evict() {
+        var weight = shelves.values.reduce(0) { $0 + $1.shelf.itemCount + 100 }
+        while weight > Self.weightMax, let old = shelves.values.min(by: { $0.lastUse < $1.lastUse })
+        {
+            weight -= old.shelf.itemCount + 100
+            shelves[old.shelf.owner] = nil
+        }
+    }
+
+    private func read(_ kind: RecordKind, into shelf: inout ListShelf) async {
+        let (owner, limit) = (shelf.owner, AggregateQuery.limitMax)
+        var last: ListPosition?
+        repeat {
+            let start = last
+            let query = AggregateQuery(
+                group: replica.group, kind: AggregateKind(kind), owner: owner.listText,
+                cursor: start.map { .after($0) }, createdFrom: nil, createdThrough: nil,
+                limit: limit)
+            // Deleted records keep their places, so that a short page is the last.
+            let page = await replica.list(query, unwritten: { $0.record?.owner == owner }) { all in
+                let placed = all.compactMap(\.record).map { (place: $0.listPosition, record: $0) }
+                let older = placed.filter { one in start.map { one.place < $0 } ?? true }
+                return Array(older.sorted { $0.place > $1.place }.prefix(limit))
+            }
+            for one in page ?? [] { shelf.put(one.record) }
+            last = page?.count == limit ? page?.last?.place : nil
+        } while last != nil
+    }
+
+    func committed(_ facts: [ShardEvent]) {
+        guard !shelves.isEmpty || !arrivals.isEmpty else { return }
+        for fact in facts {
+            switch fact {
+            case .recordChanged(let record, _), .recordCarried(let record):
+                if record.kind == .valueList || record.kind == .listItem { put(record) }
+            case .erased(let rows):
+                for key in rows.map({ $0.key(in: replica.group) })
+                where key.kind == AggregateKind(RecordKind.listItem) {
+                    if let item = replica.aggregate(key)?.record {
+                        put(item)
+                    } else {
+                        shelves = [:]
+                    }
+                }
+            default: continue
+            }
+        }
+    }
+
+    private func put(_ record: MerchantRecord) {
+        arrivals[record.owner]?.append(record)
+        shelves[record.owner]?.shelf.put(record)
+        if record.version == 1 { evict() }
+    }
+
+    func answer(_ page: ValueListPage, of owner: MerchantMode) async -> QueryReply {
+        var cursor: MerchantRecord?
+        if let stem = page.cursor?.position {
+            cursor = await replica.record(RecordID(page.kind.recordKind, stem))
+            guard cursor?.owner == owner else { return .noSuchObject }
+        }
+        return await shelf(of: owner).answer(page, beyond: cursor)
+    }
+
+    /// The items that name the person of rows that are about to be erased.
+    func items(naming rows: [AggregateKey]) async -> Set<IdentifierStem> {
+        guard replica.host.clusterVersion.supports(.valueLists) else { return [] }
+        var found: Set<IdentifierStem> = []
+        for row in rows {
+            guard let person = await replica.fetch(row).flatMap(PersonalValues.init) else {
+                continue
+            }
+            for list in await shelf(of: person.owner).lists where list.list.itemType != .country {
+                found.formUnion(person.all.compactMap { list.item(for: $0)?.id.stem })
+            }
+        }
+        return found
+    }
+}

@@ -1,0 +1,116 @@
+package import Payments
+package import Primitives
+import Risk
+
+// Feeds the `TrailTable`. A payment with a card alone passes it by.
+
+extension Radar {
+    /// The run that a confirmation would continue. Adds the counts that rules need.
+    mutating func follow(
+        _ payment: Payment, _ method: PaymentMethodSnapshot, _ payer: Payer, customerEmail: String?,
+        _ needs: RuleNeeds, _ records: inout RuleRecords, at now: Timestamp
+    ) -> CardTesting? {
+        guard let trail = trail(payment, method, payer, customerEmail, always: needs.counts),
+            let known = known(trail, at: now)
+        else { return nil }
+        if needs.counts { records.counts = trails.counts(of: trail, known, tallied: needs.tallied) }
+        return trails.run(of: trail, known)
+    }
+
+    /// Counts a confirmation, before the profiles do.
+    package mutating func countTrail(
+        _ payment: Payment, _ method: PaymentMethodSnapshot, _ screening: Screening,
+        customerEmail: String?, at now: Timestamp
+    ) {
+        let isBlocked = screening.decision?.action == .block
+        guard let trail = trail(payment, method, screening.payer, customerEmail, always: isBlocked),
+            let known = known(trail, at: now)
+        else { return }
+        trails.count(trail, known, isBlocked: isBlocked)
+    }
+
+    /// Counts an issuer's answer.
+    package mutating func countTrail(
+        _ event: PaymentEvent, of payment: Payment, customerEmail: @autoclosure () -> String?,
+        at now: @autoclosure () -> Timestamp
+    ) {
+        let (number, reason): (Int, Decline.Reason?)
+        switch event {
+        case .approved(.authorization(let attempt), _, _, _, _) where trails.hasOutcomes:
+            (number, reason) = (attempt, nil)
+        case .declined(.authorization(let attempt), let decline, _)
+        where decline.reason.concernsCard:
+            (number, reason) = (attempt, decline.reason)
+        case .lost(.authorization(let attempt), .blocked(let check), _):
+            (number, reason) = (attempt, check == .fail ? .incorrectCVC : .fraudulent)
+        default: return
+        }
+        guard payment.attempts.indices.contains(number) else { return }
+        let attempt = payment.attempts[number]
+        let payer = attempt.presence.screening?.payer ?? Payer()
+        guard let trail = trail(payment, attempt.method, payer, customerEmail(), always: true)
+        else { return }
+        guard let reason else { return trails.count(.authorized, of: trail, at: now()) }
+        trails.decline(trail, isWrongCard: reason.isWrongCard, at: now())
+    }
+
+    /// Counts a setup intent's verification, and returns whether it continues a run.
+    mutating func blocks(setup trail: Trail, at now: Timestamp) -> Bool {
+        guard let known = known(trail, at: now) else { return false }
+        let isBlocked = (trails.run(of: trail, known) ?? known.cardTesting) != nil
+        trails.count(trail, known, isBlocked: isBlocked)
+        return isBlocked
+    }
+
+    mutating func count(_ decline: Decline, ofSetup trail: Trail, at now: Timestamp) {
+        guard decline.reason.concernsCard else { return }
+        trails.decline(trail, isWrongCard: decline.reason.isWrongCard, at: now)
+    }
+
+    private func known(_ trail: Trail, at now: Timestamp) -> Profiles? {
+        profiles?.profiles(of: trail.seen, at: now, histories.cards.table)
+    }
+
+    private func trail(
+        _ payment: Payment, _ method: PaymentMethodSnapshot, _ payer: Payer,
+        _ customerEmail: String?, always: Bool
+    ) -> Trail? {
+        let email = ScreenedPayment.email(payment.terms.receiptEmail, method, customerEmail)
+        guard hasSharedRisk, always || email != nil || payer.address != nil else { return nil }
+        var trail = Trail(
+            of: MerchantMode(merchant: payment.merchant, isLive: payment.isLive),
+            instrument: method.instrument, customer: payment.terms.details.customer, payer: payer,
+            email: email)
+        let amount = payment.terms.amount
+        trail.seen.amount = amount.minorUnits
+        trail.seen.currency = UInt32(amount.currency.number)
+        trail.chargeMinimum = amount.currency.chargeMinimum
+        return trail
+    }
+}
+
+extension Trail {
+    init(
+        of owner: MerchantMode, instrument: Instrument = .processorPage,
+        customer: CustomerID? = nil, payer: Payer = Payer(), email: String? = nil
+    ) {
+        var seen = Observation(of: owner, instrument: instrument, customer: customer)
+        let address = payer.address.flatMap { PayerAddress($0) }
+        seen.address = address.map { seen.digest(of: $0.network) }
+        seen.device = payer.device.map { seen.digest(of: $0.utf8) }
+        seen.historyKey = nil
+        self.init(seen)
+        network = address.map { seen.digest(of: $0.bytes.prefix($0.bytes.count == 4 ? 3 : 6)) }
+        self.email = email.map { seen.digest(of: $0.lowercased().utf8) }
+    }
+}
+
+extension Decline.Reason {
+    fileprivate var concernsCard: Bool {
+        ![.processingError, .issuerNotAvailable, .authenticationRequired].contains(self)
+    }
+
+    fileprivate var isWrongCard: Bool {
+        [.incorrectNumber, .incorrectCVC, .expiredCard, .lostCard, .stolenCard].contains(self)
+    }
+}
