@@ -135,8 +135,6 @@ public enum ClusterFeature: Hashable, Sendable {
     case reports
     /// The changes of shards, as the lake reads them.
     case lake
-    /// Encrypted totals of jurisdictions.
-    case totals
 
     /// The first version that has it.
     public var version: ClusterVersion {
@@ -162,7 +160,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .regionalMethods, .conversion: .twelfth
         case .splits, .largeClusters, .healing, .loadBalancing, .compactRows: .thirteenth
         case .oauth, .singleSignOn, .firewall: .fourteenth
-        case .sharedRisk, .valueLists, .reports, .lake, .totals: .fifteenth
+        case .sharedRisk, .valueLists, .reports, .lake: .fifteenth
         }
     }
 }

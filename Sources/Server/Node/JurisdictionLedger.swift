@@ -1,0 +1,72 @@
+import Cluster
+import Environment
+import Gateway
+package import Payments
+package import Primitives
+import Topology
+
+/// Reads the balance transactions of the merchants of a node's jurisdiction, at their leaders.
+package struct JurisdictionLedger: Sendable {
+    private let node: Node
+
+    package init(_ node: Node) { self.node = node }
+
+    package var jurisdiction: String { get async { await node.ownJurisdiction } }
+
+    /// Nil when a shard does not answer, as for all that follow.
+    package func merchants() async -> [MerchantID]? {
+        guard let accounts = await node.accounts() else { return nil }
+        // A merchant of the file takes payments before it has an account.
+        let all = Set(accounts.map(\.id) + node.fileAccounts.map(\.merchant))
+        return await node.atHome(all.sorted())
+    }
+
+    /// The time of a mode, at the shard whose test clock is furthest behind.
+    package func now(isLive: Bool) async -> Timestamp? {
+        guard let answers = try? await node.ask(.standing) else { return nil }
+        var leads: [Int64] = []
+        for case .standing(let shard) in answers { leads.append(shard.testLead) }
+        return await node.now.advanced(byMilliseconds: isLive ? 0 : leads.min() ?? 0)
+    }
+
+    package func has(_ merchant: MerchantID) async -> Bool {
+        await !node.atHome([merchant]).isEmpty
+    }
+
+    /// One page, the newest first.
+    package func transactions(
+        of owner: MerchantMode, in days: Range<CivilDay>, after cursor: BalanceTransactionID?
+    ) async -> (found: [BalanceTransaction], hasMore: Bool)? {
+        let page = TransactionPage(
+            payout: nil, limit: 100, cursor: cursor, isBefore: false,
+            createdFrom: days.lowerBound.start.seconds,
+            createdThrough: days.upperBound.start.seconds - 1)
+        guard case .transactions(let found, let hasMore) = await node.read(page, of: owner),
+            !(hasMore && found.isEmpty)
+        else { return nil }
+        return (found, hasMore)
+    }
+}
+
+// The steps that need the node's loop.
+extension Node {
+    fileprivate var ownJurisdiction: String { rotation.jurisdiction }
+
+    fileprivate func atHome(_ merchants: [MerchantID]) -> [MerchantID] {
+        let (topology, slots, own) = (cluster.topology, hosts.slots, ownJurisdiction)
+        return merchants.filter {
+            topology.rule(of: slots.group(of: $0.stem.slot))?.jurisdiction ?? own == own
+        }
+    }
+
+    fileprivate func read(_ page: TransactionPage, of owner: MerchantMode) async -> QueryReply {
+        let (asker, begun) = (
+            MerchantAsker(merchant: owner.merchant, isLive: owner.isLive), loop.now
+        )
+        let reply = await router.answer(
+            .money(.transactions(page)), by: asker, deadline: begun + Self.accountDeadline)
+        // A month's pages leave half of the time to payments.
+        await loop.sleep(for: min(loop.now - begun, .milliseconds(100)))
+        return reply
+    }
+}
