@@ -122,6 +122,8 @@ let core = layer(
         room("Risk", ["Primitives"]),
         room("Rules"),
         room("Firewall", ["Primitives", "Rules"]),
+        room("Lake", ["Primitives", "WebWire"]),
+        room("Analytics", ["Lake", "Primitives", "WebWire"]),
         room("Packs", ["Payments", "Primitives", heap]),
         room(
             "AdyenConnector",
@@ -135,7 +137,7 @@ let system = layer(
     "System",
     [
         // The roles that a node takes from outside: loop, network, disk, worker.
-        room("Environment", ["Primitives", "WebWire"]),
+        room("Environment", ["Lake", "Primitives", "WebWire"]),
         .systemLibrary(name: "CLibUV", pkgConfig: "libuv", providers: [.apt(["libuv1-dev"])]),
         room(
             "Transport", ["CLibUV", "Environment", "Primitives", deque, heap],
@@ -168,6 +170,9 @@ let system = layer(
         room(
             "Inspection", ["CInspection", "Environment", "Primitives", "Telemetry"],
             settings: strictMemory),
+        .systemLibrary(
+            name: "CBigNumber", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
+        room("Paillier", ["CBigNumber", "Primitives", crypto], settings: strictMemory),
         room("Tokens", ["Environment", "WebWire", crypto, jwt]),
         .target(
             name: "CProcess",
@@ -209,9 +214,9 @@ let server = layer(
             "Gateway",
             [
                 "Archive", "BankFiles", "Clearing", "Cluster", "Connectors", "Environment",
-                "ISO20022", "Links", "Packs", "Payments",
-                "Primitives", "Requests", "Resilience", "Risk", "Routing", "Rules", "StateStore",
-                "Telemetry", "Vault", "WebWire", deque,
+                "ISO20022", "Lake", "Links", "Packs", "Payments", "Primitives", "Requests",
+                "Resilience", "Risk", "Routing", "Rules", "StateStore", "Telemetry", "Vault",
+                "WebWire", deque,
             ]),
         .target(name: "CDocuments"),
         .target(name: "CWebAssets", sources: ["assets.c"]),
@@ -231,8 +236,8 @@ let server = layer(
         room(
             "MerchantConsole",
             [
-                "Environment", "Firewall", "MerchantAPI", "Payments", "Primitives", "Requests",
-                "Risk", "Rules", "Vault", "WebAssets", "WebWire",
+                "Analytics", "Environment", "Firewall", "Lake", "MerchantAPI", "Payments",
+                "Primitives", "Requests", "Risk", "Rules", "Vault", "WebAssets", "WebWire",
             ]),
         room(
             "WebLink",
@@ -273,17 +278,17 @@ let server = layer(
         room(
             "Remote",
             [
-                "ConfigText", "Environment", "HTTPClient", "Primitives", "Telemetry", "Vault",
-                "WebWire",
+                "ConfigText", "Environment", "HTTPClient", "Lake", "Primitives", "Telemetry",
+                "Vault", "WebWire",
             ]),
         room(
             "AdminPages",
             [
                 "Archive", "Clearing", "Cluster", "ConfigText", "Connectors", "Environment",
                 "Firewall", "Gateway", "ISO8583Connector", "Keyring", "Links", "MerchantAPI",
-                "MerchantConsole", "Node", "NodeTLS", "Packs", "Payments", "Primitives", "Renewal",
-                "Requests", "Resilience", "Risk", "Routing", "Rules", "Settings", "Telemetry",
-                "Topology", "Vault", "WebWire",
+                "MerchantConsole", "Node", "NodeTLS", "Packs", "Paillier", "Payments", "Primitives",
+                "Renewal", "Requests", "Resilience", "Risk", "Routing", "Rules", "Settings",
+                "Telemetry", "Topology", "Vault", "WebWire",
             ]),
     ])
 
@@ -329,9 +334,9 @@ let simulation = layer(
                 "Acquirer", "AdyenConnector", "Archive", "BackOffice", "Bank", "CSwiftHooks",
                 "Chaos", "Clearing", "Cluster", "Connectors", "DebitLink", "Dialects",
                 "Environment", "Firewall", "Gateway", "ISO20022", "ISO8583", "ISO8583Connector",
-                "Keyring", "Linearizability", "Links", "MAC", "MerchantAPI", "Node", "Packs",
-                "Payments", "PaystackConnector", "PixConnector", "Primitives", "ProcessorHost",
-                "Processors", "Resilience", "Routing", "SQLiteDisk", "StateStore",
+                "Keyring", "Lake", "Linearizability", "Links", "MAC", "MerchantAPI", "Node",
+                "Packs", "Payments", "PaystackConnector", "PixConnector", "Primitives",
+                "ProcessorHost", "Processors", "Resilience", "Routing", "SQLiteDisk", "StateStore",
                 "StripeConnector", "Telemetry", "Topology", "Vault", "WebWire", deque, heap,
             ]),
     ])
@@ -350,9 +355,9 @@ let commandLine = layer(
             [
                 "AdminPages", "Archive", "Bank", "CProcess", "Chaos", "Cluster", "ConfigText",
                 "Connectors", "Dialects", "Environment", "HSM", "HTTPClient", "ISO8583",
-                "ISO8583Link", "Journal", "Keyring", "Links", "MAC", "Node", "NodeTLS", "Payments",
-                "PeerWire", "Primitives", "ProcessorHost", "Processors", "Remote", "Renewal",
-                "Settings", "StateStore", "Telemetry", "Transport", "Vault", "WebWire",
+                "ISO8583Link", "Journal", "Keyring", "Lake", "Links", "MAC", "Node", "NodeTLS",
+                "Payments", "PeerWire", "Primitives", "ProcessorHost", "Processors", "Remote",
+                "Renewal", "Settings", "StateStore", "Telemetry", "Transport", "Vault", "WebWire",
                 argumentParser, logging, nioPosix,
             ]),
         room(
@@ -361,19 +366,20 @@ let commandLine = layer(
                 "Acquirer", "AdminPages", "Archive", "BackOffice", "Bank", "BankFiles", "Boosting",
                 "Clearing", "Cluster", "CommandKit", "ConfigText", "Connectors", "Dialects",
                 "Environment", "Firewall", "FraudLab", "Gateway", "HSM", "ISO8583", "ISO8583Link",
-                "Ingress", "Journal", "Keyring", "Links", "MAC", "MerchantAPI", "MerchantConsole",
-                "Node", "NodeTLS", "Packs", "Payments", "PostQuantum", "Primitives",
-                "ProcessorHost", "Processors", "Reconciliation", "Renewal", "Risk", "Routing",
-                "Rules", "Settings", "Signing", "StateStore", "Telemetry", "Tokens", "Topology",
-                "Transport", "Vault", "WebWire", argumentParser, logging,
+                "Ingress", "Journal", "Keyring", "Lake", "Links", "MAC", "MerchantAPI",
+                "MerchantConsole", "Node", "NodeTLS", "Packs", "Paillier", "Payments",
+                "PostQuantum", "Primitives", "ProcessorHost", "Processors", "Reconciliation",
+                "Remote", "Renewal", "Risk", "Routing", "Rules", "Settings", "Signing",
+                "StateStore", "Telemetry", "Tokens", "Topology", "Transport", "Vault", "WebWire",
+                argumentParser, logging,
             ]),
         room(
             "Daemon",
             [
                 "AdminPages", "Archive", "Cluster", "CommandKit", "ConfigText", "Environment",
                 "Firewall", "Gateway", "HSM", "HTTPClient", "ISO8583", "ISO8583Link", "Ingress",
-                "Inspection", "Journal", "Links", "MAC", "MerchantAPI", "MerchantConsole", "Node",
-                "NodeTLS", "Payments", "PostQuantum", "Primitives", "Remote", "Renewal",
+                "Inspection", "Journal", "Lake", "Links", "MAC", "MerchantAPI", "MerchantConsole",
+                "Node", "NodeTLS", "Payments", "PostQuantum", "Primitives", "Remote", "Renewal",
                 "Resilience", "Settings", "Signing", "StateStore", "Telemetry", "Tokens",
                 "Topology", "Transport", "Vault", "WebWire", "Webhooks", argumentParser, logging,
                 lifecycle,
@@ -393,11 +399,11 @@ let commandLine = layer(
             [
                 "AdminPages", "CFaults", "Chaos", "Cluster", "CommandKit", "ConfigText",
                 "Connectors", "CoreSimulator", "Dialects", "Environment", "Gateway", "HSM",
-                "ISO8583", "ISO8583Connector", "Ingress", "Journal", "Keyring", "Linearizability",
-                "MerchantAPI", "Node", "NodeTLS", "Payments", "PeerWire", "PostQuantum",
-                "Primitives", "ProcessorHost", "Raft", "Settings", "Simulator", "StateStore",
-                "Topology", "Transport", "Vault", argumentParser, deque, heap, histogram, nio,
-                nioPosix, nioSSL, nioTLS,
+                "ISO8583", "ISO8583Connector", "Ingress", "Journal", "Keyring", "Lake",
+                "Linearizability", "MerchantAPI", "Node", "NodeTLS", "Payments", "PeerWire",
+                "PostQuantum", "Primitives", "ProcessorHost", "Raft", "Remote", "Settings",
+                "Simulator", "StateStore", "Topology", "Transport", "Vault", argumentParser, deque,
+                heap, histogram, nio, nioPosix, nioSSL, nioTLS,
             ]),
         program(
             "sunny-lab", ["Commands", "Daemon", "Laboratory", "OperatorConsole", argumentParser]),
@@ -466,6 +472,9 @@ let package = Package(
         tests(of: "Resilience", ["Primitives"], optimized: true),
         tests(of: "Routing", ["Payments", "Primitives"]),
         tests(of: "Risk", ["Boosting", "CAllocations", "FraudLab", "Primitives"], optimized: true),
+        tests(of: "Lake", ["Environment", "Primitives", "Remote"]),
+        tests(of: "Analytics", ["Lake", "Primitives", "WebWire"]),
+        tests(of: "Paillier", ["Primitives"]),
         tests(of: "Rules", ["Primitives"]),
         tests(of: "Firewall", ["Primitives", "Rules"]),
         tests(
@@ -502,9 +511,9 @@ let package = Package(
         tests(
             of: "Gateway",
             [
-                "CAllocations", "Cluster", "Connectors", "Dialects", "Environment", "ISO8583",
-                "Links", "Node", "Payments", "Primitives", "Requests", "Resilience", "Risk",
-                "Rules", "Simulator", "StateStore", "Topology", "Vault",
+                "CAllocations", "Cluster", "Connectors", "Dialects", "Environment", "FraudLab",
+                "ISO8583", "Links", "Node", "Payments", "Primitives", "Requests", "Resilience",
+                "Risk", "Rules", "Simulator", "StateStore", "Topology", "Vault",
             ]),
         tests(
             of: "MerchantAPI",
