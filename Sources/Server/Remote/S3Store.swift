@@ -7,7 +7,7 @@ import Vault
 import WebWire
 
 /// Objects in a bucket of S3, addressed by path and signed with Signature Version 4.
-package struct S3Store: ObjectStore {
+package struct S3Store: ExclusiveStore {
     package struct Credentials: Sendable {
         let id: String
         let secret: String
@@ -36,6 +36,7 @@ package struct S3Store: ObjectStore {
     private static let retries = RetryingServer.Retries(pauseSecondsMax: 10) {
         [408, 429, 500, 502, 503, 504].contains($0.status)
             || $0.status == 400 && ["RequestTimeout", "BadDigest"].contains(S3Store.code(of: $0))
+            || $0.status == 409 && S3Store.code(of: $0) == "ConditionalRequestConflict"
     }
 
     /// - Parameter path: the bucket, and a prefix behind it.
@@ -58,6 +59,10 @@ package struct S3Store: ObjectStore {
 
     package func put(_ bytes: [UInt8], as name: String) throws {
         _ = try send(.put, prefix + name, body: bytes)
+    }
+
+    package func create(_ bytes: [UInt8], as name: String) throws {
+        _ = try send(.put, prefix + name, body: bytes, ifAbsent: true)
     }
 
     package func remove(_ name: String) throws { _ = try send(.delete, prefix + name) }
@@ -106,7 +111,8 @@ package struct S3Store: ObjectStore {
     ///
     /// - Parameter query: sorted by name.
     private func send(
-        _ method: Method, _ key: String?, _ query: [(String, String)] = [], body: [UInt8] = []
+        _ method: Method, _ key: String?, _ query: [(String, String)] = [], body: [UInt8] = [],
+        ifAbsent: Bool = false
     ) throws -> [UInt8]? {
         let path = "\(server.url.target)/\(bucket)/\(key ?? "")".split(separator: "/").map {
             "/" + PercentCoding.encoded(String($0))
@@ -115,7 +121,8 @@ package struct S3Store: ObjectStore {
         let answer = try server.send(
             HTTPRequest(
                 method.rawValue, text.isEmpty ? path : "\(path)?\(text)",
-                headers: signed(method, path, text, body), body: body))
+                headers: signed(method, path, text, body, ifAbsent), body: body))
+        if ifAbsent, answer.status == 412 { return nil }
         if (200..<300).contains(answer.status) { return answer.body }
         let code = Self.code(of: answer)
         if code == "NoSuchKey", method != .put { return nil }
@@ -131,7 +138,9 @@ package struct S3Store: ObjectStore {
         throw RemoteError(description: "\(refusal): allow s3:\(action)")
     }
 
-    private func signed(_ method: Method, _ path: String, _ query: String, _ body: [UInt8])
+    private func signed(
+        _ method: Method, _ path: String, _ query: String, _ body: [UInt8], _ ifAbsent: Bool
+    )
         throws -> [(String, String)]
     {
         let (credentials, civil) = (try credentials(), CivilTime(now()))
@@ -144,11 +153,9 @@ package struct S3Store: ObjectStore {
             method == .put ? [("content-md5", Data(md5Digest(of: body)).base64EncodedString())] : []
         let token: [(String, String)] =
             credentials.token.map { [("x-amz-security-token", $0)] } ?? []
-        let headers =
-            checksum + [
-                ("host", server.url.authority), ("x-amz-content-sha256", digest),
-                ("x-amz-date", time),
-            ] + token
+        var headers = checksum + [("host", server.url.authority)]
+        if ifAbsent { headers.append(("if-none-match", "*")) }
+        headers += [("x-amz-content-sha256", digest), ("x-amz-date", time)] + token
         let names = headers.map(\.0).joined(separator: ";")
         let request = [
             method.rawValue, path, query, headers.map { "\($0):\($1)\n" }.joined(), names, digest,

@@ -11,11 +11,18 @@ public protocol ObjectStore: Sendable {
     func remove(_ name: String) throws
 }
 
+/// A store in which one of several writers wins a name.
+public protocol ExclusiveStore: ObjectStore {
+    /// As `put`, but an object that exists stays as it is. Only reading it tells the winner: a
+    /// retry may have met its own first attempt.
+    func create(_ bytes: [UInt8], as name: String) throws
+}
+
 /// The largest object that is read: a row has up to 64 MiB.
 public let objectByteCountMax = 128 << 20
 
 /// Objects as files below a folder.
-public struct FolderStore: ObjectStore {
+public struct FolderStore: ExclusiveStore {
     private let path: String
     private let files: any FileExchange
 
@@ -37,6 +44,10 @@ public struct FolderStore: ObjectStore {
 
     public func put(_ bytes: [UInt8], as name: String) throws {
         try files.write(bytes, to: "\(path)/\(name)")
+    }
+
+    public func create(_ bytes: [UInt8], as name: String) throws {
+        try files.create(bytes, at: "\(path)/\(name)")
     }
 
     public func list(_ folder: String) throws -> [String] { try files.list("\(path)/\(folder)") }
