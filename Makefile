@@ -128,13 +128,26 @@ package: build ## Make a Debian package, in the folder of built things.
 image: build ## Make the container image sunny, in root's store of buildah.
 	$(AS_ROOT) Packaging/image "$(BINARY)" sunny
 
+# The lake's engine alone; `setup` installs it too.
+DUCKDB := $(or $(SUNNY_DUCKDB),$(abspath $(SUNNY_VENV))/bin/duckdb)
+.PHONY: engine
+engine:
+	@[ -x "$(DUCKDB)" ] || { $(call install,python3-venv); python3 -m venv "$(SUNNY_VENV)"; \
+	  "$(SUNNY_VENV)/bin/python" -m pip install -q --disable-pip-version-check \
+	    $$(grep '^duckdb-cli==' $(REQUIREMENTS)); }
+
+# Not before a subcommand, such as stop.
+DEMO_LAKE = $(if $(filter-out -%,$(firstword $(ARGS))),,--lake)
+
 demo: ## Run three regions and two acquirers on this machine, to try out.
 	@echo "1/3 Looking for the packages that the build needs."
 	@$(MAKE) -s web $(BUILD_INFO)
+	@$(MAKE) -s engine || echo "DuckDB could not be installed: the demo will have no charts."
 	@echo "2/3 Building sunny. The first time takes minutes, and counts its steps."
 	@$(SWIFT_BUILD) $(QUICK_FLAGS) --product sunny
 	@echo "3/3 Starting $(QUICK)/sunny. It is not optimized: to measure or install, make build."
-	@"$(QUICK)/sunny" demo $(ARGS)
+	@export SUNNY_DUCKDB="$(DUCKDB)"; \
+	  "$(QUICK)/sunny" demo $$([ ! -x "$(DUCKDB)" ] || echo $(DEMO_LAKE)) $(ARGS)
 
 export TEST
 ifeq ($(findstring .py,$(value TEST)),)
@@ -277,6 +290,11 @@ bench-operations: build setup ## Measure the cost of telemetry and backups, and 
 bench-search: build setup ## Measure lists and searches of a million payments.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_search.py $(ARGS)
+
+.PHONY: bench-lake
+bench-lake: build setup ## Measure the export's cost, and charts over ten million payments.
+	@cd Tests/Clients && for script in bench_lake_*.py; do \
+	  SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" $$script; done
 
 .PHONY: bench-waiting
 bench-waiting: build setup ## Measure a node while a million payments wait for their payers.

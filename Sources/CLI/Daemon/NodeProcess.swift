@@ -27,6 +27,8 @@ struct NodeProcess: Sendable {
     let loop: UVLoop
     let node: Node
     let console: ConsoleService
+    /// Nil without a lake.
+    let lake: (any QueryEngine)?
     let metrics: MetricRegistry
     /// Nil while traces are off.
     let tracer: Tracer?
@@ -127,6 +129,7 @@ struct NodeProcess: Sendable {
             logger: logger)
         let notices = NoticeLog(logger, loop: loop)
         let webhooks = try Self.makeWebhookSender(file)
+        lake = try LakeEngine(file, loop: loop, metrics: metrics, logger: logger)
         var environment = NodeEnvironment(
             loop: loop, network: network, connections: connections, fileSystem: PosixFileSystem(),
             journalWorker: workers[0], writeWorker: workers[1], readWorker: workers[2],
@@ -151,7 +154,7 @@ struct NodeProcess: Sendable {
         }
         console = ConsoleService(
             api: node.service, peers: node.pages, worker: workers[6], web: webhooks,
-            passkeyDomain: file.passkeyDomain)
+            passkeyDomain: file.passkeyDomain, lake: lake)
     }
 
     private static func readCertificate(

@@ -149,6 +149,7 @@ extension NodeFile {
         }
         for case (let key, let tree?) in [
             ("backup", backup?.tree), ("monitoring", monitoring?.tree), ("traces", traces?.tree),
+            ("lake", lake?.tree),
             ("firewall", firewall.tree),
             ("routing", node.gateway.routing.map(RoutingPart.tree)),
             ("oauth", OAuthPart.tree(node.api.oauthOrigins)),
@@ -230,6 +231,7 @@ extension NodeFile {
                 "jurisdiction": .text(node.jurisdiction),
                 "data_directory": .text(node.dataDirectory), "shards": .number(node.shardCount),
                 "cache_megabytes": .number(node.cacheMegabytes),
+                "card_histories": .number(node.gateway.cardHistoryCount),
             ],
             "listen": effectiveListeners,
             "insecure_listen": .flag(allowsInsecure),

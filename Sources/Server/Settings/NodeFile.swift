@@ -90,6 +90,7 @@ public struct NodeFile: Sendable {
     public let passkeyDomain: String?
     public let vault: VaultSetting
     package let backup: BackupPart?
+    package let lake: LakePart?
     package let monitoring: MonitoringPart?
     package let traces: TracePart?
     package let firewall: FirewallPart
@@ -103,7 +104,7 @@ public struct NodeFile: Sendable {
     static let keys = [
         "cluster", "environment", "node", "listen", "insecure_listen", "vault", "links",
         "merchants", "fees", "test_mode", "webhooks", "operators", "banks", "backup", "oauth",
-        "monitoring", "traces", "console", "routing", "trusted_proxies", "firewall",
+        "monitoring", "traces", "console", "routing", "trusted_proxies", "firewall", "lake",
     ]
 
     enum Mode: String, CaseIterable {
@@ -120,7 +121,7 @@ public struct NodeFile: Sendable {
             "node",
             keys: [
                 "name", "region", "jurisdiction", "data_directory", "shards", "cache_megabytes",
-                "machine",
+                "machine", "card_histories",
             ])
         let cluster = try ClusterPart(root, node, folder: folder)
         clusterName = cluster.name
@@ -185,9 +186,14 @@ public struct NodeFile: Sendable {
         configuration.api.oauthOrigins = try OAuthPart.origins(root)
         configuration.cacheMegabytes = try node.integer(
             "cache_megabytes", in: 1...65_536, else: configuration.cacheMegabytes)
+        // At least the rows of one shard. A larger table would stall the loop when it grows.
+        let historyCount = configuration.gateway.cardHistoryCount
+        configuration.gateway.cardHistoryCount = try node.integer(
+            "card_histories", in: historyCount...1_048_576, else: historyCount)
         backup = try BackupPart(
             root, folder: folder, cluster: cluster.name, backupDays: vault.policy.backupDays)
         configuration.backup = backup?.options ?? BackupOptions()
+        lake = try LakePart(root, folder: folder)
         monitoring = try MonitoringPart(
             root, folder: folder,
             besides: [

@@ -20,24 +20,27 @@ extension BackupPart {
             return MountedFolder(
                 path: place, cluster: options.cluster, dataFolder: dataFolder, isNode: isNode)
         }
-        do {
-            _ = try bucket.credentials()
-            return try S3Store(
-                path: bucket.path, endpoint: bucket.endpoint, region: bucket.region,
-                authorities: bucket.authorities, timeout: bucket.timeout,
-                credentials: bucket.credentials
-            ) { CivilClock.now }
-        } catch {
-            throw CommandFailure(
-                .badConfiguration, "\(error)", at: place,
-                remedy: "look at backup.credentials_file and backup.authorities")
-        }
+        return try bucket.open(section: "backup")
     }
 }
 
-extension BackupPart.Bucket {
+extension StoreDestination.Bucket {
+    func open(below folder: String = "", section: String) throws(CommandFailure) -> S3Store {
+        do {
+            _ = try credentials()
+            return try S3Store(
+                path: "\(path)/\(folder)", endpoint: endpoint, region: region,
+                authorities: authorities, timeout: timeout, credentials: credentials
+            ) { CivilClock.now }
+        } catch {
+            throw CommandFailure(
+                .badConfiguration, "\(error)", at: "s3://" + path,
+                remedy: "look at \(section).credentials_file and \(section).authorities")
+        }
+    }
+
     /// From the default profile of a file as the AWS CLI writes it, or else from the environment.
-    fileprivate func credentials() throws -> S3Store.Credentials {
+    private func credentials() throws -> S3Store.Credentials {
         var (values, isDefault) = ([String: String](), true)
         for line in String(decoding: credentialsFile.flatMap(Files.read) ?? [], as: UTF8.self)
             .split(whereSeparator: \.isNewline)

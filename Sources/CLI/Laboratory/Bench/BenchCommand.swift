@@ -19,7 +19,10 @@ package struct BenchCommand: ParsableCommand {
             run: the ratio says more than the figure. Payments run against a demo of their own in \
             DIR. Where etcd is on PATH, it gets a load of the same shape.
             """,
-        subcommands: [PaymentsBenchCommand.self, BenchMemberCommand.self, BenchEchoCommand.self])
+        subcommands: [
+            PaymentsBenchCommand.self, LakeBenchCommand.self, BenchMemberCommand.self,
+            BenchEchoCommand.self,
+        ])
 
     @OptionGroup var place: BenchFolderOption
 

@@ -23,6 +23,14 @@ int sunny_lock_file(int descriptor, int exclusive, int waits);
 /// value.
 int sunny_open_pipe(int *ends);
 
+/// Starts a program with three descriptors as its standard streams, and at most `byte_count` of
+/// writable memory. It can open no socket, change no file and start no process, and is killed when
+/// the calling thread ends. Returns its id, or the negated `errno` value.
+int sunny_start_confined(char *const *arguments, const int *streams, unsigned long byte_count);
+
+/// The descriptor of a new file in memory, or -1.
+int sunny_open_memory_file(void);
+
 /// The commit that this program was built from, its date, and the compiler's version; `unknown`
 /// where the build did not say so. Functions, so that a new commit compiles only one file anew.
 const char *sunny_build_commit(void);

@@ -1,0 +1,122 @@
+import ArgumentParser
+import CommandKit
+import ConfigText
+import Lake
+import Node
+import Primitives
+import Settings
+import WebWire
+
+struct LakeQueryCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "query", abstract: "Answer a question in SQL from the lake, by DuckDB.",
+        discussion: """
+            EXAMPLE:
+              sunny lake query --dir /tmp/shop "SELECT status, count(*) FROM charges GROUP BY ALL"
+              sunny lake query --from /srv/sunny/lake --jurisdiction eu "DESCRIBE refunds"
+
+            SHOW TABLES names the tables. They have each object as it is now; those of the schema \
+            raw have all its versions. No node has to run.
+            """)
+
+    @Argument(help: "One SELECT in DuckDB's dialect.")
+    var sql: String
+
+    @Option(help: "The configuration file of a node with a lake.", completion: .file())
+    var config: String?
+
+    @Option(help: "The folder of a demo with a lake.", completion: .directory)
+    var dir: String?
+
+    @Option(help: "The lake: a folder, or s3://BUCKET/PREFIX.", completion: .directory)
+    var from: String?
+
+    @Option(help: "The jurisdiction to read. [default: the node's, or the folder's only one]")
+    var jurisdiction: String?
+
+    @Option(help: "The time limit, such as 10s or 1h.")
+    var timeout = RiskPeriod(argument: "300s")!
+
+    @Option(help: "The memory limit. [default: lake.query_megabytes]")
+    var megabytes: Int?
+
+    @OptionGroup var output: OutputOption
+
+    func validate() throws {
+        guard [config, dir, from].count(where: { $0 != nil }) == 1 else {
+            throw ValidationError("name the lake: --config FILE, --dir DEMO, or --from DESTINATION")
+        }
+        let counts = LakePart.Engine.megabyteCounts
+        if let megabytes, !counts.contains(megabytes) {
+            throw ValidationError("--megabytes takes \(counts.lowerBound) to \(counts.upperBound)")
+        }
+    }
+
+    func run() throws {
+        let (part, usual) = try lake()
+        guard let name = jurisdiction ?? usual else {
+            throw CommandFailure(
+                .usage, "no single jurisdiction was found", at: from,
+                remedy: "name the destination of the export, and add --jurisdiction NAME")
+        }
+        let site = try LakeSite(part, jurisdiction: name)
+        var options = part.engine
+        options.timeout = .seconds(timeout.seconds)
+        options.megabytes = megabytes ?? options.megabytes
+        let cache =
+            environmentValue("XDG_CACHE_HOME") ?? (environmentValue("HOME") ?? ".") + "/.cache"
+        let copy = "\(cache)/sunny/lake-\(CRC32C.checksum(site.place.utf8))"
+        do {
+            tell(try DuckDB(site, options, copy: copy).run(LakeQuery(typed: sql)))
+        } catch { throw Self.explained(error, at: site.place) }
+    }
+
+    private func lake() throws(CommandFailure) -> (LakePart, jurisdiction: String?) {
+        if let from {
+            let names = Files.names(in: from).filter { Files.exists("\(from)/\($0)/charges") }
+            return (try LakePart(destination: from), names.count == 1 ? names[0] : nil)
+        }
+        var path = config ?? ""
+        if let folder = dir.map(DemoFolder.init) {
+            let node = try folder.readSettings()?.nodes.first?.id
+            path = node.map(folder.configuration) ?? folder.settingsFile
+        }
+        let file = try ConfigurationFile.read(path)
+        guard let part = file.lake else {
+            throw CommandFailure(
+                .badConfiguration, "the node has no lake", at: path,
+                remedy: "set lake.destination, start a demo with --lake, or name one with --from")
+        }
+        return (part, file.configuration.jurisdiction)
+    }
+
+    private func tell(_ answer: LakeAnswer) {
+        func text(_ value: JSONValue) -> String { String(decoding: value.bytes, as: UTF8.self) }
+        guard output.format == .text else {
+            let rows = answer.rows.map {
+                JSONValue.object(zip(answer.columns, $0).map { JSONValue.Member($0, $1) })
+            }
+            let exported = JSONValue(answer.exported.seconds)
+            return Console.print(text(["exported": exported, "rows": .array(rows)]))
+        }
+        var table = TextTable(row: answer.columns)
+        for row in answer.rows { table.add(row: row.map { $0.text ?? text($0) }) }
+        Console.print(answer.rows.isEmpty ? "No rows." : table.text)
+    }
+
+    private static func explained(_ failure: QueryFailure, at place: String) -> CommandFailure {
+        let (status, remedy): (ExitStatus, String) =
+            switch failure {
+            case .noEngine:
+                (.unavailable, "pip install duckdb-cli, or set lake.engine or SUNNY_DUCKDB")
+            case .noLake: (.unavailable, "run sunny lake export")
+            case .busy: (.tryAgain, "wait for your other query over this bucket")
+            case .timeout: (.failed, "narrow the query, or raise --timeout")
+            case .outOfMemory: (.failed, "narrow the query, or raise --megabytes")
+            case .tooLarge: (.failed, "add a LIMIT, or read the tables with an engine of your own")
+            case .rejected: (.usage, "write one SELECT; SHOW TABLES and DESCRIBE give the names")
+            case .unavailable: (.unavailable, "check the lake's address, permissions and engine")
+            }
+        return CommandFailure(status, "\(failure)", at: place, remedy: remedy)
+    }
+}

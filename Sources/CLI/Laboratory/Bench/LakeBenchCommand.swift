@@ -1,0 +1,79 @@
+import ArgumentParser
+import CommandKit
+import ConfigText
+import Glibc
+import Lake
+import Primitives
+import Remote
+import Settings
+
+struct LakeBenchCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "lake", abstract: "Fill a new lake with invented payments, and measure that.",
+        discussion: """
+            EXAMPLE:
+              sunny bench lake --to /tmp/lake --jurisdiction eu --count 1000000
+
+            The files are written, joined and removed as an exporter would over those days.
+            """)
+
+    @Option(help: "A folder, or s3://BUCKET/PREFIX.", completion: .directory)
+    var to: String
+
+    @Option(help: "The jurisdiction of the lake.")
+    var jurisdiction: String
+
+    @Option(help: "The number of payments.")
+    var count = 1_000_000
+
+    @Option(help: "The days over which they are spread, up to now.")
+    var days = 365
+
+    @Option(help: "The payments of one commit.")
+    var batch = 10_000
+
+    @Option(help: "A merchant that has a share of them; may be repeated.")
+    var account: [String] = []
+
+    @Flag(help: "Make them payments of live mode.")
+    var live = false
+
+    func validate() throws {
+        guard (1...1_000_000_000).contains(count), (1...3650).contains(days),
+            (1...LakeFile.rowCountMax).contains(batch)
+        else {
+            throw ValidationError(
+                "--count takes 1 to 1000000000, --days 1 to 3650, "
+                    + "and --batch 1 to \(LakeFile.rowCountMax)")
+        }
+    }
+
+    func run() throws {
+        let site = try LakeSite(LakePart(destination: to), jurisdiction: jurisdiction)
+        var writer = try site.openWriter()
+        guard writer.state.sequence == 0 else {
+            throw CommandFailure(
+                .usage, "a lake exists here", at: site.place, remedy: "name an empty destination")
+        }
+        var source = SyntheticLake(
+            accounts: account.isEmpty ? ["acct_bench"] : account, isLive: live,
+            payerCount: count / 3 + 1)
+        let (end, step) = (CivilClock.now, Double(days) * 86_400_000 / Double(count))
+        for done in 1...count {
+            // Some days of the week are busier than others.
+            let (even, turn) = (Double(done - count) * step, 7 * 86_400_000 / (2 * Double.pi))
+            let now = end.advanced(byMilliseconds: Int64(even + sin(even / turn) * turn / 4))
+            try source.pay(at: now)
+            if done % 1_000_000 == 0 { Console.progress("\(done) of \(count) payments") }
+            guard done % batch == 0 || done == count else { continue }
+            // No exporter can read this position, so none adds real rows to these.
+            try writer.commit(source.take(), position: [0xFF], now: now)
+            try writer.tidy(now: now)
+        }
+        let files = LakeTable.allCases.flatMap(writer.state.files)
+        let byteCount = files.reduce(0) { $0 + $1.byteCount }
+        Console.print(
+            "\(count) payments in \(files.count) files; each took \(byteCount / count) bytes "
+                + "and \(clock() * 1000 / count) ns of CPU, its invention included")
+    }
+}
