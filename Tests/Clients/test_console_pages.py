@@ -171,7 +171,7 @@ def test_a_sensitive_change_goes_on_after_a_new_sign_in(shop, open_tab):
 # Roles
 
 FOR_ALL = (
-    "Overview, Payments, Refunds, Disputes, Reviews, Rules, Customers, Products, Balance, "
+    "Overview, Charts, Payments, Refunds, Disputes, Reviews, Rules, Customers, Products, Balance, "
     "Payouts, Events"
 )
 FOR_DEVELOPERS = (

@@ -149,6 +149,20 @@ final class ClusterWatch: Sendable {
         return source
     }
 
+    /// A named node of this jurisdiction; without one, of any.
+    func node(in jurisdiction: String?) throws(CommandFailure) -> Source {
+        guard let jurisdiction else { return try node() }
+        let there = own(Self.each(addresses, Self.source(at:))).filter { source in
+            source.page.members.contains { $0.link == .own && $0.jurisdiction == jurisdiction }
+        }
+        guard let source = Self.best(of: there) else {
+            throw CommandFailure(
+                .unavailable, "no named node of this jurisdiction answers",
+                remedy: "name one: sunny console --admin ADDRESS")
+        }
+        return source
+    }
+
     /// One on the side of a majority, if there is one.
     private static func best(of sources: [Source]) -> Source? {
         func reach(_ source: Source) -> (Int, Int) {

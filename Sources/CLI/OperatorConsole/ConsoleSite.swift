@@ -163,6 +163,7 @@ struct ConsoleSite: Sendable {
         case ("POST", "/api/payments"):
             return .json(try (body() as PaymentSearch).find(by: watch, reader))
         case ("GET", "/api/firewall"): return .json(bytes: try firewall(request.parameters))
+        case ("GET", "/api/chart"): return .json(bytes: try chart(request.parameters))
         case ("GET", "/api/log"):
             return .json(try log.page(before: request.parameters["before"].flatMap { UInt64($0) }))
         case ("GET", "/api/log/check"): return .json(try log.check())
@@ -183,7 +184,7 @@ struct ConsoleSite: Sendable {
 
     private static func role(for request: LocalSite.Request) -> ConsolePerson.Role {
         switch (request.method, request.path) {
-        case (_, "/api/payments"): .support
+        case (_, "/api/payments"), (_, "/api/chart"): .support
         case ("GET", _), (_, "/api/sign-out"): .viewer
         default: .admin
         }
@@ -196,6 +197,23 @@ struct ConsoleSite: Sendable {
         guard let answer, answer.status == 200 else {
             throw ConsoleRefusal(
                 503, "the node does not show its firewall", remedy: "does it run this release?")
+        }
+        return answer.body
+    }
+
+    private func chart(_ parameters: [String: String]) throws -> [UInt8] {
+        let node = try watch.node(in: parameters["jurisdiction"])
+        let query = PercentCoding.query(
+            parameters.filter { $0.key != "jurisdiction" }
+                .map { (PercentCoding.encoded($0.key), $0.value) })
+        // Two queries, each of which may wait for the engine.
+        let answer = try reader.get("/admin/chart?" + query, from: node.address, seconds: 90)
+        guard let answer, answer.status == 200 else {
+            throw ConsoleRefusal(
+                503, "the node draws no chart", remedy: "does it run this release?")
+        }
+        if let message = JSON.decode([String: String].self, answer.body)?["error"] {
+            throw ConsoleRefusal(400, "the chart was not drawn", remedy: message)
         }
         return answer.body
     }

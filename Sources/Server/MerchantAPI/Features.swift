@@ -23,7 +23,9 @@ extension APIRoute {
         PayoutRoutes.all,
         DisputeRoutes.all,
         RadarRoutes.all,
+        ValueListRoutes.all,
         FileRoutes.all,
+        ReportRoutes.all,
         AccountRoutes.all,
         MethodConfigurationRoutes.all,
     ].flatMap { $0 }
@@ -40,12 +42,15 @@ extension MerchantRecord {
         case .setupIntent(let intent): intent
         case .money(.payout(let payout)): payout
         case .money(.file(let file)): file
+        case .money(.report(let run)): run
         case .money(.balance(let balance)): balance
         case .checkout(let record): record
         case .product(let product): product
         case .price(let price): price
+        case .valueList(let list): ShownValueList(list: list)
+        case .listItem(let item): item
         case .rules, .auditLine, .teamMember, .money(.plan), .money(.branding), .lookupKey,
-            .identityProvider,
+            .identityProvider, .charts,
             .oauthClient, .oauthGrant, .credentials, .methodConfiguration, .firewall:
             nil
         }
@@ -61,10 +66,13 @@ extension RecordKind {
         case .endpoint: WebhookRoutes.resource
         case .product: CatalogRoutes.products
         case .price: CatalogRoutes.prices
+        case .valueList: ValueListRoutes.lists
+        case .listItem: ValueListRoutes.items
+        case .reportRun: ReportRoutes.resource
         case .method, .session, .file, .account, .auditLine, .payout, .plan, .paymentLink,
             .oauthClient, .oauthGrant,
             .teamMember, .identityProvider, .ruleBook, .credentialBook, .lookupKey, .branding,
-            .balance,
+            .balance, .chartBook,
             .methodConfiguration, .firewallBook:
             nil
         }

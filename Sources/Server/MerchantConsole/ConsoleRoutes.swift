@@ -21,7 +21,9 @@ struct ConsoleRoute: Sendable {
     let template: String
     let rule: Rule
 
-    static let all = basic + SignOnAnswers.routes + OAuthAnswers.routes + FirewallAnswers.routes
+    static let all =
+        basic + SignOnAnswers.routes + OAuthAnswers.routes + FirewallAnswers.routes
+        + ChartAnswers.routes
 
     private static let basic: [ConsoleRoute] = [
         anonymous("GET /config", ConsoleService.configuration),

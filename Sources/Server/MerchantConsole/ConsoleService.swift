@@ -31,6 +31,8 @@ package actor ConsoleService {
     let web: any WebFetcher
     /// Nil where passkeys are off.
     let passkeyDomain: String?
+    /// Draws charts; nil at a node without a lake.
+    let lake: (any QueryEngine)?
     var signInLimits = SignInLimits()
     var signOnLimits = SignOnLimits()
     var auditShares = AuditShares()
@@ -47,8 +49,9 @@ package actor ConsoleService {
 
     package init(
         api: MerchantService, peers: any ConsolePeers, worker: any BlockingWorker,
-        web: any WebFetcher, passkeyDomain: String?
+        web: any WebFetcher, passkeyDomain: String?, lake: (any QueryEngine)?
     ) {
+        self.lake = lake
         self.api = api
         (loop, gateway, random) = (api.loop, api.gateway, api.random)
         self.peers = peers
@@ -62,6 +65,7 @@ package actor ConsoleService {
     }
 
     var now: Timestamp { gateway.agreedTime ?? loop.wallTime }
+    var newDeadline: MonotonicInstant { loop.now + api.limits.deadline }
 
     package func respond(to request: APIRequest) async -> APIResponse {
         defer { request.body.wipe() }
@@ -176,7 +180,8 @@ package actor ConsoleService {
             merchant: user.merchant, isLive: call.isLive,
             jurisdiction: api.guide?.jurisdiction(of: user.merchant) ?? "",
             name: account.settings.name, keyDigest: nil,
-            access: .all, shownKey: user.member.email, limits: account.settings.limits)
+            access: user.member.role.access, shownKey: user.member.email,
+            limits: account.settings.limits)
         return request
     }
 

@@ -21,6 +21,8 @@ import { WebhookPage } from "./developers/WebhookPage";
 import { Webhooks } from "./developers/Webhooks";
 import { BalancePage } from "./money/BalancePage";
 import { PayoutPage, Payouts } from "./money/Payouts";
+import { Reports } from "./money/Reports";
+import { Charts } from "./overview/Charts";
 import { Overview } from "./overview/Overview";
 import { DisputePage } from "./payments/DisputePage";
 import { Disputes } from "./payments/Disputes";
@@ -42,6 +44,7 @@ export interface Route {
 
 export const ROUTES: Route[] = [
   { path: "overview", view: Overview, listed: ["", "Overview", "o"] },
+  { path: "charts", view: Charts, listed: ["", "Charts", "z"] },
   { path: "payments", view: Payments, listed: ["", "Payments", "p"] },
   { path: "payments/:id", view: PaymentPage },
   { path: "charges/:id", view: PaymentOfPart },
@@ -60,6 +63,7 @@ export const ROUTES: Route[] = [
   { path: "balance", view: BalancePage, listed: ["Money", "Balance", "b"] },
   { path: "payouts", view: Payouts, listed: ["Money", "Payouts", "y"] },
   { path: "payouts/:id", view: PayoutPage },
+  { path: "reports", view: Reports, needs: "export", listed: ["Money", "Reports", "q"] },
   { path: "events", view: Events, listed: ["Developers", "Events", "e"] },
   { path: "events/:id", view: EventPage },
   { path: "webhooks", view: Webhooks, needs: "develop", listed: ["Developers", "Webhooks", "w"] },

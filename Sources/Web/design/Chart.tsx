@@ -7,16 +7,22 @@ import { formatUTCDay } from "./format";
 
 export interface Series {
   name: string;
-  /** One for each time, not negative; null where nothing was measured. */
+  /** One for each time, negative only in lines; null where nothing was measured. */
   values: readonly (number | null)[];
-  colour?: 1 | 2 | 3 | 4 | "good" | "bad";
+  /** The interval around each value of a line. */
+  band?: readonly (readonly [low: number, high: number] | null)[];
+  colour?: 1 | 2 | 3 | 4 | 5 | 6 | "good" | "bad";
 }
+
+/** Unix seconds at equal distances, or the names of periods; oldest first. */
+type Times = readonly number[] | readonly string[];
+
+const areNames = (times: Times): times is readonly string[] => typeof times[0] === "string";
 
 interface ChartProps {
   label: string;
   kind: "bars" | "lines";
-  /** Unix seconds at equal distances, oldest first. */
-  times: readonly number[];
+  times: Times;
   series: readonly Series[];
   format?: (value: number) => string;
   /** A shorter format for the axis. */
@@ -33,6 +39,24 @@ const highestOf = ({ values }: Series): number => Math.max(0, ...values.map((one
 
 /** Days of UTC keep their date wherever the browser is. */
 const areUTCDays = (times: readonly number[]): boolean => times.every((at) => at % 86_400 === 0);
+
+function captionOf(times: Times, index: number): string | undefined {
+  if (areNames(times)) return times[index];
+  const at = times[index];
+  if (at === undefined) return undefined;
+  return areUTCDays(times) ? `${formatUTCDay(at)} (UTC)` : formatTime(at);
+}
+
+/** The labels of the axis with their places, at least `places` apart. */
+function labelsOf(times: Times, places: number): [string, number][] {
+  if (areNames(times)) {
+    const distance = Math.ceil(places * Math.max((times[0]?.length ?? 0) / 10, 0.8));
+    return times.flatMap((name, index) => index % distance ? [] : [[name, index]]);
+  }
+  const span = (times[times.length - 1] ?? 0) - (times[0] ?? 0);
+  const formatWhen = areUTCDays(times) ? formatUTCDay : span > 2 * 86_400 ? formatDay : formatClock;
+  return labelledTimes(times, places).map((at) => [formatWhen(at), times.indexOf(at)]);
+}
 
 function useSize(element: RefObject<Element>): Size | null {
   const [size, setSize] = useState<Size | null>(null);
@@ -70,8 +94,12 @@ function Lines({ series, scale }: { series: readonly Series[]; scale: Scale }): 
       line += (isFirst ? "M" : "L") + point;
       if (isFirst && (one.values[index + 1] ?? null) === null) dots += `M${point}h0`;
     });
+    const edge = (side: 0 | 1): string[] => (one.band ?? []).flatMap((ends, index) =>
+      ends ? `${scale.x(index)},${scale.y(ends[side])}` : []);
+    const band = [...edge(0), ...edge(1).reverse()].join(" ");
     return (
       <g key={one.name} className={colourOf(one, level)}>
+        {band && <polygon className="chart-band" points={band} />}
         <path className="chart-line" d={line} />
         <path className="chart-dots" d={dots} />
       </g>
@@ -81,17 +109,15 @@ function Lines({ series, scale }: { series: readonly Series[]; scale: Scale }): 
 }
 
 interface AxesProps {
-  times: readonly number[];
+  times: Times;
   scale: Scale;
   formatTick: (value: number) => string;
 }
 
 function Axes({ times, scale, formatTick }: AxesProps): JSX.Element {
-  const span = (times[times.length - 1] ?? 0) - (times[0] ?? 0);
-  const formatWhen = areUTCDays(times) ? formatUTCDay : span > 2 * 86_400 ? formatDay : formatClock;
   const labelWidth = (scale.bottom - scale.top) * 0.6;
-  const labelled = labelledTimes(times, labelWidth / scale.slot)
-    .map((at) => ({ text: formatWhen(at), x: scale.x(times.indexOf(at)) }))
+  const labelled = labelsOf(times, labelWidth / scale.slot)
+    .map(([text, index]) => ({ text, x: scale.x(index) }))
     .filter(({ x }) => x > labelWidth / 3 && x + labelWidth / 3 < scale.right)
     .filter(({ text }, index, all) => text !== all[index - 1]?.text);
   return (
@@ -115,10 +141,12 @@ export function Chart(props: ChartProps): JSX.Element {
   const element = useRef<SVGSVGElement>(null);
   const size = useSize(element);
   const [cursor, setCursor] = useState<number | null>(null);
-  const cursorTime = cursor === null ? undefined : times[cursor];
+  const cursorTime = cursor === null ? undefined : captionOf(times, cursor);
 
-  const heights = kind === "bars" ? times.map((_, at) => sumAt(series, at)) : series.map(highestOf);
-  const ticks = ticksUpTo(Math.max(0, ...heights));
+  const heights = kind === "bars"
+    ? times.map((_, at) => sumAt(series, at))
+    : series.flatMap(({ values, band = [] }) => [...values, ...band.flat()].map((one) => one ?? 0));
+  const ticks = ticksUpTo(Math.max(0, ...heights), Math.min(0, ...heights));
   const labelLength = Math.max(...ticks.map((tick) => formatTick(tick).length));
   const scale = size && scaleOf(size, times.length, ticks, labelLength);
 
@@ -168,11 +196,7 @@ export function Chart(props: ChartProps): JSX.Element {
             {one.name} {cursorTime !== undefined && <strong>{valueOf(one)}</strong>}
           </span>
         ))}
-        {cursorTime !== undefined && (
-          <span className="chart-when">
-            {areUTCDays(times) ? `${formatUTCDay(cursorTime)} (UTC)` : formatTime(cursorTime)}
-          </span>
-        )}
+        {cursorTime !== undefined && <span className="chart-when">{cursorTime}</span>}
       </figcaption>
     </figure>
   );

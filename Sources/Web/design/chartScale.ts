@@ -18,11 +18,12 @@ function roundUp(value: number): number {
   return power * ([1, 2, 5].find((factor) => factor * power >= value) ?? 10);
 }
 
-/** Two to five round values from 0 to at least `highest`, never less than 1 apart. */
-export function ticksUpTo(highest: number): number[] {
-  const step = roundUp(Math.max(highest / 4, 1));
-  const count = Math.max(Math.ceil(highest / step), 1);
-  return Array.from({ length: count + 1 }, (_, index) => index * step);
+/** Two to six round values around `lowest` and `highest`, never less than 1 apart. */
+export function ticksUpTo(highest: number, lowest = 0): number[] {
+  const step = roundUp(Math.max((highest - lowest) / 4, 1));
+  const first = Math.floor(lowest / step);
+  const count = Math.max(Math.ceil(highest / step) - first, 1);
+  return Array.from({ length: count + 1 }, (_, index) => (first + index) * step);
 }
 
 /** In minutes: distances between labels that a clock or a calendar makes round. */
@@ -50,7 +51,7 @@ export function scaleOf(size: Size, count: number, ticks: number[], labelLength:
   const top = 0.6 * rem;
   const bottom = size.height - 1.5 * rem;
   const slot = Math.max(size.width - left, 0) / Math.max(count, 1);
-  const highest = Math.max(...ticks);
+  const [lowest, highest] = [Math.min(...ticks), Math.max(...ticks)];
   return {
     left,
     right: size.width,
@@ -59,6 +60,6 @@ export function scaleOf(size: Size, count: number, ticks: number[], labelLength:
     slot,
     ticks,
     x: (index) => left + (index + 0.5) * slot,
-    y: (value) => bottom - (value / highest) * (bottom - top),
+    y: (value) => bottom - ((value - lowest) / (highest - lowest)) * (bottom - top),
   };
 }

@@ -4,6 +4,7 @@ import {
 } from "../design";
 import { signOut } from "./api";
 import { ChangeDialog } from "./ChangeDialog";
+import { ChartsPage } from "./ChartsPage";
 import { FirewallPage } from "./FirewallPage";
 import { LinksPage } from "./LinksPage";
 import { LogPage } from "./LogPage";
@@ -25,6 +26,7 @@ const NAVIGATION: NavigationGroup[] = [
       { to: "/shards", label: "Shards", key: "s" },
       { to: "/links", label: "Acquirer links", key: "a" },
       { to: "/payments", label: "Payments", key: "p" },
+      { to: "/charts", label: "Charts", key: "z" },
       { to: "/firewall", label: "Firewall", key: "f" },
       { to: "/log", label: "Audit log", key: "l" },
     ],
@@ -46,6 +48,7 @@ const LIVE_PAGES: Record<string, LivePage> = {
   "/nodes/one": NodePage,
   "/shards": ShardsPage,
   "/links": LinksPage,
+  "/charts": ChartsPage,
 };
 
 const OTHER_PAGES: Record<string, () => JSX.Element> = {
@@ -118,7 +121,8 @@ export function App({ identity }: { identity: Identity }): JSX.Element {
   const Other = OTHER_PAGES[path] ?? NoPage;
   const navigation = useMemo(() => NAVIGATION.map((group) => ({
     ...group,
-    items: group.items.filter(({ to }) => to !== "/payments" || identity.person?.role !== "viewer"),
+    items: group.items.filter(({ to }) =>
+      !["/payments", "/charts"].includes(to) || identity.person?.role !== "viewer"),
   })), [identity]);
   return (
     <ConsoleContext.Provider value={context}>

@@ -14,8 +14,11 @@ public enum MerchantRecord: Hashable, Sendable {
     indirect case money(MoneyRecord)
     indirect case checkout(CheckoutRecord)
     indirect case teamMember(TeamMember)
+    indirect case charts(ChartBook)
     indirect case identityProvider(IdentityProvider)
     indirect case rules(RuleBook)
+    indirect case valueList(ValueList)
+    indirect case listItem(ListItem)
     indirect case credentials(CredentialBook)
     indirect case firewall(FirewallBook)
     indirect case product(Product)
@@ -38,11 +41,15 @@ public enum MerchantRecord: Hashable, Sendable {
         case .money(.file(let record)): record.described
         case .money(.balance(let record)): record.described
         case .money(.branding(let record)): record.described
+        case .money(.report(let record)): record.described
         case .checkout(.session(let record)): record.described
         case .checkout(.link(let record)): record.described
         case .teamMember(let record): record.described
+        case .charts(let record): record.described
         case .identityProvider(let record): record.described
         case .rules(let record): record.described
+        case .valueList(let record): record.described
+        case .listItem(let record): record.described
         case .credentials(let record): record.described
         case .firewall(let record): record.described
         case .product(let record): record.described
@@ -59,11 +66,14 @@ public enum MerchantRecord: Hashable, Sendable {
         switch self {
         case .customer(let record): .customer(record.erased)
         case .method(let record): .method(record.erased)
+        case .listItem(let record): .listItem(record.erased)
+        case .valueList: self
         case .setupIntent(let record): .setupIntent(record.erased)
         case .checkout(.session(let record)): .checkout(.session(record.erased))
         case .money(.file(let record)): .money(.file(record.erased))
+        case .money(.report(let record)): .money(.report(record.erased))
         case .account, .endpoint, .auditLine, .teamMember, .money, .checkout(.link), .rules,
-            .identityProvider,
+            .identityProvider, .charts,
             .oauthClient, .oauthGrant, .product, .price, .lookupKey, .credentials,
             .methodConfiguration, .firewall:
             self
@@ -84,8 +94,11 @@ extension MerchantRecord: BinaryCodable {
         case .money(let record): writer.fields(record)
         case .checkout(let record): writer.fields(record)
         case .teamMember(let record): writer.fields(record)
+        case .charts(let record): writer.fields(record)
         case .identityProvider(let record): writer.fields(record)
         case .rules(let record): writer.fields(record)
+        case .valueList(let record): writer.fields(record)
+        case .listItem(let record): writer.fields(record)
         case .credentials(let record): writer.fields(record)
         case .firewall(let record): writer.fields(record)
         case .product(let record): writer.fields(record)
@@ -106,11 +119,15 @@ extension MerchantRecord: BinaryCodable {
         case .endpoint: self = .endpoint(try reader.field())
         case .auditLine: self = .auditLine(try reader.field())
         case .setupIntent: self = .setupIntent(try reader.field())
-        case .payout, .plan, .file, .balance, .branding: self = .money(try reader.field())
+        case .payout, .plan, .file, .balance, .branding, .reportRun:
+            self = .money(try reader.field())
         case .session, .paymentLink: self = .checkout(try reader.field())
         case .teamMember: self = .teamMember(try reader.field())
+        case .chartBook: self = .charts(try reader.field())
         case .identityProvider: self = .identityProvider(try reader.field())
         case .ruleBook: self = .rules(try reader.field())
+        case .valueList: self = .valueList(try reader.field())
+        case .listItem: self = .listItem(try reader.field())
         case .credentialBook: self = .credentials(try reader.field())
         case .firewallBook: self = .firewall(try reader.field())
         case .product: self = .product(try reader.field())
@@ -132,6 +149,7 @@ public enum RecordEdit: Sendable {
     case updateEndpoint(EndpointID, EndpointUpdate)
     case deleteEndpoint(EndpointID)
     indirect case setIdentityProvider(MerchantID, ProviderTerms?)
+    indirect case saveChart(MerchantID, SavedChart)
     case switchMethods(MethodSwitches)
     /// Of an operator.
     case changeCredential(CredentialChange)
@@ -143,6 +161,7 @@ public enum RecordEdit: Sendable {
         case .deleteCustomer(let id): (.customer, id.stem)
         case .updateMethod(let id, _): (.method, id.stem)
         case .setIdentityProvider(let merchant, _): (.identityProvider, merchant.stem)
+        case .saveChart(let merchant, _): (.chartBook, merchant.stem)
         case .createEndpoint: (.endpoint, nil)
         case .switchMethods: (.methodConfiguration, nil)
         case .updateEndpoint(let id, _), .deleteEndpoint(let id): (.endpoint, id.stem)
@@ -159,6 +178,7 @@ public enum RecordEdit: Sendable {
             .method(try (context.record() as PaymentMethod).edited(by: update))
         case .switchMethods(let switches): .methodConfiguration(switches.decide(in: context))
         case .setIdentityProvider(_, let terms): .identityProvider(.next(terms, in: context))
+        case .saveChart(_, let chart): .charts(chart.decide(in: context))
         case .createEndpoint(let new): .endpoint(new.endpoint(in: context))
         case .updateEndpoint(_, let update):
             .endpoint(try (context.record() as WebhookEndpoint).applying(update, at: context.now))
@@ -179,6 +199,7 @@ public enum RecordEdit: Sendable {
         case .replaceFirewall(let book): writer.fields(220 as UInt8, book)
         case .changeCredential(let change): writer.fields(65, change)
         case .switchMethods(let switches): writer.fields(115, switches)
+        case .saveChart(let id, let chart): writer.fields(233 as UInt8, id, chart)
         case .setIdentityProvider(let id, let terms): writer.fields(210 as UInt8, id, terms)
         }
     }
@@ -195,6 +216,7 @@ public enum RecordEdit: Sendable {
         case 115: self = .switchMethods(try reader.field())
         case 210: self = .setIdentityProvider(try reader.field(), try reader.field())
         case 220: self = .replaceFirewall(try reader.field())
+        case 233: self = .saveChart(try reader.field(), try reader.field())
         default: return nil
         }
     }
