@@ -47,7 +47,7 @@ def started(demo: Demo, policy: str) -> Iterator[Demo]:
 
 @pytest.fixture
 def learning(tmp_path: Path) -> Iterator[Demo]:
-    """The default policy on one node: a shard that moved would have to learn anew."""
+    """The default policy on one node."""
     yield from started(Demo(tmp_path / "demo", acquirers=2), "routing: {strategy: best}\n")
 
 
@@ -59,12 +59,7 @@ def ruled(module_path: Path) -> Iterator[Demo]:
 @pytest.fixture
 def shop(ruled: Demo) -> Iterator[Demo]:
     """One node that asks its acquirers in order, with both links up."""
-
-    def are_up() -> bool:
-        [region] = ask(ruled, "links", "list")["regions"]
-        return all(link["session"] == "up" for link in region["links"])
-
-    eventually(are_up)
+    eventually(lambda: are_up(ruled))
     yield ruled
     for acquirer in (FIRST, SECOND):
         control(ruled, acquirer, "reset")
@@ -78,6 +73,11 @@ def tell(demo: Demo, *words: object) -> str:
 
 def ask(demo: Demo, *words: object) -> Any:
     return json.loads(tell(demo, *words, "--output", "json"))
+
+
+def are_up(demo: Demo) -> bool:
+    [region] = ask(demo, "links", "list")["regions"]
+    return all(link["session"] == "up" for link in region["links"])
 
 
 def control(demo: Demo, acquirer: str, command: str) -> None:
@@ -135,6 +135,23 @@ def test_an_acquirer_that_declines_loses_its_traffic_and_gets_it_back(learning: 
     assert f"{FIRST} recovered" in tell(learning, "routing", "status")
     logs = "".join(log.read_text() for log in (learning.folder / "logs").iterdir())
     assert "acquirer degraded" in logs and "acquirer recovered" in logs
+
+
+def test_the_next_leader_knows_the_rates_and_the_fall(learning: Demo) -> None:
+    for _ in range(30):
+        pay(learning)
+    control(learning, FIRST, "decline 05")
+    eventually(
+        lambda: routes(learning, pay(learning))[0]["candidates"][0]["standing"] == "degraded"
+    )
+    before = routes(learning, pay(learning))[0]["candidates"]
+    learning.kill_node()
+    learning.restart_node()
+    eventually(lambda: are_up(learning))
+    after = routes(learning, pay(learning))[0]["candidates"]
+    assert after[0]["standing"] == "degraded"
+    # A router that knows nothing expects 90 %.
+    assert abs(after[1]["approval"] - before[1]["approval"]) < 100 < after[1]["approval"] - 9000
 
 
 def test_a_decline_about_the_way_is_followed_by_the_next_acquirer(shop: Demo) -> None:

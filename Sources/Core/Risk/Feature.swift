@@ -15,8 +15,22 @@ public enum Feature: UInt8, CaseIterable, Hashable, Sendable {
     case merchantPaymentsMonth, merchantAmountPercent, merchantDeclinesHour
     case merchantFrauds, merchantFraudPercent, merchantFirstFraudHours, merchantLastFraudHours
     case merchantUsualFrauds, merchantPaymentsSinceReport
+    case cardPlace, addressPlace, addressAbroad, billingAbroad, shippingAbroad
+    case fieldsPasted, fieldsFilled, traceRepeats
 
     public static let count: Int = allCases.count
+    /// The features that nodes before version 15 of the cluster know.
+    public static let firstCount = 43
+
+    /// Whether it needs version 15 of the cluster.
+    public var isRecent: Bool { rawValue >= Self.firstCount }
+    /// Whether its value is the number of a `Place`.
+    public var isPlace: Bool { self == .cardPlace || self == .addressPlace }
+
+    /// A value as people read it.
+    public func text(of value: Int64) -> String {
+        (isPlace ? Place.code(of: value) : nil) ?? String(value)
+    }
 
     /// As in model files and explanations: `card_payments_hour`.
     public var name: String { Self.names[Int(rawValue)] }
@@ -48,6 +62,13 @@ public struct FeatureVector: Sendable {
         }
     }
 
+    /// The count of features without the recent ones that are missing at the end.
+    public var width: Int {
+        var count = values.count
+        while count > Feature.firstCount, values[count - 1].isNaN { count -= 1 }
+        return count
+    }
+
     /// For a model of another unit.
     var withoutAmount: FeatureVector {
         var copy = self
@@ -62,6 +83,7 @@ public struct FeatureVector: Sendable {
         self[.amount] = seen.amount
         self[.hourOfDay] = (profiles.now.seconds % 86_400 + 86_400) % 86_400 / 3600
         self[.robotLikeness] = seen.rhythm.map { Int64($0) }
+        seen.signals.write(to: &self)
         if let card = profiles.card { read(card: card, seen) }
         if let customer = profiles.customer {
             self[.customerAgeHours] = customer.age / 3600
@@ -88,7 +110,7 @@ public struct FeatureVector: Sendable {
         if let merchant = profiles.merchant { read(merchant: merchant, seen) }
     }
 
-    private mutating func read(card: Profile, _ seen: Observation) {
+    mutating func read(card: Profile, _ seen: Observation) {
         self[.cardAgeHours] = card.age / 3600
         self[.cardIdleMinutes] = card.paymentCount > 0 ? (card.age - card.lastPaymentAt) / 60 : nil
         self[.cardPaymentsHour] = card.paymentsLastHour
@@ -139,7 +161,9 @@ extension FeatureVector: Hashable {
 /// A reader with fewer features skips the rest; one with more finds them missing.
 extension FeatureVector: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        writer.writeArray(values) { writer, value in
+        let count = width
+        writer.fields(count)
+        for value in values[..<count] {
             let whole = value.isNaN ? 0 : Int64(value)
             writer.fields(value.isNaN ? 0 : UInt64((whole << 1) ^ (whole >> 63)) + 1)
         }

@@ -52,13 +52,21 @@ public struct Forest: Hashable, Sendable {
 
     /// The same trees, in which a missing amount takes the less suspicious side of each split. The
     /// trainer's side is arbitrary where it has seen none, and may be that of the largest amounts.
-    var toleratingMissingAmounts: Forest {
+    var toleratingMissingAmounts: Forest { tolerating(missing: [.amount]) }
+
+    func tolerating(missing features: [Feature]) -> Forest {
         var copy = self
-        for (place, node) in nodes.enumerated() where node.left != 0 && node.feature == .amount {
+        for (place, node) in nodes.enumerated()
+        where node.left != 0 && features.contains(node.feature) {
             let left = Int(node.left)
             copy.nodes[place].missingGoesLeft = nodes[left].value <= nodes[left + 1].value
         }
         return copy
+    }
+
+    /// The count of features that a node has to know for these trees.
+    var featureCount: Int {
+        nodes.reduce(Feature.firstCount) { max($0, Int($1.feature.rawValue) + 1) }
     }
 
     /// The log-odds of fraud. Allocates nothing, and adds in the trainer's order and precision:

@@ -6,7 +6,8 @@ public import Primitives
 ///     body: names of the features │ facts of the training │ scale │ trees
 ///
 /// The name of the first feature has its unit: `amount` for cents, `amount_in_356` for paise. The
-/// second form needs version 8 of the cluster.
+/// second form needs version 8 of the cluster. Recent features are named only as far as the trees
+/// use them.
 public struct ModelFile: Hashable, Sendable {
     /// An operator's signature over `signedText`.
     public typealias Signature = PackSignature
@@ -26,6 +27,8 @@ public struct ModelFile: Hashable, Sendable {
     public let trainedAt: Timestamp
     public let exampleCount: Int
     public let fraudCount: Int
+    /// Whether it needs version 15 of the cluster.
+    public let hasRecentFeatures: Bool
     public var signature: Signature?
     private let body: [UInt8]
 
@@ -37,9 +40,15 @@ public struct ModelFile: Hashable, Sendable {
 
     /// A file without a signature, with the scale that the good examples give.
     public init(
-        _ forest: Forest, trainedOn examples: [Example], in unit: AmountUnit = .cents, at: Timestamp
+        _ trees: Forest, trainedOn examples: [Example], in unit: AmountUnit = .cents, at: Timestamp
     ) {
+        // A file may have a country in every row, and a cluster in none.
+        let forest = trees.tolerating(
+            missing: Feature.allCases.filter { feature in
+                feature.isRecent && examples.allSatisfy { $0.features[feature] != nil }
+            })
         self.forest = forest
+        hasRecentFeatures = forest.featureCount > Feature.firstCount
         self.unit = unit
         let served = forest.toleratingMissingAmounts
         scale = ScoreScale(
@@ -48,7 +57,8 @@ public struct ModelFile: Hashable, Sendable {
         exampleCount = examples.count
         fraudCount = examples.count { $0.isFraud }
         var writer = ByteWriter()
-        writer.fields(Self.featureNames(unit), at, exampleCount, fraudCount)
+        let names = Array(Self.featureNames(unit).prefix(forest.featureCount))
+        writer.fields(names, at, exampleCount, fraudCount)
         for number in [scale.elevatedMargin, scale.highestMargin, forest.baseMargin] {
             writer.writeFixed(number.bitPattern)
         }
@@ -97,6 +107,7 @@ public struct ModelFile: Hashable, Sendable {
         } catch {
             throw .damaged
         }
+        hasRecentFeatures = max(names.count, forest.featureCount) > Feature.firstCount
     }
 
     private static func featureNames(_ unit: AmountUnit) -> [String] {

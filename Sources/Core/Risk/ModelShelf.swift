@@ -24,10 +24,13 @@ public struct InstalledModel: Hashable, Sendable {
             fraudCount: file.fraudCount, since: at)
     }
 
-    public var unit: AmountUnit { file.unit }
+    /// The newest feature of the cluster that storing it takes.
+    public var need: ClusterFeature {
+        file.hasRecentFeatures ? .sharedRisk : file.unit == .cents ? .riskModels : .modelUnits
+    }
 
     var model: RiskModel {
-        RiskModel(id: card.id, forest: file.forest, scale: file.scale, unit: unit)
+        RiskModel(id: card.id, forest: file.forest, scale: file.scale, unit: file.unit)
     }
 }
 

@@ -16,6 +16,9 @@ public struct Rhythm: Hashable, Sendable {
     /// The milliseconds between keys.
     public let gaps: [Int]
     public let steps: [Step]
+    /// The times that a field was pasted, and filled in at once; nil where the page does not tell.
+    public private(set) var pastedCount: UInt8?
+    public private(set) var filledCount: UInt8?
 
     /// Of gaps and of steps: a card's digits, and a second of movement.
     public static let countMax = 64
@@ -26,7 +29,7 @@ public struct Rhythm: Hashable, Sendable {
         self.steps = Array(steps.prefix(Self.countMax))
     }
 
-    /// Reads `gap,gap,…;x,y,x,y,…`. Nil for any other text.
+    /// Reads `gap,gap,…;x,y,x,y,…`, which `;pasted,filled` may follow. Nil for any other text.
     public init?(_ text: String) {
         guard text.utf8.count <= 18 * Self.countMax else { return nil }
         var lists: [[Int]] = []
@@ -35,11 +38,22 @@ public struct Rhythm: Hashable, Sendable {
             lists.append(words.compactMap { Int($0) })
             guard lists.last?.count == words.count else { return nil }
         }
-        guard lists.count == 2, lists[1].count % 2 == 0 else { return nil }
+        guard lists.count == 2 || lists.count == 3 && lists[2].count == 2, lists[1].count % 2 == 0
+        else { return nil }
         let steps = stride(from: 0, to: lists[1].count, by: 2).map {
             Step(x: lists[1][$0], y: lists[1][$0 + 1])
         }
         self.init(gaps: lists[0], steps: steps)
+        guard lists.count == 3 else { return }
+        (pastedCount, filledCount) = (UInt8(clamping: lists[2][0]), UInt8(clamping: lists[2][1]))
+    }
+
+    /// A digest, FNV-1a. Nil for less than the digits of a card, in which two hands may agree.
+    public var trace: UInt32? {
+        guard gaps.count + steps.count >= 14 else { return nil }
+        let counts = [gaps.count, Int(pastedCount ?? 0), Int(filledCount ?? 0)]
+        let numbers: [Int] = counts + gaps.sorted() + steps.flatMap { [$0.x, $0.y] }
+        return numbers.reduce(0x811C_9DC5) { ($0 ^ UInt32(truncatingIfNeeded: $1)) &* 0x100_0193 }
     }
 
     /// From 0 for a hand to 100 for a script; nil where there is too little to tell.

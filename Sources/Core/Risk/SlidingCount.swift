@@ -11,6 +11,8 @@ struct SlidingCount: Hashable, Sendable {
     static let week: Int64 = 7 * day
     static let month: Int64 = 30 * day
 
+    init(_ count: Int64 = 0) { current = UInt32(clamping: count) }
+
     mutating func increment() { if current < .max { current += 1 } }
 
     /// Moves from the age `old`, at or before which everything was counted, to the age `new`.

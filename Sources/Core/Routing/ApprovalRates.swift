@@ -14,7 +14,13 @@ public struct Segment: Hashable, Sendable, CustomStringConvertible {
     public let brand: CardBrand
     public let kind: PaymentKind
     /// Two letters; 0 for none.
-    fileprivate var letters: UInt16 = 0
+    fileprivate(set) var letters: UInt16 = 0
+
+    init(_ brand: CardBrand, _ kind: PaymentKind, letters: UInt16) {
+        self.brand = brand
+        self.kind = kind
+        self.letters = letters
+    }
 
     public init(_ request: RoutingRequest) {
         brand = request.brand
@@ -23,9 +29,11 @@ public struct Segment: Hashable, Sendable, CustomStringConvertible {
         letters = country.reduce(0) { $0 << 8 | UInt16($1) }
     }
 
-    public func hash(into hasher: inout Hasher) {
-        hasher.combine(UInt32(letters) << 16 | UInt32(brand.rawValue) << 8 | UInt32(kind.rawValue))
+    fileprivate var number: UInt32 {
+        UInt32(letters) << 16 | UInt32(brand.rawValue) << 8 | UInt32(kind.rawValue)
     }
+
+    public func hash(into hasher: inout Hasher) { hasher.combine(number) }
 
     public var description: String {
         let bytes: [UInt8] = [UInt8(letters >> 8), UInt8(letters & 0xff)]
@@ -72,9 +80,25 @@ private struct Tally: Sendable {
     private static let lifetime = 3_600_000.0
 
     mutating func add(_ value: Double, count added: Double, at now: MonotonicInstant) {
-        let age = count > 0 ? Double(max(0, (now - at).wholeMilliseconds)) : 0
-        let kept = min(1 / (1 + age / Self.lifetime), Self.countMax / max(1, count))
+        let kept = min(Self.kept(after: now - at), Self.countMax / max(1, count))
         (sum, count, at) = (sum * kept + value, count * kept + added, now)
+    }
+
+    private static func kept(after age: Duration) -> Double {
+        1 / (1 + Double(max(0, age.wholeMilliseconds)) / lifetime)
+    }
+
+    func share(at now: MonotonicInstant) -> LearnedRates.Share {
+        let kept = Self.kept(after: now - at)
+        return LearnedRates.Share(sum: sum * kept, count: count * kept)
+    }
+
+    /// Keeps the one that knows more. Adding them would count outcomes twice, as every shard of a
+    /// node stores the same ones.
+    mutating func adopt(_ other: LearnedRates.Share, age: Duration, at now: MonotonicInstant) {
+        let kept = Self.kept(after: age)
+        guard other.count * kept > share(at: now).count else { return }
+        (sum, count, at) = (other.sum * kept, other.count * kept, now)
     }
 
     func mean(prior: Double, weight: Double) -> Double { (sum + prior * weight) / (count + weight) }
@@ -226,6 +250,48 @@ struct ApprovalRates: Sendable {
                 link: links[link].name, segment: segment, isDegraded: watch.isDegraded,
                 count: Int(watch.run.count), approvedCount: Int(watch.run.approved),
                 usual: watch.run.expected / max(1, watch.run.count))
+        }
+    }
+
+    func learned(at now: MonotonicInstant) -> LearnedRates {
+        func cell(_ outcomes: Tally, _ watch: DeclineWatch) -> LearnedRates.Cell {
+            LearnedRates.Cell(usual: outcomes.share(at: now), fall: watch.fallen)
+        }
+        let busiest = rows.map { (segment: $0, usual: $1.outcomes.share(at: now), cells: $1.cells) }
+            .sorted { ($1.usual.count, $0.segment.number) < ($0.usual.count, $1.segment.number) }
+        return LearnedRates(
+            links: links.map {
+                LearnedRates.Link(
+                    name: $0.name, whole: cell($0.outcomes, $0.watch), lead: $0.lead.share(at: now))
+            },
+            rows: busiest.prefix(LearnedRates.rowCountMax).map { row in
+                LearnedRates.Row(
+                    segment: row.segment, usual: row.usual,
+                    cells: row.cells.map { cell($0.outcomes, $0.watch) })
+            })
+    }
+
+    mutating func adopt(_ learned: LearnedRates, age: Duration, at now: MonotonicInstant) {
+        // By name: the nodes' files may differ.
+        let places = learned.links.map { other in links.firstIndex { $0.name == other.name } }
+        for case (let link?, let other) in zip(places, learned.links) {
+            links[link].outcomes.adopt(other.whole.usual, age: age, at: now)
+            links[link].lead.adopt(other.lead, age: age, at: now)
+            let usual = links[link].outcomes.mean(prior: 0.9, weight: 5)
+            links[link].watch.adopt(other.whole.fall, usual: usual, age: age, at: now)
+        }
+        for other in learned.rows where key(other.segment) == other.segment {
+            var row = rows[other.segment] ?? emptyRow
+            row.outcomes.adopt(other.usual, age: age, at: now)
+            for case (let link?, let (stored, cell)) in zip(places, zip(learned.links, other.cells))
+            {
+                row.cells[link].outcomes.adopt(cell.usual, age: age, at: now)
+                // The fall of a whole link ends for all of its segments at once.
+                guard stored.whole.fall == nil else { continue }
+                let usual = usual(row, link)
+                row.cells[link].watch.adopt(cell.fall, usual: usual, age: age, at: now)
+            }
+            rows[other.segment] = row
         }
     }
 

@@ -41,6 +41,8 @@ struct DeclineWatch: Sendable {
     static let runCountMax = 100.0
     /// The pause between two probes, unless the last one was approved.
     private static let probeInterval = Duration.seconds(5)
+    /// An older fall is likely over, and is found again within six declines if not.
+    private static let inheritedAgeMax = Duration.seconds(600)
 
     var isDegraded: Bool { degradedSince != nil }
 
@@ -80,6 +82,24 @@ struct DeclineWatch: Sendable {
         guard evidence == 0 || run.count >= Self.runCountMax else { return .nothing }
         defer { reset() }
         return .usual(run)
+    }
+
+    /// The latest outcomes while degraded.
+    var fallen: LearnedRates.Share? {
+        isDegraded ? LearnedRates.Share(sum: run.approved, count: run.count) : nil
+    }
+
+    /// Takes over a fall that another node has found, unless this one has tried the link since.
+    mutating func adopt(
+        _ fallen: LearnedRates.Share?, usual: Double, age: Duration, at now: MonotonicInstant
+    ) {
+        guard let fallen, fallen.count > 0, !isDegraded, age < Self.inheritedAgeMax,
+            triedAt.map({ now - $0 > age }) ?? true
+        else { return }
+        (degradedSince, evidence) = (now, 0)
+        run = OutcomeRun(
+            count: fallen.count, approved: max(0, fallen.sum),
+            expected: fallen.count * max(0, usual))
     }
 
     mutating func reset() {

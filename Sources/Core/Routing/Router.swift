@@ -34,6 +34,20 @@ public struct Router: Sendable {
         var reason = Route.Reason.only
     }
 
+    /// How much a router has seen.
+    public struct Progress: Hashable, Sendable {
+        fileprivate var outcomeCount = 0
+        fileprivate var changeCount = 0
+
+        public init() {}
+
+        /// A link has fallen or recovered since, or the outcomes have grown by a quarter.
+        public func isFarAhead(of earlier: Progress) -> Bool {
+            changeCount != earlier.changeCount || outcomeCount * 4 > earlier.outcomeCount * 5
+        }
+    }
+
+    public private(set) var progress = Progress()
     public let settings: RoutingSettings
     /// In order of preference.
     public let links: [String]
@@ -242,9 +256,19 @@ public struct Router: Sendable {
         at now: MonotonicInstant
     ) -> HealthChange? {
         guard outcome.isAboutLink, let link = links.firstIndex(of: name) else { return nil }
-        return rates.record(
+        let change = rates.record(
             segment, link: link, isApproved: outcome == .approved,
             milliseconds: Double(max(0, time.wholeNanoseconds)) / 1e6, at: now)
+        progress.outcomeCount += 1
+        if change != nil { progress.changeCount += 1 }
+        return change
+    }
+
+    public func learned(at now: MonotonicInstant) -> LearnedRates { rates.learned(at: now) }
+
+    /// Takes over the rates that another router had `age` ago, where they rest on more outcomes.
+    public mutating func adopt(_ learned: LearnedRates, age: Duration, at now: MonotonicInstant) {
+        rates.adopt(learned, age: age, at: now)
     }
 
     public var health: [LinkHealth] { rates.health }

@@ -63,7 +63,8 @@ package struct RiskPage: Codable, Sendable {
     }
 
     package static let tooOld =
-        "models need version 7 of the cluster, and those with a currency of their own version 8"
+        "models need version 7 of the cluster, those with a currency of their own version 8, and "
+        + "those that use the newest features, such as countries, version 15"
 
     /// `GET /admin/decisions`: a line of hexadecimal digits for each `PastDecision`.
     package static func decisions(of node: Node) async -> (@Sendable () async -> [UInt8]?)? {

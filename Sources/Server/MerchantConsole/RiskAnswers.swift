@@ -54,6 +54,7 @@ extension JSONWriter {
         member("action", action)
         member("level", risk.level.name)
         if let score = risk.score { member("score", Int64(score)) }
+        if let score = risk.anomalyScore { member("anomaly_score", Int64(score)) }
         if let rule = risk.rule {
             object("rule") { writer in
                 writer.member("action", rule.action.name)
@@ -63,9 +64,12 @@ extension JSONWriter {
         member("ip_address", payer?.address)
         texts("findings", risk.findingLines)
         let assessment = risk.assessment
-        objects("reasons", assessment?.reasons ?? []) { writer, reason in
+        objects("reasons", risk.ownReasons) { writer, reason in
             writer.member("feature", reason.feature.name)
             writer.member("weight", reason.weight)
+            if reason.feature.isPlace {
+                writer.member("country", assessment?.features[reason.feature].flatMap(Place.code))
+            }
             if let value = assessment?.features[reason.feature] { writer.member("value", value) }
         }
     }

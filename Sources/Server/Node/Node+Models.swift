@@ -8,7 +8,7 @@ extension Node {
     /// the cluster's version has no models, or cannot store this one.
     package func models(after change: ModelChange? = nil) async -> [ShardModels?]? {
         var needed = ClusterFeature.riskModels
-        if case .install(let model, _)? = change, model.unit != .cents { needed = .modelUnits }
+        if case .install(let model, _)? = change { needed = model.need }
         return cluster.version.supports(needed) ? await router.askAll(change) : nil
     }
 

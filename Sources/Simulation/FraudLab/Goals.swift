@@ -90,10 +90,12 @@ public struct Goals {
         add("F2", "AUC, mean of four weeks", mean.areaUnderCurve, min: 0.882)
         add("F2", "average precision", mean.averagePrecision, min: 0.735)
         add("F2", "precision of 100 cards a day", mean.cardPrecision, min: 0.31)
-        add(
-            "F8", "average precision without labels", results[0].unlabelled.averagePrecision,
-            min: 0.288)
-        add("F8", "precision of 100 cards a day", results[0].unlabelled.cardPrecision, min: 0.263)
+        for (lack, figures) in [
+            ("labels", results[0].unlabelled), ("a model", results[0].untrained),
+        ] {
+            add("F8", "average precision without \(lack)", figures.averagePrecision, min: 0.288)
+            add("F8", "precision of 100 cards a day", figures.cardPrecision, min: 0.263)
+        }
         add("F11", "fraud found while 0.1 % of good payments are blocked", mean.recall, min: 0.7)
     }
 
@@ -108,6 +110,7 @@ public struct Goals {
             let assessment = scorers.assess(features)
             rings.observe(one.observation, at: one.at)
             sum += Float(rings.size(of: one.observation, countMax: 10) + assessment.reasons.count)
+            sum += Float(Anomaly.score(of: features))
             let between = nanoseconds()
             sum += model.forest.margin(of: features)
             walks.append(nanoseconds() - between)

@@ -98,7 +98,9 @@ public struct Replay {
         public let paymentCount: Int
         public let fraudCount: Int
         public let figures: ReplayFigures
-        /// By the amount's distance from the card's usual one, which needs no labels.
+        /// By the anomaly score.
+        public let untrained: ReplayFigures
+        /// By the anomaly score of a cluster in which no fraud is reported.
         public let unlabelled: ReplayFigures
     }
 
@@ -109,6 +111,7 @@ public struct Replay {
         /// The first day of fraud of each card, since the start.
         var fraudDays: [UInt64: Int64] = [:]
         var scored: [ScoredPayment] = []
+        var untrained: [ScoredPayment] = []
         var unlabelled: [ScoredPayment] = []
     }
 
@@ -118,10 +121,10 @@ public struct Replay {
     private var folds: [Fold]
     private var results: [Result] = []
 
-    public init(_ plan: ReplayPlan, train: @escaping Training) {
+    public init(_ plan: ReplayPlan, historyCountMax: Int? = nil, train: @escaping Training) {
         self.plan = plan
         self.train = train
-        stream = FeatureStream(delayDays: plan.delayDays)
+        stream = FeatureStream(delayDays: plan.delayDays, historyCountMax: historyCountMax)
         folds = plan.starts.map { Fold(start: $0) }
     }
 
@@ -162,8 +165,9 @@ public struct Replay {
             return
         }
         folds[place].scored.append(ScoredPayment(one, score: forest.margin(of: features)))
+        folds[place].untrained.append(ScoredPayment(one, score: Float(Anomaly.score(of: features))))
         folds[place].unlabelled.append(
-            ScoredPayment(one, score: Float(features[.cardAmountDistance] ?? 0)))
+            ScoredPayment(one, score: Float(Anomaly.score(of: features, readsReports: false))))
     }
 
     private mutating func endFold() {
@@ -173,6 +177,7 @@ public struct Replay {
                 start: fold.start, paymentCount: fold.scored.count,
                 fraudCount: fold.scored.count { $0.isFraud },
                 figures: ReplayFigures(fold.scored, dayCount: plan.testDays),
+                untrained: ReplayFigures(fold.untrained, dayCount: plan.testDays),
                 unlabelled: ReplayFigures(fold.unlabelled, dayCount: plan.testDays)))
     }
 }

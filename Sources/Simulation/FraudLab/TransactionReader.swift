@@ -1,3 +1,4 @@
+import Payments
 import Primitives
 import Risk
 
@@ -15,6 +16,13 @@ public struct TransactionReader {
         case address = "IP_ADDRESS"
         case declined = "TX_DECLINED"
         case rhythm = "ROBOT_LIKENESS"
+        case pasted = "FIELDS_PASTED"
+        case filled = "FIELDS_FILLED"
+        case repeats = "TRACE_REPEATS"
+        case cardCountry = "CARD_COUNTRY"
+        case addressCountry = "IP_COUNTRY"
+        case billingCountry = "BILLING_COUNTRY"
+        case shippingCountry = "SHIPPING_COUNTRY"
 
         static let required: [Column] = [.time, .card, .merchant, .amount, .fraud]
         static let ids: [Column] = [.card, .merchant, .account, .device, .address]
@@ -116,10 +124,11 @@ public struct TransactionReader {
         }
         // A failed look-up leaves an id unknown. Any other error would join strangers under one id.
         for column in Column.ids where id(column) != nil { try rejectSpreadsheetError(column) }
-        let seen = Observation(
+        var seen = Observation(
             amount: try amount(), card: id(.card), customer: id(.account), address: id(.address),
             device: id(.device), merchant: id(.merchant),
-            rhythm: try rhythm())
+            rhythm: try number(.rhythm, upTo: 100).map { Int($0) })
+        seen.signals = try signals()
         var transaction = Transaction(at: at, observation: seen, isFraud: try flag(.fraud))
         if !field(.declined).isEmpty { transaction.isDeclined = try flag(.declined) }
         return transaction
@@ -130,14 +139,37 @@ public struct TransactionReader {
         throw fault(column, "is a spreadsheet's error", "correct the cell, or remove the row")
     }
 
-    /// Nil where it is not known, which a number beyond the range also says.
-    private func rhythm() throws(CSVFault) -> Int? {
-        guard id(.rhythm) != nil else { return nil }
-        let text = String(decoding: field(.rhythm).map { $0 == 44 ? 46 : $0 }, as: UTF8.self)
-        guard let value = Double(text) else {
-            throw fault(.rhythm, "is not a number", "write 0 to 100, or leave it empty")
+    private func signals() throws(CSVFault) -> Signals {
+        var signals = Signals()
+        signals.card = try place(.cardCountry)
+        signals.address = try place(.addressCountry)
+        signals.billing = try place(.billingCountry)
+        signals.shipping = try place(.shippingCountry)
+        signals.pastedCount = try number(.pasted, upTo: .max)
+        signals.filledCount = try number(.filled, upTo: .max)
+        signals.repeatCount = try number(.repeats, upTo: .max)
+        return signals
+    }
+
+    /// `NA` is Namibia. Two characters that name no country, such as `ZZ`, are an unknown one.
+    private func place(_ column: Column) throws(CSVFault) -> Place? {
+        let text = field(column)
+        guard !text.isEmpty else { return nil }
+        if let country = Country(anyCode: String(decoding: text, as: UTF8.self)) {
+            return Place(code: country.code.utf8)
         }
-        return (0...100).contains(value) ? Int(value) : nil
+        guard text.count > 2, id(column) != nil else { return nil }
+        throw fault(column, "is not a country's code", "write DE, DEU or 276, or leave it empty")
+    }
+
+    /// Nil where it is not known, which a number beyond the range also says.
+    private func number(_ column: Column, upTo limit: UInt8) throws(CSVFault) -> UInt8? {
+        guard id(column) != nil else { return nil }
+        let text = String(decoding: field(column).map { $0 == 44 ? 46 : $0 }, as: UTF8.self)
+        guard let value = Double(text) else {
+            throw fault(column, "is not a number", "write 0 to \(limit), or leave it empty")
+        }
+        return (0...Double(limit)).contains(value) ? UInt8(value) : nil
     }
 
     private mutating func amount() throws(CSVFault) -> Int64 {

@@ -74,7 +74,9 @@ public enum TrainingFailure: Error, Hashable, Sendable {
         let create = try unsafe function("XGBoosterCreate", SunnyBoosterCreate.self)
         let set = try unsafe function("XGBoosterSetParam", SunnyBoosterSetParameter.self)
         let update = try unsafe function("XGBoosterUpdateOneIter", SunnyBoosterUpdate.self)
-        return try unsafe withMatrix(of: examples) { matrix throws(TrainingFailure) in
+        // Empty columns would only thin out the features among which a split chooses.
+        let width = examples.reduce(0) { max($0, $1.features.width) }
+        return try unsafe withMatrix(of: examples, width) { matrix throws(TrainingFailure) in
             var booster: BoosterHandle? = nil
             try check(unsafe create([matrix], 1, &booster))
             defer { _ = unsafe free(booster) }
@@ -85,7 +87,7 @@ public enum TrainingFailure: Error, Hashable, Sendable {
             guard let forest = Forest(dumps: try unsafe dumps(of: booster)) else {
                 throw .unfaithful
             }
-            return (forest, try unsafe margins(of: others, booster))
+            return (forest, try unsafe margins(of: others, width, booster))
         }
     }
 
@@ -98,10 +100,10 @@ public enum TrainingFailure: Error, Hashable, Sendable {
     }
 
     private func margins(
-        of examples: [Example], _ booster: BoosterHandle?
+        of examples: [Example], _ width: Int, _ booster: BoosterHandle?
     ) throws(TrainingFailure) -> [Float] {
         let predict = try unsafe function("XGBoosterPredictFromDMatrix", SunnyBoosterPredict.self)
-        return try unsafe withMatrix(of: examples) { matrix throws(TrainingFailure) in
+        return try unsafe withMatrix(of: examples, width) { matrix throws(TrainingFailure) in
             var shape: UnsafePointer<UInt64>? = nil
             var rank: UInt64 = 0
             var margins: UnsafePointer<Float>? = nil
@@ -114,15 +116,16 @@ public enum TrainingFailure: Error, Hashable, Sendable {
     }
 
     private func withMatrix<Value>(
-        of examples: [Example], _ body: (DMatrixHandle?) throws(TrainingFailure) -> Value
+        of examples: [Example], _ width: Int,
+        _ body: (DMatrixHandle?) throws(TrainingFailure) -> Value
     ) throws(TrainingFailure) -> Value {
         let free = try unsafe function("XGDMatrixFree", SunnyMatrixFree.self)
         let create = try unsafe function("XGDMatrixCreateFromMat", SunnyMatrixCreate.self)
         let set = try unsafe function("XGDMatrixSetInfoFromInterface", SunnyMatrixSetInfo.self)
-        let (rows, columns) = (UInt64(examples.count), UInt64(Feature.count))
+        let (rows, columns) = (UInt64(examples.count), UInt64(width))
+        let values = examples.flatMap { $0.features.values[..<width] }
         var matrix: DMatrixHandle? = nil
-        try check(
-            unsafe create(examples.flatMap { $0.features.values }, rows, columns, .nan, &matrix))
+        try check(unsafe create(values, rows, columns, .nan, &matrix))
         defer { _ = unsafe free(matrix) }
         let labels: [Float] = examples.map { $0.isFraud ? 1 : 0 }
         // NumPy's array interface. The library copies the labels within the call.

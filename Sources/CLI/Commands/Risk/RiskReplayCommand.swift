@@ -70,6 +70,7 @@ struct RiskReplayCommand: ParsableCommand {
         let transactions: Int
         let folds: [Fold]
         let mean: Figures
+        let withoutModel: Figures
         let withoutLabels: Figures
         let warning: String?
     }
@@ -87,7 +88,9 @@ struct RiskReplayCommand: ParsableCommand {
         let report = try withTrainer(at: input.path) { trainer in
             let file = try TransactionFile(input)
             let plan = try fittingPlan(for: file)
-            var replay = Replay(plan) { try trainer.train($0) }
+            var replay = Replay(plan, historyCountMax: input.cardHistories) {
+                try trainer.train($0)
+            }
             try file.forEach { try replay.add($0) }
             return try summary(of: replay.finish(), plan, file)
         }
@@ -98,6 +101,7 @@ struct RiskReplayCommand: ParsableCommand {
                 row: [fold.trainedFrom, fold.testedFrom, "\(fold.payments)", "\(fold.frauds)"]
                     + fold.figures.cells)
         }
+        table.add(row: ["no model", "all", "", ""] + report.withoutModel.cells)
         table.add(row: ["no labels", "all", "", ""] + report.withoutLabels.cells)
         let mean = report.mean.cells
         output.tell(
@@ -148,6 +152,7 @@ struct RiskReplayCommand: ParsableCommand {
                         ofDay: $0.start + Int64(trainDays + plan.delayDays)),
                     payments: $0.paymentCount, frauds: $0.fraudCount, figures: Figures($0.figures))
             }, mean: Figures(ReplayFigures(meanOf: results.map(\.figures))),
+            withoutModel: Figures(ReplayFigures(meanOf: results.map(\.untrained))),
             withoutLabels: Figures(ReplayFigures(meanOf: results.map(\.unlabelled))),
             warning: results.count < all.count
                 ? "\(all.count - results.count) folds without frauds or good payments are left out"

@@ -58,7 +58,9 @@ struct RiskTrainCommand: ParsableCommand {
         let name = try signer.folder?.name()
         var model = try withTrainer(at: input.path) { trainer in
             let file = try TransactionFile(input)
-            var (stream, sample) = (FeatureStream(delayDays: input.delayDays), TrainingSample())
+            var stream = FeatureStream(
+                delayDays: input.delayDays, historyCountMax: input.cardHistories)
+            var sample = TrainingSample()
             try file.forEach { one in
                 let features = stream.next(one).features
                 guard one.day > file.days.upperBound - Int64(trainDays) else { return }

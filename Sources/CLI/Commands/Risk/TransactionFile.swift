@@ -47,7 +47,13 @@ struct TransactionFileOption: ParsableArguments {
     @Option(help: "The days until a fraud is reported.")
     var delayDays = 7
 
+    @Option(help: "The number of cards whose history is kept. [default: a node's 65536]")
+    var cardHistories: Int?
+
     func validate() throws {
+        guard cardHistories.map((1...4_194_304).contains) ?? true else {
+            throw ValidationError("--card-histories must be from 1 to 4194304")
+        }
         guard (0...365).contains(delayDays) else {
             throw ValidationError("--delay-days must be from 0 to 365")
         }

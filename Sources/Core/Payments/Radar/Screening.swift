@@ -8,6 +8,7 @@ public struct Payer: Hashable, Sendable {
     public var device: String?
     /// How much typing and pointer resemble a program's, from 0 to 100; nil without a measurement.
     public var robotScore: UInt8?
+    public var entry: PageEntry?
 
     public init(address: String? = nil, device: String? = nil, robotScore: UInt8? = nil) {
         self.address = address
@@ -57,6 +58,8 @@ public struct RiskDecision: Hashable, Sendable {
         public static let challenged = Findings(rawValue: 16)
         /// The champion knows amounts of another currency only. From version 8 of the cluster on.
         public static let amountLeftOut = Findings(rawValue: 32)
+        /// Another merchant's payment with the card was fraud. From version 15 of the cluster on.
+        public static let reportedElsewhere = Findings(rawValue: 1024)
     }
 
     /// The action for an approval with one result of the issuer's check of the code.
@@ -76,6 +79,9 @@ public struct RiskDecision: Hashable, Sendable {
     public var level = Level.notAssessed
     /// From 0 to 100; nil where nothing has scored.
     public var score: UInt8?
+    /// How unusual the attempt is, from 0 to 100; it sets no level. From version 15 of the cluster
+    /// on.
+    public var anomalyScore: UInt8?
     public var findings: Findings = []
     /// The accounts that are linked with the payer's, itself included; 0 where it is not known.
     public var ringSize: UInt8 = 0
@@ -201,15 +207,20 @@ extension AttemptStarted {
 }
 
 extension Payer: BinaryCodable {
+    /// Flag in the byte of the score: `entry` follows.
+    private static let entryFlag: UInt8 = 0x80
+
     public func encode(to writer: inout ByteWriter) {
         writer.fields(address, device)
-        writer.writeScore(robotScore)
+        writer.writeScore(robotScore, flag: entry == nil ? 0 : Self.entryFlag)
+        if let entry { writer.fields(entry) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        self.init(
-            address: try reader.field(), device: try reader.field(),
-            robotScore: try reader.readScore())
+        self.init(address: try reader.field(), device: try reader.field())
+        let byte = try reader.readByte()
+        robotScore = try reader.score(in: byte & ~Self.entryFlag)
+        if byte & Self.entryFlag != 0 { entry = try reader.field(PageEntry.self) }
     }
 }
 
@@ -239,11 +250,16 @@ extension RiskDecision.CheckVerdict: BinaryCodable {
 extension RiskDecision: BinaryCodable {
     /// Flag in the byte of the action: `afterCheck` follows at the end.
     private static let afterCheckFlag: UInt8 = 0x80
+    /// Another: `anomalyScore` follows the score.
+    private static let anomalyFlag: UInt8 = 0x40
 
     public func encode(to writer: inout ByteWriter) {
-        writer.fields(action.rawValue | (afterCheck.isEmpty ? 0 : Self.afterCheckFlag))
-        writer.fields(level.rawValue)
+        var first = action.rawValue
+        if !afterCheck.isEmpty { first |= Self.afterCheckFlag }
+        if anomalyScore != nil { first |= Self.anomalyFlag }
+        writer.fields(first, level.rawValue)
         writer.writeScore(score)
+        if anomalyScore != nil { writer.writeScore(anomalyScore) }
         writer.fields(UInt64(findings.rawValue), ringSize, rule, evidence)
         if !afterCheck.isEmpty { writer.fields(afterCheck) }
     }
@@ -251,12 +267,13 @@ extension RiskDecision: BinaryCodable {
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         let first = try reader.readByte()
-        guard let known = Action(rawValue: first & ~Self.afterCheckFlag) else {
+        guard let known = Action(rawValue: first & ~(Self.afterCheckFlag | Self.anomalyFlag)) else {
             throw .invalid(what: "enumeration", offset: start)
         }
         action = known
         level = try reader.readEnum()
         score = try reader.readScore()
+        if first & Self.anomalyFlag != 0 { anomalyScore = try reader.readScore() }
         findings = Findings(rawValue: try reader.readInteger(UInt16.self))
         ringSize = try reader.readByte()
         rule = try reader.field()
@@ -267,16 +284,21 @@ extension RiskDecision: BinaryCodable {
 
 extension ByteWriter {
     /// One byte: 0 for none, or the score and one.
-    fileprivate mutating func writeScore(_ score: UInt8?) {
-        fields(score.map { min($0, 100) + 1 } ?? 0)
+    fileprivate mutating func writeScore(_ score: UInt8?, flag: UInt8 = 0) {
+        let byte: UInt8 = score.map { min($0, 100) + 1 } ?? 0
+        fields(byte | flag)
     }
 }
 
 extension ByteReader {
     fileprivate mutating func readScore() throws(DecodingError) -> UInt8? {
-        let start = offset
         let byte = try readByte()
-        guard byte <= 101 else { throw .invalid(what: "score", offset: start) }
+        return try score(in: byte)
+    }
+
+    /// - Parameter byte: the last one that was read.
+    fileprivate func score(in byte: UInt8) throws(DecodingError) -> UInt8? {
+        guard byte <= 101 else { throw .invalid(what: "score", offset: offset - 1) }
         return byte == 0 ? nil : byte - 1
     }
 }

@@ -11,13 +11,15 @@ struct LinkChooser {
     private let host: ShardHost
     let directory: LinkDirectory
     private let traces: TraceKeeper
-    private let hasPolicy: Bool
+    /// Nil without a policy.
+    let rates: RateKeeper?
+    private var hasPolicy: Bool { rates != nil }
 
     init(_ host: ShardHost, directory: LinkDirectory, traces: TraceKeeper, hasPolicy: Bool) {
         self.traces = traces
         self.host = host
         self.directory = directory
-        self.hasPolicy = hasPolicy
+        rates = hasPolicy ? RateKeeper(host, directory: directory) : nil
     }
 
     /// The links for the shard's payments; nil before they exist.
@@ -37,6 +39,7 @@ struct LinkChooser {
             let link = usableLink(for: needs)
             return (link, link.flatMap { route(to: $0, skipping: needs) })
         }
+        rates?.onLoop { $0.handOver() }
         let found = links?.onLoop {
             $0.route(payment, method, kind, needs: needs, merchantCountry: merchantCountry)
         }

@@ -35,6 +35,7 @@ actor ShardGateway: LoopActor {
     nonisolated let routing: LinkChooser
     nonisolated let decider: Decider
     nonisolated let screener: Screener
+    nonisolated let lists: ListKeeper
     nonisolated let reserves: BalanceReserves
     nonisolated let declines: CardDeclines
     nonisolated let codes: VerificationCodes
@@ -43,6 +44,7 @@ actor ShardGateway: LoopActor {
     nonisolated let faults: FaultOrders
     nonisolated let searches: SearchKeeper
     nonisolated let meter: LoadMeter
+    nonisolated let changes: ChangeKeeper
     nonisolated var sessions: SessionSteps { SessionSteps(shard: self) }
     /// Nil outside the term.
     private(set) var treasury: Treasury?
@@ -72,7 +74,7 @@ actor ShardGateway: LoopActor {
     init(
         replica: Replica<GatewayMachine>, term: Term, links: LinkDirectory, options: GatewayOptions,
         webhooks: WebhookParts?, exchange: ExchangeParts?, loop: any NodeLoop,
-        random: any RandomSource,
+        random: any RandomSource, cards: SharedCards,
         metrics: GatewayMetrics,
         onNotice: @escaping @Sendable (GatewayNotice) -> Void
     ) {
@@ -96,7 +98,10 @@ actor ShardGateway: LoopActor {
             onNotice: onNotice)
         routing = LinkChooser(
             replica.host, directory: links, traces: traces, hasPolicy: options.routing != nil)
-        screener = Screener(replica, clock: clock, atlas: options.atlas)
+        lists = ListKeeper(replica)
+        screener = Screener(
+            replica, clock: clock, atlas: options.atlas, cards: cards,
+            sources: RuleSources(replica: replica, lists: lists, rates: options.rates))
         reserves = BalanceReserves(replica)
         decider = Decider(
             replica, options: options, clock: clock, routing: routing, screener: screener,
@@ -108,6 +113,7 @@ actor ShardGateway: LoopActor {
         faults = FaultOrders(loop: loop)
         searches = SearchKeeper(replica)
         meter = LoadMeter(replica)
+        changes = ChangeKeeper(replica, clock: clock)
     }
 
     // MARK: The term
@@ -123,6 +129,9 @@ actor ShardGateway: LoopActor {
         if await replica.usesRecords { host.noteInUse(.records) }
         await clock.begin(after: facts.stamp) { self.hasEnded }
         await screener.use(replica.modelShelf())
+        await screener.begin(in: self)
+        await routing.rates?.begin(after: replica.radarRow(.models, RateKeeper.rowID))
+        await changes.begin()
         if let restoration = await replica.restoration() {
             host.noteInUse(.backups)
             (isClosed, openedAt) = (true, restoration.openedAt)
@@ -299,8 +308,12 @@ actor ShardGateway: LoopActor {
         }
         let rows = screener.onLoop { $0.takeChangedProfiles() }
         if !rows.isEmpty { kept.append(.radar(rows)) }
+        if let row = routing.rates?.onLoop({ $0.takeRow(beside: events) }) {
+            kept.append(.radar([row]))
+        }
         if let terminals = traces.onLoop({ $0.changes }) { kept.append(terminals) }
         if clock.isCorrected { kept.append(.clockCorrected) }
+        if changes.keeps(events) { kept.append(.changesKept) }
         return ShardEntry(stamp: stamp, events: kept)
     }
 

@@ -2,7 +2,7 @@ import Environment
 package import Payments
 package import Primitives
 import Resilience
-import Routing
+package import Routing
 
 // Gives the router the state of the links, and the outcomes of attempts.
 
@@ -149,6 +149,13 @@ extension RegionLinks {
             .approvalsChanged(
                 link: change.link, region: region, segment: change.segment?.description,
                 isDegraded: change.isDegraded))
+    }
+
+    package var learningProgress: Router.Progress? { routing?.router.progress }
+    package var learnedRates: LearnedRates? { routing?.router.learned(at: loop.now) }
+
+    package func adopt(_ rates: LearnedRates, age: Duration) {
+        routing?.router.adopt(rates, age: age, at: loop.now)
     }
 
     var routingStatus: RoutingStatus? {

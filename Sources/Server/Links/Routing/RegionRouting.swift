@@ -14,8 +14,8 @@ package struct RoutingStatus: Sendable {
     package let withheldCount: Int
 }
 
-/// A node's routing for one region: the router, and the limits of fallbacks. None of it is
-/// replicated; its decisions are.
+/// A node's routing for one region: the router, and the limits of fallbacks. Shards store its
+/// decisions, and from time to time its rates.
 struct RegionRouting: Sendable {
     var router: Router
     var declines = DeclineHistory()

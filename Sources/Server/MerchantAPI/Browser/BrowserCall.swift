@@ -48,7 +48,7 @@ struct BrowserCall {
         let rhythm = try parameters.take("rhythm").flatMap { Rhythm($0) }
         return Payer(
             address: exchange.request.payerAddress(isLive: caller.isLive),
-            robotScore: rhythm?.robotLikeness.map { UInt8(clamping: $0) })
+            rhythm: rhythm, context.clusterVersion)
     }
 
     /// The intent of the parameter `client_secret`, by default that of the address.

@@ -206,7 +206,7 @@ extension MerchantService {
         let (owner, request) = (session.owner, visit.request)
         let address = request.payerAddress(isLive: owner.isLive)
         let limits = view.limits.ofPayer(request, isLive: owner.isLive)
-        let robotScore = Rhythm(entry.rhythm)?.robotLikeness.map { UInt8(clamping: $0) }
+        let visitor = Payer(address: address, rhythm: Rhythm(entry.rhythm), gateway.clusterVersion)
         let caller = Caller(
             merchant: owner.merchant, isLive: owner.isLive, jurisdiction: "",
             name: view.merchantName, keyDigest: [], access: .only([]), shownKey: "",
@@ -244,7 +244,7 @@ extension MerchantService {
         }
         var presence = ConfirmationContext(
             declinesOnAction: redirect == nil, redirect: redirect,
-            screening: Screening(Payer(address: address, robotScore: robotScore)))
+            screening: Screening(visitor))
         if choice.chosen == .sepaDebit {
             presence.regional = RegionalConfirmation(
                 mandate: MandateParameters.accepted(

@@ -30,6 +30,10 @@ extension RiskDecision {
         lines += afterCheck.map {
             "if approved with cvc_check \($0.check.ruleWord): \(after($0.check).verdict)"
         }
+        if let anomalyScore { lines.append("anomaly score \(anomalyScore): only rules act on it") }
+        if findings.contains(.reportedElsewhere) {
+            lines.append("the card was reported as fraud at another merchant")
+        }
         return lines + findingLines + (assessment.map(explanation) ?? [])
     }
 
@@ -77,7 +81,7 @@ extension RiskDecision {
             lines.append("no model installed: decided by rules")
         }
         let known = Feature.allCases.compactMap { feature in
-            assessment.features[feature].map { "\(feature.name)=\($0)" }
+            assessment.features[feature].map { "\(feature.name)=\(feature.text(of: $0))" }
         }
         return lines + ["features: " + known.joined(separator: " ")]
     }

@@ -7,12 +7,14 @@ interface Reason {
   /** Positive towards fraud. */
   weight: number;
   value?: number;
+  country?: string | null;
 }
 
 interface Decision {
   action: keyof typeof ACTIONS;
   level: string;
   score?: number;
+  anomaly_score?: number;
   rule?: RuleParts;
   ip_address: string | null;
   findings: string[];
@@ -31,13 +33,13 @@ export function RiskLevel({ level, score }: { level: string; score?: number }): 
   return <Badge tone={TONES[level] ?? "neutral"}>{text}</Badge>;
 }
 
-function reasonText({ feature, weight, value }: Reason): string {
-  const shown = value === undefined ? "not known" : formatCount(value);
+function reasonText({ feature, weight, value, country }: Reason): string {
+  const shown = country ?? (value === undefined ? "not known" : formatCount(value));
   return `${formatName(feature)}: ${shown} (${weight > 0 ? "raises" : "lowers"} the score)`;
 }
 
 function Explanation({ decision }: { decision: Decision }): JSX.Element {
-  const { action, level, rule, findings, reasons } = decision;
+  const { action, level, rule, findings, reasons, anomaly_score: anomaly } = decision;
   const lines = [
     ...findings.map((line) => `${line.charAt(0).toUpperCase()}${line.slice(1)}.`),
     ...reasons.map(reasonText),
@@ -47,6 +49,7 @@ function Explanation({ decision }: { decision: Decision }): JSX.Element {
     <Facts
       facts={[
         ["Level", <RiskLevel {...decision} />],
+        ["Anomaly score", anomaly !== undefined && `${anomaly} of 100`],
         ["Decision", ACTIONS[action]],
         ["Rule", rule && <code className="rule">{ruleText(rule)}</code>],
         ["Why", lines.length > 0 && lines.map((line) => <p key={line}>{line}</p>)],
