@@ -239,7 +239,7 @@ def needed(route: str) -> set[str]:
         "webhook_endpoints",
     ):
         return builders
-    if first == "exports":
+    if first in ("exports", "reporting"):
         return builders | {"viewer"}
     if method == "GET" or first in ("me", "sign_out"):
         return set(ROLES)

@@ -382,6 +382,14 @@ def use_money(call: Caller) -> None:
     call("GET /v1/balance_transactions", expand=["data.source"])
     call("GET /v1/events", limit=30)
 
+    kind = call("GET /v1/reporting/report_types")["data"][0]["id"]
+    call("GET /v1/reporting/report_types/{id}", kind)
+    interval = {"interval_start": 0, "interval_end": 1}
+    report = call("POST /v1/reporting/report_runs", report_type=kind, parameters=interval)["id"]
+    eventually(lambda: call("GET /v1/reporting/report_runs/{id}", report)["result"])
+    call("GET /v1/reporting/report_runs")
+    call("GET /v1/events", type="reporting.report_run.succeeded")
+
 
 def use_checkout(call: Caller) -> None:
     lines = [checkout.line(next_amount(), images=["https://shop.example/tea.png"])]
@@ -435,6 +443,16 @@ def use_radar(call: Caller) -> None:
     call(f"POST {route}/replace", rules=[text])
     call(f"GET {route}")
     call(f"DELETE {route}/{{id}}", rule)
+
+    lists, items = "/v1/radar/value_lists", "/v1/radar/value_list_items"
+    listed = call(f"POST {lists}", alias="far", name="Far away", item_type="country")["id"]
+    item = call(f"POST {items}", value_list=listed, value="NZ")["id"]
+    call(f"POST {lists}/{{id}}", listed, metadata={"by": "Ada"})
+    call(f"GET {lists}", contains="nz")
+    call(f"GET {items}", value_list=listed)
+    for method in ("GET", "DELETE"):
+        call(f"{method} {items}/{{id}}", item)
+        call(f"{method} {lists}/{{id}}", listed)
 
 
 def use_browser(call: Caller) -> None:
@@ -785,7 +803,8 @@ def test_generated_requests_are_answered_as_documented(
         for mode in (valid, valid, invalid)
         # It has no parameters that could be wrong.
         if mode == valid
-        or operation.path not in ("/v1/account", "/v1/balance", "/v1/publishable_keys")
+        or operation.path
+        not in ("/v1/account", "/v1/balance", "/v1/publishable_keys", "/v1/reporting/report_types")
     ]
 
     @hypothesis.seed(1)

@@ -110,10 +110,24 @@ struct RouteTests {
         POST /v1/radar/rules/replace                          radar                develop   5
         POST /v1/radar/rules/test                             radar                develop   5
         DELETE /v1/radar/rules/:id                            radar                develop   5
+        POST /v1/radar/value_lists                            radar                develop   15
+        GET /v1/radar/value_lists                             radar                read      15
+        GET /v1/radar/value_lists/:id                         radar                read      15
+        POST /v1/radar/value_lists/:id                        radar                develop   15
+        DELETE /v1/radar/value_lists/:id                      radar                develop   15
+        POST /v1/radar/value_list_items                       radar                develop   15
+        GET /v1/radar/value_list_items                        radar                read      15
+        GET /v1/radar/value_list_items/:id                    radar                read      15
+        DELETE /v1/radar/value_list_items/:id                 radar                develop   15
         POST /v1/files                                        files                disputes  5 card
         GET /v1/files                                         files                read      5
         GET /v1/files/:id                                     files                read      5
         GET /v1/files/:id/contents                            files                read      5
+        POST /v1/reporting/report_runs                        report_runs          export    15
+        GET /v1/reporting/report_runs                         report_runs          export    15
+        GET /v1/reporting/report_runs/:id                     report_runs          export    15
+        GET /v1/reporting/report_types                        report_runs          export    15
+        GET /v1/reporting/report_types/:id                    report_runs          export    15
         GET /v1/account                                       account              read      1
         GET /v1/accounts                                      account              read      1
         GET /v1/accounts/:id                                  account              read      1

@@ -12,6 +12,7 @@ public struct GatewayMetrics: Sendable {
     private let attempts: MetricRegistry.Counter
     private let proposals: MetricRegistry.Counter
     private let webhooks: MetricRegistry.Counter
+    private let reports: MetricRegistry.Counter
     private let breaks: MetricRegistry.Gauge
     private let obstacles: MetricRegistry.Gauge
     /// Nil while traces are off.
@@ -30,6 +31,8 @@ public struct GatewayMetrics: Sendable {
         webhooks = registry.counter(
             "sunny_webhook_deliveries_total", "Messages to merchants' endpoints, by their answer.",
             labels: "answer")
+        reports = registry.counter(
+            "sunny_report_runs_total", "Report runs that have ended.", labels: "status")
         breaks = registry.gauge(
             "sunny_settlement_breaks", "Open breaks of a shard that this node leads.",
             labels: "shard")
@@ -42,6 +45,8 @@ public struct GatewayMetrics: Sendable {
         breaks.set(Int64(breakCount), "\(group.rawValue)")
         obstacles.set(Int64(obstacleCount), "\(group.rawValue)")
     }
+
+    func reportEnded(hasSucceeded: Bool) { reports.add(1, hasSucceeded ? "succeeded" : "failed") }
 
     func webhookAnswered(_ answer: WebhookAnswer) {
         switch answer {

@@ -1,6 +1,7 @@
 public import Environment
 public import Payments
-import Primitives
+public import Primitives
+import Risk
 public import Routing
 
 /// The gateway's settings.
@@ -35,8 +36,12 @@ public struct GatewayOptions: Sendable {
     /// The rows that a split reads at a time: some milliseconds of the loop, and more than payments
     /// change meanwhile.
     public var splitRowCount = 2048
+    /// The cards of the jurisdiction whose histories the node keeps.
+    public var cardHistoryCount = CardTable.usualCountMax
     /// Set by the node.
     public var rates: (any RateSource)?
+    /// Finds the time zone of a report by its name.
+    public var timeZone: @Sendable (String) -> ZoneOffsets? = { _ in nil }
     public var atlas: (any AddressAtlas)?
 
     public init() {}

@@ -303,6 +303,27 @@ extension HTTPField.Name {
     fileprivate static let forwardedFor = Self("x-forwarded-for")!
 }
 
+extension ResponseBody {
+    fileprivate init(_ answer: APIResponse) {
+        let first = ByteBuffer(bytes: answer.body)
+        guard let rest = answer.rest else {
+            self.init(byteBuffer: first)
+            return
+        }
+        // An error closes the connection, and the caller sees that the length is not reached.
+        self.init(contentLength: rest.byteCount) { writer in
+            try await writer.write(first)
+            var offset = first.readableBytes
+            while offset < rest.byteCount {
+                let part = try await rest.part(at: offset)
+                try await writer.write(ByteBuffer(bytes: part))
+                offset += part.count
+            }
+            try await writer.finish(nil)
+        }
+    }
+}
+
 extension Response {
     fileprivate init(_ answer: APIResponse, to method: HTTPRequest.Method) {
         var fields = HTTPFields()
@@ -315,7 +336,7 @@ extension Response {
         self.init(
             status: HTTPResponse.Status(code: answer.status == 0 ? 500 : answer.status),
             headers: fields,
-            body: ResponseBody(byteBuffer: ByteBuffer(bytes: answer.body)))
+            body: ResponseBody(answer))
         // The length stays: it is that of the answer to a GET.
         if method == .head { body = ResponseBody() }
     }

@@ -110,7 +110,7 @@ paths:
         - {name: id, in: path, required: true, schema: *AccountId}
         - *limit
         - {name: object, in: query, schema: {type: string, maxLength: 5000}}
-      responses:
+      responses: &foundEmptyList
         "200": *EmptyListAnswer
         "400": *badRequest
         "401": *unauthorized
@@ -200,7 +200,8 @@ paths:
     get:
       operationId: getCharge
       parameters:
-        - {name: id, in: path, required: true, schema: *ChargeId}
+        - &pathOfChargeId
+          {name: id, in: path, required: true, schema: *ChargeId}
         - {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandCharge}
       responses:
         "200": *ChargeAnswer
@@ -215,7 +216,7 @@ paths:
       operationId: updateCharge
       description: Changes the charge's payment intent too.
       parameters:
-        - {name: id, in: path, required: true, schema: *ChargeId}
+        - *pathOfChargeId
         - *key
         - *expect
       requestBody:
@@ -241,7 +242,7 @@ paths:
               shipping: *deep
               metadata: *deep
               expand: *deep
-      responses:
+      responses: &changedCharge
         "200": *ChargeAnswer
         "400": *badRequest
         "401": *unauthorized
@@ -257,7 +258,7 @@ paths:
     post:
       operationId: captureCharge
       parameters:
-        - {name: id, in: path, required: true, schema: *ChargeId}
+        - *pathOfChargeId
         - *key
         - *expect
       requestBody:
@@ -273,23 +274,14 @@ paths:
                 expand: *ExpandCharge
             encoding:
               expand: *deep
-      responses:
-        "200": *ChargeAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *changedCharge
 
   /v1/charges/{id}/refunds:
     parameters: *headers
     get:
       operationId: listChargeRefunds
       parameters:
-        - {name: id, in: path, required: true, schema: *ChargeId}
+        - *pathOfChargeId
         - *limit
         - {name: starting_after, in: query, schema: &RefundId {$ref: "#/components/schemas/RefundId"}}
         - {name: ending_before, in: query, schema: *RefundId}
@@ -303,7 +295,7 @@ paths:
           style: deepObject
           explode: true
           schema: {$ref: "#/components/schemas/ExpandRefundList"}
-      responses:
+      responses: &foundRefundList
         "200": {$ref: "#/components/responses/RefundList"}
         "400": *badRequest
         "401": *unauthorized
@@ -315,7 +307,7 @@ paths:
     post:
       operationId: createChargeRefund
       parameters:
-        - {name: id, in: path, required: true, schema: *ChargeId}
+        - *pathOfChargeId
         - *key
         - *expect
       requestBody:
@@ -443,8 +435,10 @@ paths:
     get:
       operationId: getSession
       parameters:
-        - {name: id, in: path, required: true, schema: *SessionId}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandCheckout}
+        - &pathOfSessionId
+          {name: id, in: path, required: true, schema: *SessionId}
+        - &expandCheckout
+          {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandCheckout}
       responses:
         "200": *SessionAnswer
         "400": *badRequest
@@ -457,7 +451,7 @@ paths:
     post:
       operationId: updateSession
       parameters:
-        - {name: id, in: path, required: true, schema: *SessionId}
+        - *pathOfSessionId
         - *key
         - *expect
       requestBody:
@@ -468,7 +462,7 @@ paths:
               line_items: *deep
               metadata: *deep
               expand: *deep
-      responses:
+      responses: &changedSession
         "200": *SessionAnswer
         "400": *badRequest
         "401": *unauthorized
@@ -484,32 +478,23 @@ paths:
     post:
       operationId: expireSession
       parameters:
-        - {name: id, in: path, required: true, schema: *SessionId}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandCheckout}
+        - *pathOfSessionId
+        - *expandCheckout
         - *key
         - *expect
-      responses:
-        "200": *SessionAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *changedSession
 
   /v1/checkout/sessions/{id}/line_items:
     parameters: *headers
     get:
       operationId: listSessionLineItems
       parameters:
-        - {name: id, in: path, required: true, schema: *SessionId}
+        - *pathOfSessionId
         - *limit
         - {name: starting_after, in: query, schema: &LineItemId {$ref: "#/components/schemas/LineItemId"}}
         - {name: ending_before, in: query, schema: *LineItemId}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandCheckout}
-      responses:
+        - *expandCheckout
+      responses: &foundLineItemList
         "200": {$ref: "#/components/responses/LineItemList"}
         "400": *badRequest
         "401": *unauthorized
@@ -588,7 +573,8 @@ paths:
           schema: {$ref: "#/components/schemas/CatalogQuery"}
         - *limit
         - {name: page, in: query, schema: {type: string}}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
+        - &expand
+          {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
       responses:
         "200": {$ref: "#/components/responses/ProductSearchResult"}
         "400": *badRequest
@@ -603,8 +589,9 @@ paths:
     get:
       operationId: getProduct
       parameters:
-        - {name: id, in: path, required: true, schema: *ProductId}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
+        - &pathOfProductId
+          {name: id, in: path, required: true, schema: *ProductId}
+        - *expand
       responses:
         "200": *ProductAnswer
         "400": *badRequest
@@ -617,7 +604,7 @@ paths:
     post:
       operationId: updateProduct
       parameters:
-        - {name: id, in: path, required: true, schema: *ProductId}
+        - *pathOfProductId
         - *key
         - *expect
       requestBody:
@@ -643,7 +630,7 @@ paths:
       operationId: deleteProduct
       description: Only of a product without prices.
       parameters:
-        - {name: id, in: path, required: true, schema: *ProductId}
+        - *pathOfProductId
         - *key
       responses:
         "200": {$ref: "#/components/responses/DeletedProduct"}
@@ -674,7 +661,7 @@ paths:
           style: deepObject
           explode: true
           schema: {type: array, maxItems: 10, items: {type: string}}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
+        - *expand
       responses:
         "200": {$ref: "#/components/responses/PriceList"}
         "400": *badRequest
@@ -719,7 +706,7 @@ paths:
           schema: {$ref: "#/components/schemas/CatalogQuery"}
         - *limit
         - {name: page, in: query, schema: {type: string}}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
+        - *expand
       responses:
         "200": {$ref: "#/components/responses/PriceSearchResult"}
         "400": *badRequest
@@ -735,7 +722,7 @@ paths:
       operationId: getPrice
       parameters:
         - {name: id, in: path, required: true, schema: *PriceId}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
+        - *expand
       responses:
         "200": *PriceAnswer
         "400": *badRequest
@@ -778,7 +765,7 @@ paths:
         - {name: starting_after, in: query, schema: *PaymentLinkId}
         - {name: ending_before, in: query, schema: *PaymentLinkId}
         - {name: active, in: query, schema: {type: boolean}}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandCheckout}
+        - *expandCheckout
       responses:
         "200": {$ref: "#/components/responses/PaymentLinkList"}
         "400": *badRequest
@@ -825,8 +812,9 @@ paths:
     get:
       operationId: getPaymentLink
       parameters:
-        - {name: id, in: path, required: true, schema: *PaymentLinkId}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandCheckout}
+        - &pathOfPaymentLinkId
+          {name: id, in: path, required: true, schema: *PaymentLinkId}
+        - *expandCheckout
       responses:
         "200": *PaymentLinkAnswer
         "400": *badRequest
@@ -839,7 +827,7 @@ paths:
     post:
       operationId: updatePaymentLink
       parameters:
-        - {name: id, in: path, required: true, schema: *PaymentLinkId}
+        - *pathOfPaymentLinkId
         - *key
         - *expect
       requestBody:
@@ -869,20 +857,12 @@ paths:
     get:
       operationId: listPaymentLinkLineItems
       parameters:
-        - {name: id, in: path, required: true, schema: *PaymentLinkId}
+        - *pathOfPaymentLinkId
         - *limit
         - {name: starting_after, in: query, schema: *LineItemId}
         - {name: ending_before, in: query, schema: *LineItemId}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandCheckout}
-      responses:
-        "200": {$ref: "#/components/responses/LineItemList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+        - *expandCheckout
+      responses: *foundLineItemList
 
   /v1/customer_sessions:
     parameters: *headers
@@ -1058,7 +1038,7 @@ paths:
               required: [client_secret]
               properties:
                 client_secret: {type: string}
-      responses:
+      responses: &foundPublicIntent
         "200": {$ref: "#/components/responses/PublicIntent"}
         "400": *badRequest
         "401": *unauthorized
@@ -1084,14 +1064,7 @@ paths:
               required: [client_secret]
               properties:
                 client_secret: {type: string}
-      responses:
-        "200": {$ref: "#/components/responses/PublicIntent"}
-        "400": *badRequest
-        "401": *unauthorized
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *foundPublicIntent
 
   /v1/customers:
     parameters: *headers
@@ -1241,15 +1214,7 @@ paths:
         - *customerId
         - *limit
         - {name: object, in: query, schema: {type: string, maxLength: 5000}}
-      responses:
-        "200": *EmptyListAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *foundEmptyList
 
   /v1/customers/{id}/subscriptions:
     parameters: *headers
@@ -1258,15 +1223,7 @@ paths:
       parameters:
         - *customerId
         - *limit
-      responses:
-        "200": *EmptyListAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *foundEmptyList
 
   /v1/customers/{id}/tax_ids:
     parameters: *headers
@@ -1275,15 +1232,7 @@ paths:
       parameters:
         - *customerId
         - *limit
-      responses:
-        "200": *EmptyListAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *foundEmptyList
 
   /v1/customers/{id}/payment_methods:
     parameters: *headers
@@ -1372,7 +1321,7 @@ paths:
       operationId: getEvent
       parameters:
         - $ref: "#/components/parameters/eventId"
-      responses:
+      responses: &foundEvent
         "200": {$ref: "#/components/responses/Event"}
         "400": *badRequest
         "401": *unauthorized
@@ -1400,15 +1349,7 @@ paths:
               required: [webhook_endpoint]
               properties:
                 webhook_endpoint: &WebhookEndpointId {$ref: "#/components/schemas/WebhookEndpointId"}
-      responses:
-        "200": {$ref: "#/components/responses/Event"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *foundEvent
 
   /v1/payment_intents:
     parameters: *headers
@@ -1590,7 +1531,7 @@ paths:
               shipping: *deep
               metadata: *deep
               expand: *deep
-      responses:
+      responses: &cardToPaymentIntent
         "200": *PaymentIntentAnswer
         "400": *badRequest
         "401": *unauthorized
@@ -1624,7 +1565,7 @@ paths:
                 expand: *ExpandPaymentIntent
             encoding:
               expand: *deep
-      responses:
+      responses: &changedPaymentIntent
         "200": *PaymentIntentAnswer
         "400": *badRequest
         "401": *unauthorized
@@ -1660,16 +1601,7 @@ paths:
                 expand: *ExpandPaymentIntent
             encoding:
               expand: *deep
-      responses:
-        "200": *PaymentIntentAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *changedPaymentIntent
 
   /v1/payment_intents/{id}/confirm:
     parameters: *headers
@@ -1717,18 +1649,7 @@ paths:
               radar_options: *deep
               payment_method_data: *deep
               expand: *deep
-      responses:
-        "200": *PaymentIntentAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "402": *CardErrorAnswer
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "421": *MisdirectedAnswer
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *cardToPaymentIntent
 
   /v1/payment_intents/{id}/increment_authorization:
     parameters: *headers
@@ -1798,10 +1719,7 @@ paths:
     get:
       operationId: listPaymentMethods
       parameters:
-        - name: customer
-          in: query
-          required: true
-          schema: *CustomerId
+        - {name: customer, in: query, required: true, schema: *CustomerId}
         - $ref: "#/components/parameters/methodType"
         - *limit
         - {name: starting_after, in: query, schema: *PaymentMethodId}
@@ -1868,7 +1786,7 @@ paths:
       operationId: getMandate
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/MandateId"}}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
+        - *expand
       responses:
         "200": {$ref: "#/components/responses/Mandate"}
         "400": *badRequest
@@ -1943,10 +1861,7 @@ paths:
     post:
       operationId: attachPaymentMethod
       parameters:
-        - name: id
-          in: path
-          required: true
-          schema: *PaymentMethodParameter
+        - {name: id, in: path, required: true, schema: *PaymentMethodParameter}
         - *key
         - *expect
       requestBody:
@@ -1962,7 +1877,7 @@ paths:
                 expand: *ExpandPaymentMethod
             encoding:
               expand: *deep
-      responses:
+      responses: &changedPaymentMethod
         "200": *PaymentMethodAnswer
         "400": *badRequest
         "401": *unauthorized
@@ -1982,16 +1897,7 @@ paths:
         - *key
         - *expect
       requestBody: {$ref: "#/components/requestBodies/ExpandPaymentMethod"}
-      responses:
-        "200": *PaymentMethodAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *changedPaymentMethod
 
   /v1/refunds:
     parameters: *headers
@@ -2006,21 +1912,14 @@ paths:
         - *limit
         - {name: starting_after, in: query, schema: *RefundId}
         - {name: ending_before, in: query, schema: *RefundId}
-        - {name: created, in: query, style: deepObject, explode: true, schema: *TimeRange}
+        - &createdQuery
+          {name: created, in: query, style: deepObject, explode: true, schema: *TimeRange}
         - name: expand
           in: query
           style: deepObject
           explode: true
           schema: {$ref: "#/components/schemas/ExpandRefundList"}
-      responses:
-        "200": {$ref: "#/components/responses/RefundList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *foundRefundList
     post:
       operationId: createRefund
       parameters:
@@ -2048,7 +1947,7 @@ paths:
             encoding:
               metadata: *deep
               expand: *deep
-      responses:
+      responses: &changedRefund
         "200": *RefundAnswer
         "400": *badRequest
         "401": *unauthorized
@@ -2093,16 +1992,7 @@ paths:
             encoding:
               metadata: *deep
               expand: *deep
-      responses:
-        "200": *RefundAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *changedRefund
 
   /v1/refunds/{id}/cancel:
     parameters: *headers
@@ -2114,16 +2004,7 @@ paths:
         - *key
         - *expect
       requestBody: {$ref: "#/components/requestBodies/ExpandRefund"}
-      responses:
-        "200": *RefundAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *changedRefund
 
   /v1/setup_intents:
     parameters: *headers
@@ -2253,7 +2134,7 @@ paths:
               payment_method_data: *deep
               payment_method_types: *deep
               metadata: *deep
-      responses:
+      responses: &cardToSetupIntent
         "200": *SetupIntentAnswer
         "400": *badRequest
         "401": *unauthorized
@@ -2328,18 +2209,7 @@ paths:
               payment_method_options: *deep
               expand: *deep
               payment_method_data: *deep
-      responses:
-        "200": *SetupIntentAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "402": *CardErrorAnswer
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "421": *MisdirectedAnswer
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *cardToSetupIntent
 
   /v1/tokens:
     parameters: *headers
@@ -2395,9 +2265,7 @@ paths:
       operationId: listWebhookEndpoints
       parameters:
         - *limit
-        - name: starting_after
-          in: query
-          schema: *WebhookEndpointId
+        - {name: starting_after, in: query, schema: *WebhookEndpointId}
         - {name: ending_before, in: query, schema: *WebhookEndpointId}
         - *created
       responses:
@@ -2476,7 +2344,7 @@ paths:
             encoding:
               enabled_events: *deep
               metadata: *deep
-      responses:
+      responses: &changedWebhookEndpoint
         "200": *WebhookEndpointAnswer
         "400": *badRequest
         "401": *unauthorized
@@ -2523,16 +2391,7 @@ paths:
                   minimum: 0
                   maximum: 86400
                   default: 86400
-      responses:
-        "200": *WebhookEndpointAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *changedWebhookEndpoint
 
   /v1/balance:
     parameters: *headers
@@ -2554,26 +2413,18 @@ paths:
       operationId: listBalanceTransactions
       parameters:
         - *limit
-        - name: currency
-          in: query
-          schema: *CurrencyParameter
+        - {name: currency, in: query, schema: *CurrencyParameter}
         - name: payout
           in: query
           schema: &PayoutId {$ref: "#/components/schemas/PayoutId"}
-        - name: source
-          in: query
-          schema: {type: string}
-        - name: type
-          in: query
-          schema: {type: string}
+        - {name: source, in: query, schema: {type: string}}
+        - {name: type, in: query, schema: {type: string}}
         - name: starting_after
           in: query
           schema: &BalanceTransactionId {$ref: "#/components/schemas/BalanceTransactionId"}
-        - name: ending_before
-          in: query
-          schema: *BalanceTransactionId
-        - {name: created, in: query, style: deepObject, explode: true, schema: *TimeRange}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
+        - {name: ending_before, in: query, schema: *BalanceTransactionId}
+        - *createdQuery
+        - *expand
       responses:
         "200": {$ref: "#/components/responses/BalanceTransactionList"}
         "400": *badRequest
@@ -2589,11 +2440,8 @@ paths:
     get:
       operationId: getBalanceTransaction
       parameters:
-        - name: id
-          in: path
-          required: true
-          schema: *BalanceTransactionId
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
+        - {name: id, in: path, required: true, schema: *BalanceTransactionId}
+        - *expand
       responses:
         "200": {$ref: "#/components/responses/BalanceTransaction"}
         "400": *badRequest
@@ -2610,20 +2458,14 @@ paths:
       operationId: listDisputes
       parameters:
         - *limit
-        - name: charge
-          in: query
-          schema: *ChargeId
-        - name: payment_intent
-          in: query
-          schema: *PaymentIntentId
+        - {name: charge, in: query, schema: *ChargeId}
+        - {name: payment_intent, in: query, schema: *PaymentIntentId}
         - name: starting_after
           in: query
           schema: &DisputeId {$ref: "#/components/schemas/DisputeId"}
-        - name: ending_before
-          in: query
-          schema: *DisputeId
-        - {name: created, in: query, style: deepObject, explode: true, schema: *TimeRange}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
+        - {name: ending_before, in: query, schema: *DisputeId}
+        - *createdQuery
+        - *expand
       responses:
         "200": {$ref: "#/components/responses/DisputeList"}
         "400": *badRequest
@@ -2639,11 +2481,9 @@ paths:
     get:
       operationId: getDispute
       parameters:
-        - name: id
-          in: path
-          required: true
-          schema: *DisputeId
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
+        - &pathOfDisputeId
+          {name: id, in: path, required: true, schema: *DisputeId}
+        - *expand
       responses:
         "200": &DisputeAnswer {$ref: "#/components/responses/Dispute"}
         "400": *badRequest
@@ -2656,10 +2496,7 @@ paths:
     post:
       operationId: updateDispute
       parameters:
-        - name: id
-          in: path
-          required: true
-          schema: *DisputeId
+        - *pathOfDisputeId
         - *key
       requestBody:
         content:
@@ -2676,7 +2513,7 @@ paths:
               evidence: *deep
               metadata: *deep
               expand: *deep
-      responses:
+      responses: &changedDispute
         "200": *DisputeAnswer
         "400": *badRequest
         "401": *unauthorized
@@ -2692,10 +2529,7 @@ paths:
     post:
       operationId: closeDispute
       parameters:
-        - name: id
-          in: path
-          required: true
-          schema: *DisputeId
+        - *pathOfDisputeId
         - *key
       requestBody:
         content:
@@ -2707,16 +2541,7 @@ paths:
                 expand: *Expand
             encoding:
               expand: *deep
-      responses:
-        "200": *DisputeAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *changedDispute
 
   /v1/files:
     parameters: *headers
@@ -2727,13 +2552,9 @@ paths:
         - name: purpose
           in: query
           schema: {type: string, enum: [dispute_evidence, business_logo]}
-        - name: starting_after
-          in: query
-          schema: *FileId
-        - name: ending_before
-          in: query
-          schema: *FileId
-        - {name: created, in: query, style: deepObject, explode: true, schema: *TimeRange}
+        - {name: starting_after, in: query, schema: *FileId}
+        - {name: ending_before, in: query, schema: *FileId}
+        - *createdQuery
       responses:
         "200": {$ref: "#/components/responses/FileList"}
         "400": *badRequest
@@ -2780,10 +2601,7 @@ paths:
     get:
       operationId: getFile
       parameters:
-        - name: id
-          in: path
-          required: true
-          schema: *FileId
+        - {name: id, in: path, required: true, schema: *FileId}
       responses:
         "200": {$ref: "#/components/responses/File"}
         "400": *badRequest
@@ -2799,14 +2617,102 @@ paths:
     get:
       operationId: getFileContents
       parameters:
-        - name: id
-          in: path
-          required: true
-          schema: *FileId
+        - {name: id, in: path, required: true, schema: *FileId}
       responses:
         "200":
           description: The bytes of the file.
-          content: {application/octet-stream: {}}
+          content: {application/octet-stream: {}, text/csv: {}}
+        "400": *badRequest
+        "401": *unauthorized
+        "403": *forbidden
+        "404": *notFound
+        "429": *tooManyRequests
+        "503": *unavailable
+        4XX: *refused
+
+  /v1/reporting/report_runs:
+    parameters: *headers
+    get:
+      operationId: listReportRuns
+      parameters:
+        - *limit
+        - {name: starting_after, in: query, schema: {type: string}}
+        - {name: ending_before, in: query, schema: {type: string}}
+        - *createdQuery
+      responses:
+        "200": {$ref: "#/components/responses/ReportRunList"}
+        "400": *badRequest
+        "401": *unauthorized
+        "403": *forbidden
+        "404": *notFound
+        "429": *tooManyRequests
+        "503": *unavailable
+        4XX: *refused
+    post:
+      operationId: createReportRun
+      parameters:
+        - *key
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            encoding:
+              parameters: {style: deepObject, explode: true}
+            schema:
+              type: object
+              additionalProperties: false
+              required: [report_type, parameters]
+              properties:
+                report_type: {type: string}
+                parameters: &ReportParameters {$ref: "#/components/schemas/ReportParameters"}
+      responses:
+        "200": {$ref: "#/components/responses/ReportRun"}
+        "400": *badRequest
+        "401": *unauthorized
+        "403": *forbidden
+        "409": *keyInUse
+        "429": *tooManyRequests
+        "503": *unavailable
+        4XX: *refused
+
+  /v1/reporting/report_runs/{id}:
+    parameters: *headers
+    get:
+      operationId: getReportRun
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+      responses:
+        "200": {$ref: "#/components/responses/ReportRun"}
+        "400": *badRequest
+        "401": *unauthorized
+        "403": *forbidden
+        "404": *notFound
+        "429": *tooManyRequests
+        "503": *unavailable
+        4XX: *refused
+
+  /v1/reporting/report_types:
+    parameters: *headers
+    get:
+      operationId: listReportTypes
+      responses:
+        "200": {$ref: "#/components/responses/ReportTypeList"}
+        "400": *badRequest
+        "401": *unauthorized
+        "403": *forbidden
+        "404": *notFound
+        "429": *tooManyRequests
+        "503": *unavailable
+        4XX: *refused
+
+  /v1/reporting/report_types/{id}:
+    parameters: *headers
+    get:
+      operationId: getReportType
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+      responses:
+        "200": {$ref: "#/components/responses/ReportType"}
         "400": *badRequest
         "401": *unauthorized
         "403": *forbidden
@@ -2822,20 +2728,14 @@ paths:
       parameters:
         - *limit
         - {name: arrival_date, in: query, style: deepObject, explode: true, schema: *TimeRange}
-        - name: destination
-          in: query
-          schema: {type: string}
+        - {name: destination, in: query, schema: {type: string}}
         - name: status
           in: query
           schema: {type: string, enum: [pending, in_transit, paid, failed, canceled]}
-        - name: starting_after
-          in: query
-          schema: *PayoutId
-        - name: ending_before
-          in: query
-          schema: *PayoutId
-        - {name: created, in: query, style: deepObject, explode: true, schema: *TimeRange}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
+        - {name: starting_after, in: query, schema: *PayoutId}
+        - {name: ending_before, in: query, schema: *PayoutId}
+        - *createdQuery
+        - *expand
       responses:
         "200": {$ref: "#/components/responses/PayoutList"}
         "400": *badRequest
@@ -2884,11 +2784,9 @@ paths:
     get:
       operationId: getPayout
       parameters:
-        - name: id
-          in: path
-          required: true
-          schema: *PayoutId
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
+        - &pathOfPayoutId
+          {name: id, in: path, required: true, schema: *PayoutId}
+        - *expand
       responses:
         "200": *PayoutAnswer
         "400": *badRequest
@@ -2901,10 +2799,7 @@ paths:
     post:
       operationId: updatePayout
       parameters:
-        - name: id
-          in: path
-          required: true
-          schema: *PayoutId
+        - *pathOfPayoutId
         - *key
       requestBody:
         content:
@@ -2918,7 +2813,7 @@ paths:
             encoding:
               metadata: *deep
               expand: *deep
-      responses:
+      responses: &changedPayout
         "200": *PayoutAnswer
         "400": *badRequest
         "401": *unauthorized
@@ -2934,10 +2829,7 @@ paths:
     post:
       operationId: cancelPayout
       parameters:
-        - name: id
-          in: path
-          required: true
-          schema: *PayoutId
+        - *pathOfPayoutId
         - *key
       requestBody:
         content:
@@ -2949,16 +2841,7 @@ paths:
                 expand: *Expand
             encoding:
               expand: *deep
-      responses:
-        "200": *PayoutAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: *changedPayout
 
   /v1/radar/early_fraud_warnings:
     parameters: *headers
@@ -2966,20 +2849,14 @@ paths:
       operationId: listFraudWarnings
       parameters:
         - *limit
-        - name: charge
-          in: query
-          schema: *ChargeId
-        - name: payment_intent
-          in: query
-          schema: *PaymentIntentId
+        - {name: charge, in: query, schema: *ChargeId}
+        - {name: payment_intent, in: query, schema: *PaymentIntentId}
         - name: starting_after
           in: query
           schema: &FraudWarningId {$ref: "#/components/schemas/FraudWarningId"}
-        - name: ending_before
-          in: query
-          schema: *FraudWarningId
-        - {name: created, in: query, style: deepObject, explode: true, schema: *TimeRange}
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
+        - {name: ending_before, in: query, schema: *FraudWarningId}
+        - *createdQuery
+        - *expand
       responses:
         "200": {$ref: "#/components/responses/FraudWarningList"}
         "400": *badRequest
@@ -2995,11 +2872,8 @@ paths:
     get:
       operationId: getFraudWarning
       parameters:
-        - name: id
-          in: path
-          required: true
-          schema: *FraudWarningId
-        - {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
+        - {name: id, in: path, required: true, schema: *FraudWarningId}
+        - *expand
       responses:
         "200": {$ref: "#/components/responses/FraudWarning"}
         "400": *badRequest
@@ -3076,6 +2950,192 @@ paths:
               expand: *deep
       responses:
         "200": {$ref: "#/components/responses/Review"}
+        "400": *badRequest
+        "401": *unauthorized
+        "403": *forbidden
+        "404": *notFound
+        "409": *keyInUse
+        "429": *tooManyRequests
+        "503": *unavailable
+        4XX: *refused
+
+  /v1/radar/value_lists:
+    parameters: *headers
+    get:
+      operationId: listValueLists
+      parameters:
+        - *limit
+        - name: starting_after
+          in: query
+          schema: &valueListId {type: string, pattern: '^rsl_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+        - {name: ending_before, in: query, schema: *valueListId}
+        - *created
+        - {name: alias, in: query, schema: {type: string, minLength: 1, maxLength: 100}}
+        - {name: contains, in: query, schema: {type: string, minLength: 1, maxLength: 800}}
+      responses:
+        "200": {$ref: "#/components/responses/ValueLists"}
+        "400": *badRequest
+        "401": *unauthorized
+        "403": *forbidden
+        "429": *tooManyRequests
+        "503": *unavailable
+        4XX: *refused
+    post:
+      operationId: createValueList
+      parameters:
+        - *key
+        - *expect
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [alias, name]
+              properties:
+                item_type: {$ref: "#/components/schemas/ItemType"}
+                alias: {type: string, pattern: '^[A-Za-z0-9_.-]{1,100}$'}
+                name: {type: string, minLength: 1, maxLength: 100}
+                metadata: *MetadataParameter
+            encoding:
+              metadata: *deep
+      responses:
+        "200": {$ref: "#/components/responses/ValueList"}
+        "400": *badRequest
+        "401": *unauthorized
+        "403": *forbidden
+        "409": *keyInUse
+        "429": *tooManyRequests
+        "503": *unavailable
+        4XX: *refused
+
+  /v1/radar/value_lists/{id}:
+    parameters: *headers
+    get:
+      operationId: getValueList
+      parameters:
+        - {name: id, in: path, required: true, schema: *valueListId}
+      responses:
+        "200": {$ref: "#/components/responses/ValueList"}
+        "400": *badRequest
+        "401": *unauthorized
+        "403": *forbidden
+        "404": *notFound
+        "429": *tooManyRequests
+        "503": *unavailable
+        4XX: *refused
+    post:
+      operationId: updateValueList
+      parameters:
+        - {name: id, in: path, required: true, schema: *valueListId}
+        - *key
+        - *expect
+      requestBody:
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                alias: {type: string, pattern: '^[A-Za-z0-9_.-]{1,100}$'}
+                name: {type: string, minLength: 1, maxLength: 100}
+                metadata: *MetadataParameter
+            encoding:
+              metadata: *deep
+      responses:
+        "200": {$ref: "#/components/responses/ValueList"}
+        "400": *badRequest
+        "401": *unauthorized
+        "403": *forbidden
+        "404": *notFound
+        "409": *keyInUse
+        "429": *tooManyRequests
+        "503": *unavailable
+        4XX: *refused
+    delete:
+      operationId: deleteValueList
+      parameters:
+        - {name: id, in: path, required: true, schema: *valueListId}
+      responses:
+        "200": {$ref: "#/components/responses/DeletedValue"}
+        "400": *badRequest
+        "401": *unauthorized
+        "403": *forbidden
+        "404": *notFound
+        "409": *keyInUse
+        "429": *tooManyRequests
+        "503": *unavailable
+        4XX: *refused
+
+  /v1/radar/value_list_items:
+    parameters: *headers
+    get:
+      operationId: listValueListItems
+      parameters:
+        - *limit
+        - name: starting_after
+          in: query
+          schema: &listItemId {type: string, pattern: '^rsli_[0-9a-v]{3}[0-9A-Za-z]{14}$'}
+        - {name: ending_before, in: query, schema: *listItemId}
+        - *created
+        - {name: value_list, in: query, required: true, schema: *valueListId}
+        - {name: value, in: query, schema: {type: string, minLength: 1, maxLength: 800}}
+      responses:
+        "200": {$ref: "#/components/responses/ValueListItems"}
+        "400": *badRequest
+        "401": *unauthorized
+        "403": *forbidden
+        "429": *tooManyRequests
+        "503": *unavailable
+        4XX: *refused
+    post:
+      operationId: createValueListItem
+      parameters:
+        - *key
+        - *expect
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [value, value_list]
+              properties:
+                value: {type: string, minLength: 1, maxLength: 256}
+                value_list: *valueListId
+      responses:
+        "200": {$ref: "#/components/responses/ValueListItem"}
+        "400": *badRequest
+        "401": *unauthorized
+        "403": *forbidden
+        "409": *keyInUse
+        "429": *tooManyRequests
+        "503": *unavailable
+        4XX: *refused
+
+  /v1/radar/value_list_items/{id}:
+    parameters: *headers
+    get:
+      operationId: getValueListItem
+      parameters:
+        - {name: id, in: path, required: true, schema: *listItemId}
+      responses:
+        "200": {$ref: "#/components/responses/ValueListItem"}
+        "400": *badRequest
+        "401": *unauthorized
+        "403": *forbidden
+        "404": *notFound
+        "429": *tooManyRequests
+        "503": *unavailable
+        4XX: *refused
+    delete:
+      operationId: deleteValueListItem
+      parameters:
+        - {name: id, in: path, required: true, schema: *listItemId}
+      responses:
+        "200": {$ref: "#/components/responses/DeletedValue"}
         "400": *badRequest
         "401": *unauthorized
         "403": *forbidden
@@ -3341,39 +3401,27 @@ components:
         Idempotent-Replayed: {$ref: "#/components/headers/Idempotent-Replayed"}
         Original-Request: {$ref: "#/components/headers/Original-Request"}
         Stripe-Should-Retry: {$ref: "#/components/headers/Stripe-Should-Retry"}
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/Account"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/Account"}}}
     Charge:
       description: Charge.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &Charge {$ref: "#/components/schemas/Charge"}
+      content: {application/json: {schema: &Charge {$ref: "#/components/schemas/Charge"}}}
     ChargeList:
       description: Charge list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/ChargeList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ChargeList"}}}
     ChargeSearchResult:
       description: Charges that match.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/ChargeSearchResult"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ChargeSearchResult"}}}
     Customer:
       description: Customer.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &Customer {$ref: "#/components/schemas/Customer"}
+      content: {application/json: {schema: &Customer {$ref: "#/components/schemas/Customer"}}}
     CustomerList:
       description: Customer list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/CustomerList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/CustomerList"}}}
     CustomerOrDeleted:
       description: The customer, or what is left of a deleted one.
       headers: *answerHeaders
@@ -3386,33 +3434,23 @@ components:
     CustomerSearchResult:
       description: Customers that match.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/CustomerSearchResult"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/CustomerSearchResult"}}}
     DeletedCustomer:
       description: Deleted customer.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: *DeletedCustomer
+      content: {application/json: {schema: *DeletedCustomer}}
     DeletedWebhookEndpoint:
       description: Deleted webhook endpoint.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/DeletedWebhookEndpoint"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/DeletedWebhookEndpoint"}}}
     Event:
       description: Event.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/Event"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/Event"}}}
     EventList:
       description: Event list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/EventList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/EventList"}}}
     PaymentIntent:
       description: Payment intent.
       headers: *answerHeaders
@@ -3422,9 +3460,7 @@ components:
     PaymentIntentList:
       description: Payment intent list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/PaymentIntentList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/PaymentIntentList"}}}
     PaymentIntentSearchResult:
       description: Payment intents that match.
       headers: *answerHeaders
@@ -3434,9 +3470,7 @@ components:
     Mandate:
       description: Mandate.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &Mandate {$ref: "#/components/schemas/Mandate"}
+      content: {application/json: {schema: &Mandate {$ref: "#/components/schemas/Mandate"}}}
     PaymentMethod:
       description: Payment method.
       headers: *answerHeaders
@@ -3446,99 +3480,67 @@ components:
     PaymentMethodList:
       description: Payment method list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/PaymentMethodList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/PaymentMethodList"}}}
     Refund:
       description: Refund.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &Refund {$ref: "#/components/schemas/Refund"}
+      content: {application/json: {schema: &Refund {$ref: "#/components/schemas/Refund"}}}
     RefundList:
       description: Refund list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/RefundList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/RefundList"}}}
     SetupIntent:
       description: Setup intent.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &SetupIntent {$ref: "#/components/schemas/SetupIntent"}
+      content: {application/json: {schema: &SetupIntent {$ref: "#/components/schemas/SetupIntent"}}}
     SetupIntentList:
       description: Setup intent list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/SetupIntentList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/SetupIntentList"}}}
     Session:
       description: Checkout session.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &Session {$ref: "#/components/schemas/Session"}
+      content: {application/json: {schema: &Session {$ref: "#/components/schemas/Session"}}}
     SessionList:
       description: Checkout session list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/SessionList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/SessionList"}}}
     PaymentLink:
       description: Payment link.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &PaymentLink {$ref: "#/components/schemas/PaymentLink"}
+      content: {application/json: {schema: &PaymentLink {$ref: "#/components/schemas/PaymentLink"}}}
     PaymentLinkList:
       description: Payment link list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/PaymentLinkList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/PaymentLinkList"}}}
     Product:
       description: Product.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &Product {$ref: "#/components/schemas/Product"}
+      content: {application/json: {schema: &Product {$ref: "#/components/schemas/Product"}}}
     ProductSearchResult:
       description: Products that match.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/ProductSearchResult"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ProductSearchResult"}}}
     ProductList:
       description: Product list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/ProductList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ProductList"}}}
     DeletedProduct:
       description: Deleted product.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/DeletedProduct"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/DeletedProduct"}}}
     Price:
       description: Price.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &Price {$ref: "#/components/schemas/Price"}
+      content: {application/json: {schema: &Price {$ref: "#/components/schemas/Price"}}}
     PriceSearchResult:
       description: Prices that match.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/PriceSearchResult"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/PriceSearchResult"}}}
     PriceList:
       description: Price list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/PriceList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/PriceList"}}}
     LineItemList:
       description: Line item list.
       headers: *answerHeaders
@@ -3548,15 +3550,11 @@ components:
     CustomerSession:
       description: Customer session.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/CustomerSession"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/CustomerSession"}}}
     ElementsSession:
       description: The facts of a card field.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/ElementsSession"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ElementsSession"}}}
     PaymentMethodConfiguration:
       description: Configuration.
       headers: *answerHeaders
@@ -3576,9 +3574,7 @@ components:
     PaymentPage:
       description: Payment page.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/PaymentPage"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/PaymentPage"}}}
     PublicIntent:
       description: The public members of an intent.
       headers: *answerHeaders
@@ -3588,15 +3584,11 @@ components:
     PublishableKeyList:
       description: Publishable keys.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/PublishableKeyList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/PublishableKeyList"}}}
     Token:
       description: Token.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/Token"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/Token"}}}
     WebhookEndpoint:
       description: Webhook endpoint.
       headers: *answerHeaders
@@ -3606,15 +3598,11 @@ components:
     WebhookEndpointList:
       description: Webhook endpoint list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/WebhookEndpointList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/WebhookEndpointList"}}}
     Balance:
       description: Balance.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/Balance"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/Balance"}}}
     BalanceTransaction:
       description: Balance transaction.
       headers: *answerHeaders
@@ -3624,15 +3612,11 @@ components:
     Payout:
       description: Payout.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &Payout {$ref: "#/components/schemas/Payout"}
+      content: {application/json: {schema: &Payout {$ref: "#/components/schemas/Payout"}}}
     Dispute:
       description: Dispute.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &Dispute {$ref: "#/components/schemas/Dispute"}
+      content: {application/json: {schema: &Dispute {$ref: "#/components/schemas/Dispute"}}}
     FraudWarning:
       description: Fraud warning.
       headers: *answerHeaders
@@ -3642,81 +3626,91 @@ components:
     File:
       description: File.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &File {$ref: "#/components/schemas/File"}
+      content: {application/json: {schema: &File {$ref: "#/components/schemas/File"}}}
     BalanceTransactionList:
       description: Balance transaction list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/BalanceTransactionList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/BalanceTransactionList"}}}
     PayoutList:
       description: Payout list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/PayoutList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/PayoutList"}}}
     DisputeList:
       description: Dispute list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/DisputeList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/DisputeList"}}}
     Review:
       description: Review.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &Review {$ref: "#/components/schemas/Review"}
+      content: {application/json: {schema: &Review {$ref: "#/components/schemas/Review"}}}
     ReviewList:
       description: Review list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/ReviewList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ReviewList"}}}
     Rule:
       description: Rule.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &Rule {$ref: "#/components/schemas/Rule"}
+      content: {application/json: {schema: &Rule {$ref: "#/components/schemas/Rule"}}}
+    ValueList:
+      description: Value list.
+      headers: *answerHeaders
+      content: {application/json: {schema: {$ref: "#/components/schemas/ValueList"}}}
+    ValueLists:
+      description: Value lists.
+      headers: *answerHeaders
+      content: {application/json: {schema: {$ref: "#/components/schemas/ValueLists"}}}
+    ValueListItem:
+      description: Item.
+      headers: *answerHeaders
+      content: {application/json: {schema: {$ref: "#/components/schemas/ValueListItem"}}}
+    ValueListItems:
+      description: Items.
+      headers: *answerHeaders
+      content: {application/json: {schema: {$ref: "#/components/schemas/ValueListItems"}}}
+    DeletedValue:
+      description: Deleted list or item.
+      headers: *answerHeaders
+      content: {application/json: {schema: {$ref: "#/components/schemas/DeletedValue"}}}
     RuleList:
       description: All rules.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/RuleList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/RuleList"}}}
     RuleTest:
       description: Past charges that a rule matches.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/RuleTest"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/RuleTest"}}}
     DeletedRule:
       description: Deleted rule.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/DeletedRule"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/DeletedRule"}}}
     FraudWarningList:
       description: Fraud warning list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/FraudWarningList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/FraudWarningList"}}}
     EmptyList:
       description: The gateway has no objects of this kind.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: &EmptyList {$ref: "#/components/schemas/EmptyList"}
+      content: {application/json: {schema: &EmptyList {$ref: "#/components/schemas/EmptyList"}}}
     FileList:
       description: File list.
       headers: *answerHeaders
-      content:
-        application/json:
-          schema: {$ref: "#/components/schemas/FileList"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/FileList"}}}
+    ReportRun:
+      description: Report run.
+      headers: *answerHeaders
+      content: {application/json: {schema: &ReportRun {$ref: "#/components/schemas/ReportRun"}}}
+    ReportRunList:
+      description: Report run list.
+      headers: *answerHeaders
+      content: {application/json: {schema: {$ref: "#/components/schemas/ReportRunList"}}}
+    ReportType:
+      description: Report type.
+      headers: *answerHeaders
+      content: {application/json: {schema: &ReportType {$ref: "#/components/schemas/ReportType"}}}
+    ReportTypeList:
+      description: Report type list.
+      headers: *answerHeaders
+      content: {application/json: {schema: {$ref: "#/components/schemas/ReportTypeList"}}}
     BadRequest:
       description: Invalid parameters, or the object's state does not allow the request.
       headers: *answerHeaders
@@ -4561,6 +4555,7 @@ components:
             reason: {type: [string, "null"]}
             risk_level: {type: string, enum: [not_assessed, unknown, normal, elevated, highest]}
             risk_score: {type: integer, minimum: 0, maximum: 100}
+            anomaly_score: {type: integer, minimum: 0, maximum: 100}
             rule:
               anyOf:
                 - *RuleId
@@ -4818,6 +4813,7 @@ components:
                 - *FraudWarning
                 - *Review
                 - *File
+                - *ReportRun
                 - *Session
                 - *PaymentLink
                 - *Product
@@ -4856,6 +4852,7 @@ components:
               checkout.session.async_payment_failed, checkout.session.async_payment_succeeded,
               checkout.session.expired, payment_link.created, payment_link.updated, review.opened,
               price.created, price.updated, product.created, product.deleted, product.updated,
+              reporting.report_run.failed, reporting.report_run.succeeded,
               review.closed, payout.reconciliation_completed
             ]
 
@@ -5771,11 +5768,77 @@ components:
         expires_at: {type: [integer, "null"]}
         filename: {type: [string, "null"]}
         links: {type: "null"}
-        purpose: {type: string, enum: [dispute_evidence, business_logo]}
+        purpose: {type: string, enum: [dispute_evidence, business_logo, finance_report_run]}
         size: {type: integer}
-        title: {type: "null"}
-        type: {type: string, enum: [pdf, jpg, png]}
-        url: {type: "null"}
+        title: {type: [string, "null"]}
+        type: {type: string, enum: [pdf, jpg, png, csv]}
+        url: {type: [string, "null"]}
+
+    ReportParameters:
+      description: The types with by_id need a payout, and the others an interval.
+      type: object
+      additionalProperties: false
+      properties:
+        columns: {type: array, maxItems: 100, items: {type: string}}
+        currency: {type: string}
+        interval_end: *Time
+        interval_start: *Time
+        payout: *PayoutId
+        reporting_category: {type: string}
+        timezone: {type: string}
+
+    ReportRun:
+      type: object
+      additionalProperties: false
+      required: [id, object, created, error, livemode, parameters, report_type, result, status,
+        succeeded_at]
+      properties:
+        id: {type: string}
+        object: {type: string, enum: [reporting.report_run]}
+        created: *Time
+        error: {type: [string, "null"]}
+        livemode: {type: boolean}
+        parameters: *ReportParameters
+        report_type: {type: string}
+        result: {anyOf: [*File, {type: "null"}]}
+        status: {type: string, enum: [pending, succeeded, failed]}
+        succeeded_at: {type: [integer, "null"]}
+
+    ReportType:
+      type: object
+      additionalProperties: false
+      required: [id, object, data_available_end, data_available_start, default_columns, livemode,
+        name, updated, version]
+      properties:
+        id: {type: string}
+        object: {type: string, enum: [reporting.report_type]}
+        data_available_end: *Time
+        data_available_start: *Time
+        default_columns: {type: array, items: {type: string}}
+        livemode: {type: boolean}
+        name: {type: string}
+        updated: *Time
+        version: {type: integer}
+
+    ReportRunList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: *ReportRun}
+        has_more: {type: boolean}
+        url: {type: string}
+
+    ReportTypeList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: *ReportType}
+        has_more: {type: boolean}
+        url: {type: string}
 
     BalanceTransactionList:
       type: object
@@ -5891,6 +5954,69 @@ components:
         object: {type: string, enum: [radar.rule]}
         action: {type: string, enum: [allow, block, review, request_3ds]}
         predicate: {type: string}
+    ItemType:
+      type: string
+      enum:
+        [string, case_sensitive_string, country, email, ip_address, customer_id, card_fingerprint,
+         sepa_debit_fingerprint]
+    ValueList:
+      type: object
+      additionalProperties: false
+      required:
+        [id, object, alias, created, created_by, item_type, list_items, livemode, metadata, name]
+      properties:
+        id: *valueListId
+        object: {type: string, enum: [radar.value_list]}
+        alias: {type: string}
+        created: {type: integer}
+        created_by: {type: string}
+        item_type: {$ref: "#/components/schemas/ItemType"}
+        list_items: {$ref: "#/components/schemas/ValueListItems"}
+        livemode: {type: boolean}
+        metadata: *Metadata
+        name: {type: string}
+    ValueListItem:
+      type: object
+      additionalProperties: false
+      required:
+        [id, object, created, created_by, livemode, value, value_list]
+      properties:
+        id: *listItemId
+        object: {type: string, enum: [radar.value_list_item]}
+        created: {type: integer}
+        created_by: {type: string}
+        livemode: {type: boolean}
+        value: {type: string}
+        value_list: *valueListId
+    ValueLists:
+      type: object
+      additionalProperties: false
+      required:
+        [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: {$ref: "#/components/schemas/ValueList"}}
+        has_more: {type: boolean}
+        url: {type: string}
+    ValueListItems:
+      type: object
+      additionalProperties: false
+      required:
+        [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: {$ref: "#/components/schemas/ValueListItem"}}
+        has_more: {type: boolean}
+        url: {type: string}
+    DeletedValue:
+      type: object
+      additionalProperties: false
+      required:
+        [id, object, deleted]
+      properties:
+        id: {type: string}
+        object: {type: string, enum: [radar.value_list, radar.value_list_item]}
+        deleted: {type: boolean, enum: [true]}
     RuleList:
       type: object
       additionalProperties: false

@@ -124,8 +124,9 @@ extension APIResponse {
 
     /// A browser takes it as the type that it says, and as no other.
     var notSniffed: Self {
-        APIResponse(
-            status: status, headers: headers + [("X-Content-Type-Options", "nosniff")], body: body)
+        var response = self
+        response.headers.append(("X-Content-Type-Options", "nosniff"))
+        return response
     }
 }
 

@@ -1,5 +1,6 @@
 import Archive
 public import Cluster
+import Dialects
 public import Environment
 package import Gateway
 import Journal
@@ -151,6 +152,7 @@ public actor Node: LoopActor {
         credentials = CredentialCopy(cluster, replicas)
         var options = configuration.gateway
         options.rates = packs
+        options.timeZone = TimeZones.named
         options.atlas = environment.atlas
         router = GatewayRouter(
             replicas: replicas, node: cluster, region: configuration.region,

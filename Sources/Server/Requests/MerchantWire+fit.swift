@@ -107,6 +107,10 @@ extension MerchantQuery {
         case (.objects(let records, _), .objects(let page)):
             records.count <= page.limit
                 && records.allSatisfy { page.kind == .all(.account) || owner.has($0) }
+        case (.objects(let records, _), .lists(let page)):
+            records.count <= page.limit
+                && records.allSatisfy { $0.kind == page.kind.recordKind && owner.has($0) }
+        case (.noSuchObject, .lists): true
         case (.objects(let records, _), .catalog(let page)):
             records.count <= page.limit
                 && records.allSatisfy { $0.kind == page.kind.recordKind && owner.has($0) }
@@ -117,7 +121,7 @@ extension MerchantQuery {
         case (.report(.delivery(let progress, _, _)), .console(.delivery(let id))):
             progress.endpoint == id
         case (.events(let events, _), .console(.events)): events.allSatisfy { owner.has($0) }
-        case (.report(.changes), .console(.changes)): true
+        case (.report(.changes), .console(.changes)), (.report(.rings), .console(.rings)): true
         case (.report(.payouts(let found)), .console(.payouts(let ids))): found.count == ids.count
         case (.noSuchObject, .parts):
             true
@@ -138,6 +142,7 @@ extension MerchantQuery {
             page.kind.recordKind != nil && records.count <= page.limit
                 && records.allSatisfy { owner.has($0) }
         case (.noSuchObject, .search), (.noSuchObject, .money), (.contents, .money(.contents)): true
+        case (.report(.time), .money(.time)): true
         case (.object(let record), .money): record.map { owner.has($0) } ?? true
         case (.transactions(let found, _), .money):
             found.allSatisfy {
@@ -203,6 +208,7 @@ extension MerchantQuery {
         case .money(.transactions(let page)): page.isBefore
         case .checkout(.list(let page)): page.isBefore
         case .catalog(let page): page.isBefore
+        case .lists(let page): page.isBefore
         case .payment, .paymentMethod, .key, .money, .account, .record, .event, .search, .checkout,
             .console, .offer, .methods:
             false

@@ -68,7 +68,7 @@ def is_object(hint: Any) -> bool:
 
 def faults(answer: dict[str, Any]) -> list[str]:
     """The places of an answer or an event that a typed SDK cannot read."""
-    if "error" in answer:
+    if "error" in answer and "object" not in answer:
         return list(object_faults(answer["error"], stripe.PaymentIntent.LastPaymentError, "error"))
     return list(any_faults(answer, answer["object"]))
 

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// The ISO 8583 of one host, compiled from its file: a message costs no look-up by name.
 ///
 /// A class, so that passing it on copies nothing; it never changes.

@@ -1,4 +1,4 @@
-public import Primitives
+import Primitives
 
 /// The digits of a date or time, such as `MMDDhhmmss`.
 public struct TimePattern: Hashable, Sendable {
@@ -67,36 +67,6 @@ public struct TimePattern: Hashable, Sendable {
         let isLeap = time.year % 4 == 0 && (time.year % 100 != 0 || time.year % 400 == 0)
         // Meeus, "Astronomical Algorithms", chapter 7.
         return 275 * time.month / 9 - (isLeap ? 1 : 2) * ((time.month + 9) / 12) + time.day - 30
-    }
-}
-
-/// A time zone as its offsets from UTC.
-public struct ZoneOffsets: Hashable, Sendable {
-    public struct Period: Hashable, Sendable {
-        /// Seconds since 1970.
-        public let start: Int64
-        /// Seconds east of UTC.
-        public let offset: Int64
-
-        public init(start: Int64, offset: Int64) {
-            self.start = start
-            self.offset = offset
-        }
-    }
-
-    private let periods: [Period]
-
-    public static let utc = ZoneOffsets([])
-
-    /// - Parameter periods: with rising starts. The first also counts before its start.
-    public init(_ periods: [Period]) { self.periods = periods }
-
-    /// The moment whose calendar at UTC is this zone's at `time`.
-    public func local(_ time: Timestamp) -> Timestamp {
-        guard let first = periods.first else { return time }
-        // Two changes a year: the search ends soon.
-        let period = periods.prefix { $0.start <= time.seconds }.last ?? first
-        return time.advanced(byMilliseconds: period.offset * 1000)
     }
 }
 

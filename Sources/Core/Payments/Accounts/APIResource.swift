@@ -8,6 +8,7 @@ public enum APIResource: UInt8, CaseIterable, Sendable {
     case balance, balanceTransactions, disputes, files, payouts, radar
     case checkoutSessions, paymentLinks
     case products, prices
+    case reportRuns
 
     public var name: String { row.name }
     /// The version of the cluster from which it can be granted.
@@ -35,6 +36,7 @@ public enum APIResource: UInt8, CaseIterable, Sendable {
         case .paymentLinks: ("payment_links", .checkout)
         case .products: ("products", .catalog)
         case .prices: ("prices", .catalog)
+        case .reportRuns: ("report_runs", .reports)
         }
     }
 }

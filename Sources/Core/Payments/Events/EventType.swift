@@ -42,6 +42,8 @@ public enum EventType: UInt8, CaseIterable, Sendable {
     case reviewClosed
     case productCreated = 176
     case productUpdated, productDeleted, priceCreated, priceUpdated
+    case reportSucceeded = 221
+    case reportFailed
 
     /// The object that the event shows.
     public enum Subject: Sendable {
@@ -119,6 +121,8 @@ public enum EventType: UInt8, CaseIterable, Sendable {
         case .productDeleted: ("product.deleted", .record, .deletion)
         case .priceCreated: ("price.created", .record, .state)
         case .priceUpdated: ("price.updated", .record, .change)
+        case .reportSucceeded: ("reporting.report_run.succeeded", .record, .state)
+        case .reportFailed: ("reporting.report_run.failed", .record, .state)
         }
     }
 }

@@ -1,4 +1,4 @@
-import Primitives
+package import Primitives
 
 extension BalanceTransaction {
     /// Its `type` and `reporting_category` in the API.
@@ -21,4 +21,72 @@ extension BalanceTransaction {
         case .disputeLost, .batchLine: preconditionFailure("\(id) changes no balance")
         }
     }
+
+    /// An estimate while it is pending: the acquirer settles within a day.
+    package var availableOn: Timestamp {
+        availableSince ?? entry.at.advanced(byMilliseconds: CivilDay.milliseconds)
+    }
+
+    package var shownDescription: String? {
+        switch (source, entry.cause) {
+        case (_, .disputeCorrected): "Correction: \(sourceID) had taken too little"
+        case (_, .settlement): "Exchange difference: \(sourceID) at the processor's rate"
+        case (.payment(let payment), _): payment.terms.description
+        case (.payout(let payout), _): payout.terms.description
+        }
+    }
+
+    package enum Subject {
+        case charge(Attempt, Payment)
+        case refund(Refund, Payment)
+        case dispute(Dispute, Payment)
+        case payout(Payout)
+    }
+
+    package var subject: Subject {
+        switch source {
+        case .payout(let payout): return .payout(payout)
+        case .payment(let payment):
+            switch entry.cause {
+            case .charge(let number, _), .captureReturned(let number, _),
+                .settlement(.capture(let number, _)):
+                return .charge(payment.attempts[number], payment)
+            case .refund(let number), .refundReturned(let number), .settlement(.refund(let number)),
+                .settlement(.returnedRefund(let number)):
+                return .refund(payment.refunds[number], payment)
+            case .dispute(let number), .disputeWon(let number), .disputeCovered(let number, _),
+                .disputeCorrected(let number, _):
+                return .dispute(payment.disputes[number], payment)
+            case .disputeLost, .settlement, .payout, .batchLine:
+                preconditionFailure("\(id) changes no balance")
+            }
+        }
+    }
+
+    package var sourceID: String {
+        switch subject {
+        case .charge(let attempt, let payment): payment.chargeID(attempt)
+        case .refund(let refund, let payment): payment.refundID(refund)
+        case .dispute(let dispute, let payment): payment.disputeID(dispute)
+        case .payout(let payout): payout.id.description
+        }
+    }
+}
+
+extension Payment {
+    package func chargeID(_ attempt: Attempt) -> String {
+        PartID(payment: id, number: attempt.number).text(prefix: "ch_")
+    }
+
+    package func refundID(_ refund: Refund) -> String {
+        PartID(payment: id, number: refund.number).text(prefix: "re_")
+    }
+
+    package func disputeID(_ dispute: Dispute) -> String {
+        PartID(payment: id, number: dispute.number).text(prefix: "dp_")
+    }
+}
+
+extension BankAccount {
+    package var id: String { "ba_\(stem.text)" }
 }

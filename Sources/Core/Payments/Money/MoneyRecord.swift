@@ -17,6 +17,7 @@ public enum MoneyRecord: Hashable, Sendable {
     case plan(PayoutPlan)
     case file(EvidenceFile)
     case branding(Branding)
+    case report(ReportRun)
     /// Stored only as the object of an event.
     case balance(Balance)
 
@@ -26,12 +27,13 @@ public enum MoneyRecord: Hashable, Sendable {
         case .plan(let plan): plan.owner
         case .file(let file): file.owner
         case .branding(let branding): branding.owner
+        case .report(let run): run.owner
         case .balance(let balance): balance.owner
         }
     }
 }
 
-/// Reasons to reject a command about a payout, a file or evidence.
+/// Reasons to reject a command about a payout, a file, evidence or a report.
 public enum MoneyRefusal: String, Hashable, Sendable, CaseIterable, BinaryCodable {
     case noSuchPayout
     /// The nodes' files name no bank for the mode.
@@ -44,6 +46,8 @@ public enum MoneyRefusal: String, Hashable, Sendable, CaseIterable, BinaryCodabl
     case evidenceOverdue
     /// From version 10 on.
     case noSuchLogo
+    /// From version 15 on.
+    case reportEndsLater, unknownZone, noAutomaticPayout, reportsExhausted
 }
 
 extension MerchantMode: BinaryCodable {
@@ -64,6 +68,7 @@ extension MoneyRecord: BinaryCodable {
         case .plan(let plan): writer.fields(1, plan)
         case .file(let file): writer.fields(file.purpose == .logo ? 92 : 2, file)
         case .branding(let branding): writer.fields(93, branding)
+        case .report(let run): writer.fields(221 as UInt8, run)
         case .balance(let balance): writer.fields(3, balance)
         }
     }
@@ -80,6 +85,7 @@ extension MoneyRecord: BinaryCodable {
             file.purpose = .logo
             self = .file(file)
         case 93: self = .branding(try reader.field())
+        case 221: self = .report(try reader.field())
         default: throw .invalid(what: "record about money", offset: start)
         }
     }

@@ -45,6 +45,11 @@ public struct OAuthScope: Hashable, Sendable, CustomStringConvertible {
             .joined(separator: " ")
     }
 
+    /// The part that all nodes of a cluster can read.
+    public func known(in version: ClusterVersion) -> OAuthScope {
+        OAuthScope(.only(grants.filter { $0.resource.version <= version }))
+    }
+
     public func isWithin(_ other: KeyAccess) -> Bool {
         grants.allSatisfy { other.allows($0.resource, writing: $0.allowsWriting) }
     }

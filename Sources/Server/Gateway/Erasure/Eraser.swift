@@ -58,22 +58,23 @@ actor Eraser: LoopActor {
         switch subject {
         case .customer(let id):
             guard let customer = await replica.customer(id) else { return .unknown }
-            return await erase(ErasureScope(customer: id, objects: []), of: customer.merchant)
+            return await erase(ErasureScope(customer: id, objects: []), of: customer.header.owner)
         case .method(let id):
             guard let method = await replica.method(id) else { return .unknown }
             if let customer = method.customer { return .attached(customer) }
-            return await erase(ErasureScope(customer: nil, objects: [id.stem]), of: method.merchant)
+            return await erase(
+                ErasureScope(customer: nil, objects: [id.stem]), of: method.header.owner)
         case .session(let id, let isLive):
             guard let session = await replica.session(id), session.owner.isLive == isLive else {
                 return .unknown
             }
             if let customer = session.terms.customer { return .attached(customer) }
             return await erase(
-                ErasureScope(customer: nil, objects: [id.stem]), of: session.owner.merchant)
+                ErasureScope(customer: nil, objects: [id.stem]), of: session.owner)
         }
     }
 
-    private func erase(_ first: ErasureScope, of merchant: MerchantID) async -> ErasureState? {
+    private func erase(_ first: ErasureScope, of owner: MerchantMode) async -> ErasureState? {
         var scope = first
         var erased: Set<AggregateKey> = []
         var shared: Set<FileID> = []
@@ -93,14 +94,23 @@ actor Eraser: LoopActor {
                 }
                 continue
             }
-            let rows = findings.fileRows + findings.rows
+            let items = await shard.lists.items(naming: findings.rows)
+            guard items.isSubset(of: scope.objects) else {
+                scope.objects.formUnion(items)
+                continue
+            }
+            // Only the person's other rows lead to items of value lists, so those go first.
+            let item = AggregateKind(RecordKind.listItem)
+            let others = findings.fileRows + findings.rows.filter { $0.kind != item }
+            let rows = findings.rows.filter { $0.kind == item } + others
             guard !rows.isEmpty else {
+                guard await shard.treasury?.reporter.erase(for: owner) == true else { return nil }
                 return .erased(
                     cardCount: erased.count { $0.kind == .method },
                     rowCount: erased.count + scope.files.count, links: findings.links.sorted(),
                     sharedFiles: shared.sorted().map { "\($0)" })
             }
-            guard await commitErasure(of: rows, merchant) else { return nil }
+            guard await commitErasure(of: rows, owner.merchant) else { return nil }
             erased.formUnion(rows)
         }
         return nil

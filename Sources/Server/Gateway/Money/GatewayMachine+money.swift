@@ -111,6 +111,9 @@ extension GatewayMachine {
             for number in 0..<file.pieceCount {
                 store(.piece(file.id, number, []), context.group, &table)
             }
+        case .report(let run):
+            let object = ExpiringObject.file(run.file, isLive: run.owner.isLive)
+            table.set(.due(object, in: context.group), .due(object, at: run.expires))
         case .plan, .balance, .branding: break
         }
     }

@@ -92,7 +92,13 @@ extension Replica where Machine == GatewayMachine {
         case .payout(let id): return own(await payout(id).map { .payout($0) })
         case .file(let id): return own(await file(id).map { .file($0) })
         case .logo: return own(await logo(of: owner).map { .file($0) })
+        case .time:
+            let lead = owner.isLive ? 0 : await facts().testLead ?? 0
+            return .report(.time(host.clusterTime.timestamp.advanced(byMilliseconds: lead)))
         case .contents(let id, let piece):
+            if let run: ReportRun = await stored(id.stem), run.owner == owner {
+                return await result(of: run, from: piece)
+            }
             guard let file = await file(id), file.owner == owner,
                 let bytes = await contents(of: file, from: piece, count: MoneyCommand.pieceCountMax)
             else { return .noSuchObject }

@@ -94,6 +94,7 @@ extension Treasury {
 
     /// Removes a file that is due, unless an open dispute has it.
     func expire(_ id: FileID) async {
+        await reporter.expire(ReportRunID(stem: id.stem))
         await inLane { treasury in
             guard let file = await treasury.replica.file(id), let expires = file.expires else {
                 return

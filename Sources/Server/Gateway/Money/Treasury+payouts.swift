@@ -21,6 +21,7 @@ extension Treasury {
                     try await treasury.decide(command, of: owner, &facts))
                 facts.append(.keyCompleted(key, .record(record), payment: nil))
                 guard await shard.propose(facts) else { return .failure(.unavailable) }
+                if let run = ReportRun(record: record) { await treasury.reporter.take(run.id) }
                 return .outcome(.record(record), replayOf: nil)
             } catch {
                 guard await shard.store(error, of: nil, under: key) else {
@@ -60,6 +61,10 @@ extension Treasury {
         case .beginLogo(let name, let format, let byteCount):
             return .file(try await beginFile(.logo, name, format, byteCount, of: owner, &facts))
         case .setLogo(let update): return .branding(try await setLogo(update, of: owner, &facts))
+        case .runReport(let terms):
+            let run = MoneyRecord.report(try await reporter.admit(terms, of: owner))
+            facts.append(.recordChanged(.money(run), told: nil))
+            return run
         case .fillFile(let id, let piece, let bytes):
             return .file(try await fillFile(id, from: piece, bytes, of: owner, &facts))
         case .finishFile(let id): return .file(try await finishFile(id, of: owner, &facts))

@@ -21,6 +21,7 @@ actor Treasury: LoopActor {
     nonisolated let loop: any NodeLoop
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
     nonisolated let sources: [ClearingSource]
+    nonisolated let reporter: Reporter
     private let exchange: ExchangeParts?
     /// Nil while the shard is closed.
     private let expiry: ExpirySweep?
@@ -45,6 +46,7 @@ actor Treasury: LoopActor {
         replica = shard.replica
         loop = shard.loop
         sources = shard.options.sources
+        reporter = Reporter(shard, isClosed: expiry == nil)
         self.exchange = exchange
     }
 
@@ -200,6 +202,7 @@ actor Treasury: LoopActor {
             hasClockMoved = false
             await expiry?.expireDue()
         }
+        await reporter.resume()
         let hasBooks = !shard.routing.directory.linksWithBooks.isEmpty
         guard !sources.isEmpty || hasBooks, shard.host.clusterVersion.supports(.settlement) else {
             return

@@ -99,9 +99,11 @@ public struct APIRequest: Sendable, CustomStringConvertible, CustomReflectable {
 public struct APIResponse: Sendable {
     public let status: Int
     /// In the order to be sent.
-    public let headers: [(name: String, value: String)]
+    public package(set) var headers: [(name: String, value: String)]
     /// JSON in UTF-8, or a page.
     public let body: [UInt8]
+    /// Continues a body that is too long for memory.
+    package var rest: ReportDownload?
 
     public init(status: Int, headers: [(name: String, value: String)], body: [UInt8]) {
         self.status = status

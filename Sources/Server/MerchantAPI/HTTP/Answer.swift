@@ -9,6 +9,7 @@ package struct Answer: Sendable {
 
     package var status: Int
     package var body: [UInt8]
+    var rest: ReportDownload?
     package var contentType = "application/json"
     var shouldRetry: Bool?
     /// The id of the request that was answered first, when this answer repeats its.

@@ -56,6 +56,8 @@ package struct Exchange: Sendable {
             list.append(("WWW-Authenticate", challenge))
         }
         if let location = answer.location { list.append(("Location", location)) }
-        return APIResponse(status: answer.status, headers: list, body: answer.body)
+        var response = APIResponse(status: answer.status, headers: list, body: answer.body)
+        response.rest = answer.rest
+        return response
     }
 }

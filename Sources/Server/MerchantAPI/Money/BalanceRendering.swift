@@ -1,4 +1,4 @@
-package import Payments
+import Payments
 import Primitives
 
 extension JSONWriter {
@@ -42,8 +42,7 @@ extension JSONWriter {
         member("id", transaction.id.description)
         member("object", "balance_transaction")
         member("amount", entry.merchantGross)
-        // The acquirer settles within a day.
-        member("available_on", transaction.availableSince?.seconds ?? entry.at.seconds + 86_400)
+        member("available_on", transaction.availableOn.seconds)
         member("balance_type", "payments")
         member("created", entry.at.seconds)
         member("currency", currency)
@@ -138,57 +137,6 @@ extension JSONWriter {
         metadata([])
         member("routing_number", parts.count == 2 ? String(parts[0]) : nil)
         member("status", "new")
-    }
-}
-
-extension BankAccount {
-    var id: String { "ba_\(stem.text)" }
-}
-
-extension BalanceTransaction {
-    fileprivate var shownDescription: String? {
-        switch (source, entry.cause) {
-        case (_, .disputeCorrected): "Correction: \(sourceID) had taken too little"
-        case (_, .settlement): "Exchange difference: \(sourceID) at the processor's rate"
-        case (.payment(let payment), _): payment.terms.description
-        case (.payout(let payout), _): payout.terms.description
-        }
-    }
-
-    fileprivate enum Subject {
-        case charge(Attempt, Payment)
-        case refund(Refund, Payment)
-        case dispute(Dispute, Payment)
-        case payout(Payout)
-    }
-
-    fileprivate var subject: Subject {
-        switch source {
-        case .payout(let payout): return .payout(payout)
-        case .payment(let payment):
-            switch entry.cause {
-            case .charge(let number, _), .captureReturned(let number, _),
-                .settlement(.capture(let number, _)):
-                return .charge(payment.attempts[number], payment)
-            case .refund(let number), .refundReturned(let number), .settlement(.refund(let number)),
-                .settlement(.returnedRefund(let number)):
-                return .refund(payment.refunds[number], payment)
-            case .dispute(let number), .disputeWon(let number), .disputeCovered(let number, _),
-                .disputeCorrected(let number, _):
-                return .dispute(payment.disputes[number], payment)
-            case .disputeLost, .settlement, .payout, .batchLine:
-                preconditionFailure("\(id) changes no balance")
-            }
-        }
-    }
-
-    package var sourceID: String {
-        switch subject {
-        case .charge(let attempt, let payment): payment.chargeID(attempt)
-        case .refund(let refund, let payment): payment.refundID(refund)
-        case .dispute(let dispute, let payment): payment.disputeID(dispute)
-        case .payout(let payout): payout.id.description
-        }
     }
 }
 

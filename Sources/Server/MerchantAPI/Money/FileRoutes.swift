@@ -20,6 +20,7 @@ enum FileRoutes {
 
     private static func retrieve(_ call: inout APICall) async throws(APIError) -> Answer {
         try call.parameters.finish()
+        if let run = try await ReportDownload.run(of: call) { return Answer { $0.result(of: run) } }
         let file = try await call.reader.file(call.id)
         return Answer { $0.file(file) }
     }
@@ -36,6 +37,9 @@ enum FileRoutes {
 
     private static func contents(_ call: inout APICall) async throws(APIError) -> Answer {
         try call.parameters.finish()
+        if let run = try await ReportDownload.run(of: call) {
+            return try await ReportDownload.answer(run, call.reader)
+        }
         let file = try await call.reader.file(call.id)
         return Answer(download: try await call.reader.contents(of: file))
     }

@@ -57,6 +57,21 @@ extension CommandDraft {
                 "The evidence names a file that does not exist, or was removed after its "
                     + "last dispute. Upload it again.", code: "resource_missing", param: "evidence")
         case .noSuchLogo: return .noSuchLogo
+        case .noAutomaticPayout: return .noAutomaticPayout
+        case .reportEndsLater:
+            return .invalid(
+                "interval_end is in the future: see the report type's data_available_end.",
+                param: "parameters[interval_end]")
+        case .unknownZone:
+            return .invalid(
+                "Invalid timezone: give UTC, or a name such as Europe/Berlin.",
+                param: "parameters[timezone]")
+        case .reportsExhausted:
+            return APIError(
+                status: 429, kind: .invalidRequest, code: "rate_limit",
+                message: "You can have \(ReportRun.pendingCountMax) pending report runs, "
+                    + "\(ReportRun.dailyCountMax) in a day, and "
+                    + "\(ReportRun.storedByteCountMax >> 20) MiB of results. Try again later.")
         case .fileIsBusy:
             return .invalid(
                 "A file is evidence of \(EvidenceFile.paymentCountMax) open disputes. "

@@ -38,6 +38,9 @@ package actor OAuthRegistry {
         _ id: OAuthClientID, _ terms: ClientTerms
     ) async throws(APIError) -> OAuthClient {
         try terms.check()
+        var terms = terms
+        terms.scope = terms.scope.known(in: gateway.clusterVersion)
+        guard !terms.scope.grants.isEmpty else { throw .beingUpdated }
         return try await change(id, .create(terms))
     }
 

@@ -1,22 +1,10 @@
-package import Payments
+import Payments
 import Primitives
 import Requests
 
 // The charges, refunds and disputes of a payment, as the API names them.
 
 extension Payment {
-    func chargeID(_ attempt: Attempt) -> String {
-        PartID(payment: id, number: attempt.number).text(prefix: "ch_")
-    }
-
-    package func refundID(_ refund: Refund) -> String {
-        PartID(payment: id, number: refund.number).text(prefix: "re_")
-    }
-
-    package func disputeID(_ dispute: Dispute) -> String {
-        PartID(payment: id, number: dispute.number).text(prefix: "dp_")
-    }
-
     /// The attempt with that number, if it shows as a charge.
     func charge(_ number: Int) -> Attempt? {
         guard attempts.indices.contains(number), attempts[number].isCharge else { return nil }

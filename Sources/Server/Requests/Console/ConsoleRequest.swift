@@ -1,5 +1,6 @@
 public import Payments
 public import Primitives
+public import Risk
 
 /// A question of the console to a shard. From version 7 of the cluster on.
 public enum ConsoleQuery: Hashable, Sendable {
@@ -15,6 +16,8 @@ public enum ConsoleQuery: Hashable, Sendable {
     case events(of: PaymentID, from: Int64, through: Int64)
     /// The payout of each of up to 100 transactions. From version 10 on.
     case payouts(of: [BalanceTransactionID])
+    /// From version 15 on.
+    case rings
 }
 
 /// The answer to a `ConsoleQuery` other than one for a member.
@@ -23,7 +26,10 @@ public enum ConsoleReport: Hashable, Sendable {
     /// With the number of the feed's next event, and the id of each event that waits.
     case delivery(DeliveryProgress, feedEnd: UInt64, waiting: [String?])
     case changes([AuditedChange], hasMore: Bool)
+    /// The answer to `MoneyQuery.time`.
+    case time(Timestamp)
     case payouts([PayoutMention?])
+    case rings([RingGraph])
 }
 
 /// A request in the audit log, and its result if that is there.
@@ -48,6 +54,7 @@ extension ConsoleQuery: BinaryCodable {
         case .changes(let merchant, let line, let limit): writer.fields(5, merchant, line, limit)
         case .events(let id, let from, let through): writer.fields(6, id, from, through)
         case .payouts(let ids): writer.fields(92, ids)
+        case .rings: writer.fields(200 as UInt8)
         }
     }
 
@@ -66,6 +73,7 @@ extension ConsoleQuery: BinaryCodable {
             self = .events(
                 of: try reader.field(), from: try reader.field(), through: try reader.field())
         case 92: self = .payouts(of: try reader.field())
+        case 200: self = .rings
         default: throw .invalid(what: "query of the console", offset: start)
         }
     }
@@ -77,7 +85,9 @@ extension ConsoleReport: BinaryCodable {
         case .totals(let hours): writer.fields(0, hours)
         case .delivery(let progress, let end, let ids): writer.fields(1, progress, end, ids)
         case .changes(let changes, let hasMore): writer.fields(2, changes, hasMore)
+        case .time(let now): writer.fields(221 as UInt8, now)
         case .payouts(let payouts): writer.fields(92, payouts)
+        case .rings(let graphs): writer.fields(200 as UInt8, graphs)
         }
     }
 
@@ -89,7 +99,9 @@ extension ConsoleReport: BinaryCodable {
             self = .delivery(
                 try reader.field(), feedEnd: try reader.field(), waiting: try reader.field())
         case 2: self = .changes(try reader.field(), hasMore: try reader.field())
+        case 221: self = .time(try reader.field())
         case 92: self = .payouts(try reader.field())
+        case 200: self = .rings(try reader.field())
         default: throw .invalid(what: "report for the console", offset: start)
         }
     }

@@ -15,6 +15,8 @@ public enum MoneyCommand: Hashable, Sendable {
     /// This and later cases need version 10.
     case beginLogo(name: String, EvidenceFile.Format, byteCount: Int)
     case setLogo(FieldUpdate<FileID>)
+    /// From version 15 on.
+    case runReport(ReportTerms)
 
     /// The pieces of one command or answer: 96 KiB fit in an ask.
     public static let pieceCountMax = 24
@@ -29,6 +31,8 @@ public enum MoneyQuery: Hashable, Sendable {
     case transactions(TransactionPage)
     /// The file of the logo in use. From version 10 on.
     case logo
+    /// The time by the mode's clock. From version 15 on.
+    case time
 }
 
 /// A page of a merchant's balance transactions, or of a scheduled payout's, newest first.
@@ -73,6 +77,7 @@ extension MoneyCommand: BinaryCodable {
         case .beginLogo(let name, let format, let byteCount):
             writer.fields(92, name, format, byteCount)
         case .setLogo(let update): writer.fields(93, update)
+        case .runReport(let terms): writer.fields(221 as UInt8, terms)
         }
     }
 
@@ -95,6 +100,7 @@ extension MoneyCommand: BinaryCodable {
             self = .beginLogo(
                 name: try reader.field(), try reader.field(), byteCount: try reader.field())
         case 93: self = .setLogo(try reader.field())
+        case 221: self = .runReport(try reader.field())
         default: throw .invalid(what: "command about money", offset: start)
         }
     }
@@ -113,6 +119,7 @@ extension MoneyQuery: BinaryCodable {
             writer.fields(6, page)
         case .transactions(let page): writer.fields(7, page, page.type, page.currency)
         case .logo: writer.fields(92)
+        case .time: writer.fields(221 as UInt8)
         }
     }
 
@@ -135,6 +142,7 @@ extension MoneyQuery: BinaryCodable {
             }
             self = .transactions(page)
         case 92: self = .logo
+        case 221: self = .time
         default: throw .invalid(what: "query about money", offset: start)
         }
     }

@@ -1,18 +1,28 @@
-import Payments
-import Primitives
+package import Payments
+package import Primitives
+
+/// The time zone of a file.
+package struct ExportZone: Sendable {
+    package var name = "UTC"
+    package var offsets = ZoneOffsets.utc
+
+    package init() {}
+
+    package func local(_ time: Timestamp) -> Timestamp { offsets.local(time) }
+}
 
 /// Writes rows of a table for spreadsheets (RFC 4180), in which no cell is a formula.
 package struct CSVWriter {
     package private(set) var bytes: [UInt8] = []
-    var zone = ExportZone()
+    package var zone = ExportZone()
     /// Whether balance transactions end with the columns of a conversion.
-    var showsRates = false
+    package var showsRates = false
     private var isInRow = false
 
     package init() {}
 
     /// Begins a file. By the byte order mark Excel knows UTF-8.
-    mutating func header(_ names: [String]) {
+    package mutating func header(_ names: [String]) {
         bytes += "\u{FEFF}".utf8
         for name in names { text(name) }
         endRow()
@@ -35,7 +45,7 @@ package struct CSVWriter {
     }
 
     /// In major units, such as `10.99`.
-    mutating func amount(_ minorUnits: Int64, _ currency: Currency) {
+    package mutating func amount(_ minorUnits: Int64, _ currency: Currency) {
         let count = currency.apiExponent
         let digits = String(minorUnits.magnitude)
         let padded = String(repeating: "0", count: max(0, count + 1 - digits.count)) + digits
@@ -44,7 +54,7 @@ package struct CSVWriter {
     }
 
     /// In UTC, such as `2026-12-25 18:30:00`.
-    mutating func time(_ time: Timestamp?) {
+    package mutating func time(_ time: Timestamp?) {
         guard let time else { return cell("") }
         let civil = CivilTime(time)
         let clock = [civil.hour, civil.minute, civil.second].map { String($0 + 100).dropFirst() }
@@ -52,16 +62,21 @@ package struct CSVWriter {
     }
 
     /// The same in the file's zone.
-    mutating func localTime(_ time: Timestamp?) { self.time(time.map(zone.local)) }
+    package mutating func localTime(_ time: Timestamp?) { self.time(time.map(zone.local)) }
 
     /// As `key=value`, a line for each.
-    mutating func metadata(_ metadata: Metadata) {
+    package mutating func metadata(_ metadata: Metadata) {
         text(metadata.map { "\($0.key)=\($0.value)" }.joined(separator: "\n"))
     }
 
     package mutating func endRow() {
         bytes += "\r\n".utf8
         isInRow = false
+    }
+
+    mutating func takeBytes() -> [UInt8] {
+        defer { bytes = [] }
+        return bytes
     }
 
     private mutating func cell(_ text: String) {

@@ -1,0 +1,139 @@
+import Payments
+import Primitives
+import Requests
+
+enum ReportRoutes {
+    static let resource = RecordResource(
+        kind: .reportRun, url: "/v1/reporting/report_runs", prefix: "frr_", name: "report run")
+
+    static let all: [APIRoute] = [
+        .command(
+            "POST", "/v1/reporting/report_runs", run, create,
+            key: .reportRuns, team: .export, feature: .reports),
+        .query(
+            "GET", "/v1/reporting/report_runs", .list(run), resource.list,
+            key: .reportRuns, team: .export, feature: .reports),
+        .query(
+            "GET", "/v1/reporting/report_runs/:id", run, resource.retrieve,
+            key: .reportRuns, team: .export, feature: .reports),
+        .query(
+            "GET", "/v1/reporting/report_types", .list(.plain), types,
+            key: .reportRuns, team: .export, feature: .reports),
+        .query(
+            "GET", "/v1/reporting/report_types/:id", .plain, type,
+            key: .reportRuns, team: .export, feature: .reports),
+    ]
+
+    private static let run = ExpandableObject(leaves: "parameters result")
+    /// All columns, and some keys of metadata.
+    private static let columnCountMax = 100
+    /// The end of the year 9999.
+    private static let secondsMax: Int64 = 253_402_300_800
+    /// Those of the public API. Most are of products that this gateway lacks, and match no row.
+    private static let categories = """
+        advance advance_funding anticipation_repayment charge charge_failure \
+        climate_order_purchase climate_order_refund connect_collection_transfer \
+        connect_reserved_funds contribution dispute dispute_reversal fee financing_paydown \
+        financing_paydown_reversal financing_payout financing_payout_reversal \
+        issuing_authorization_hold issuing_authorization_release issuing_dispute \
+        issuing_transaction network_cost other_adjustment partial_capture_reversal payout \
+        payout_reversal platform_earning platform_earning_refund refund refund_failure \
+        risk_reserved_funds tax topup topup_reversal transfer transfer_reversal \
+        unreconciled_customer_funds
+        """.split(separator: " ").map { (String($0), String($0)) }
+
+    private static func create(
+        _: String, _ parameters: inout Parameters, in context: ReadingContext
+    ) throws(APIError) -> CommandDraft {
+        let types = ReportType.allCases.map { ($0.rawValue, $0) }
+        guard let type = try parameters.choice("report_type", of: types) else {
+            throw .missing("report_type")
+        }
+        var terms = ReportTerms(type)
+        _ = try parameters.group("parameters")
+        if type.scope == .paidByOne {
+            terms.payout = PayoutID(try parameters.required("parameters[payout]"))
+            guard terms.payout != nil else { throw .noAutomaticPayout }
+        } else {
+            let start = try time("parameters[interval_start]", &parameters)
+            let end = try time("parameters[interval_end]", &parameters)
+            guard start < end else {
+                throw .invalid(
+                    "interval_end has to be after interval_start.",
+                    param: "parameters[interval_end]")
+            }
+            (terms.start, terms.end) = (start, end)
+        }
+        if type != .balance {
+            terms.category = try parameters.choice("parameters[reporting_category]", of: categories)
+        }
+        if parameters.has("parameters[currency]") {
+            terms.currency = try parameters.currency("parameters[currency]")
+        }
+        terms.zone = try parameters.text("parameters[timezone]", characterCountMax: 64)
+        terms.chosenColumns = try columns(of: type, &parameters)
+        terms.origin = context.origin
+        try parameters.finish(
+            unsupported: ["parameters[connected_account]", "parameters[decimal_separator]"])
+        return .money(.runReport(terms))
+    }
+
+    private static func time(
+        _ name: String, _ parameters: inout Parameters
+    ) throws(APIError) -> Timestamp {
+        guard let seconds = try parameters.integer(name) else { throw .missing(name) }
+        guard (0...secondsMax).contains(seconds) else {
+            throw .invalid("Invalid timestamp: give seconds since 1970.", param: name)
+        }
+        return Timestamp(milliseconds: seconds * 1000)
+    }
+
+    private static func columns(
+        of type: ReportType, _ parameters: inout Parameters
+    ) throws(APIError) -> [String] {
+        let param = "parameters[columns]"
+        let names = try parameters.takeArray(param)
+        guard names.count <= columnCountMax, Set(names).count == names.count else {
+            throw .invalid("Name up to \(columnCountMax) columns, each once.", param: param)
+        }
+        for name in names where !type.defaultColumns.contains(name) {
+            guard type.isItemized, ReportColumn.named(name) != nil else {
+                throw .invalid(
+                    "\(type.rawValue) has no column '\(APIError.shown(name))'.", param: param)
+            }
+        }
+        return names
+    }
+
+    private static func types(_ call: inout APICall) async throws(APIError) -> Answer {
+        try call.parameters.finish()
+        let (now, isLive) = (try await now(call.reader), call.caller.isLive)
+        return Answer(list: ReportType.allCases, url: "/v1/reporting/report_types", hasMore: false)
+        {
+            $0.reportType($1, isLive: isLive, at: now)
+        }
+    }
+
+    private static func type(_ call: inout APICall) async throws(APIError) -> Answer {
+        try call.parameters.finish()
+        guard let type = ReportType(rawValue: call.id) else {
+            throw .noSuch("report type", call.id, param: "id", status: 404)
+        }
+        let (now, isLive) = (try await now(call.reader), call.caller.isLive)
+        return Answer { $0.reportType(type, isLive: isLive, at: now) }
+    }
+
+    /// Only the shard knows the test clock.
+    private static func now(_ reader: MerchantReader) async throws(APIError) -> Timestamp {
+        guard case .report(.time(let now)) = try await reader.ask(.money(.time)) else {
+            throw .unavailable
+        }
+        return now
+    }
+}
+
+extension APIError {
+    static let noAutomaticPayout = invalid(
+        "No such automatic payout. A payout by hand pays no particular transactions.",
+        code: "resource_missing", param: "parameters[payout]")
+}
