@@ -145,6 +145,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot archive its log. Its own log says why."
+      - alert: SunnyLakeBehind
+        expr: sunny_lake_lag_seconds > 300
+        labels: {severity: warning}
+        annotations:
+          summary: "The lake is five minutes old. Does sunny lake export run? Its log says more."
       - alert: SunnyBackupDestinationDown
         expr: sunny_backup_destination_up == 0
         labels: {severity: warning}

@@ -124,6 +124,7 @@ def test_the_network_gets_health_and_with_a_token_metrics(cluster):
     pay(cluster)
     assert (get("/livez"), get("/livez", TOKEN)) == ((200, ""), (200, "live\n"))
     assert (get("/metrics")[0], get("/admin/payments", TOKEN)[0]) == (401, 404)
+    assert {get(f"/admin/{it}", TOKEN)[0] for it in ("changes", "chart", "totals")} == {404}
     text = get("/metrics", TOKEN)[1]
     subprocess.run(["promtool", "check", "metrics"], input=text, text=True, check=True)
     manual = (ROOT / "docs/monitoring.md").read_text()

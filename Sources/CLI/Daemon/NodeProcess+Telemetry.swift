@@ -35,6 +35,11 @@ extension NodeProcess {
         found.report("process_max_fds", "Maximum number of open file descriptors.", limit.rlim_cur)
         found.gauge("sunny_build_info", "The program's build.", labels: "version", "commit").set(
             1, build.version, build.commit)
+        if file.lake != nil {
+            found.report(
+                "sunny_lake_lag_seconds", "How long ago the lake had all of the shards led here.",
+                await node.lakeLag().components.seconds)
+        }
         let lives = certificates.lives(revoked: await node.revokedOperators, at: CivilClock.now)
         found.report(
             "sunny_certificate_not_before_seconds", "When a certificate begins, since 1970.",

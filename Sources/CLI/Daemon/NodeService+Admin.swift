@@ -1,6 +1,7 @@
 import AdminPages
 import CommandKit
 import Ingress
+import MerchantConsole
 import Node
 import Settings
 import Transport
@@ -135,6 +136,7 @@ extension NodeService {
                         }
                     }),
                 "slots": .init(page: { _ in await process.node.heldSlots().map(JSON.line) }),
+                "changes": .init(page: { JSON.line(await ChangesPage(process.node, $0)) }),
                 "books": .init(page: { await BooksPage(process.node, $0).map(JSON.line) }),
                 "backups": .init(
                     page: { _ in JSON.line(await BackupPage(process.node)) },
@@ -153,6 +155,7 @@ extension NodeService {
                                 request.parameters, request.body, on: process.node)
                         }
                     }),
+                "chart": .init(page: { await ChartAnswers.page(process.console, $0) }),
                 "routing": .init(page: { _ in JSON.line(await RoutingPage(process.node)) }),
                 "plan": .init(page: { JSON.line(await PlanPage(process.node, $0)) }),
                 "peer": .init(page: {
@@ -216,6 +219,13 @@ extension NodeService {
                         await desk.change(AdminChange(request), .business) {
                             await OAuthPage.change(
                                 request.name, request.parameters, on: process.node)
+                        }
+                    }),
+                "totals": .init(
+                    page: { await TotalsPage.json(process.node, $0) },
+                    change: { request in
+                        await desk.change(AdminChange(request), .business) {
+                            TotalsRequest.perform(request.name, request.parameters, request.body)
                         }
                     }),
                 "audit": .init(page: {

@@ -160,6 +160,28 @@ public struct Replica<Machine: ShardMachine>: Sendable {
         AggregatePortions(self, kind, withHidden: withHidden, transform)
     }
 
+    /// The next aggregates behind an id, hidden ones too and in no order, as the reading thread
+    /// turns them into `Output`. It also gets the id for the next page; nil at the end. Nil when
+    /// the node ends. Loop only.
+    public func page<Output: Sendable>(
+        _ kind: AggregateKind, after last: String?,
+        _ transform: @escaping @Sendable ([Machine.Aggregate], _ next: String?) -> Output
+    ) async -> Output? {
+        let (store, group, decoder) = (host.store, group, table.decoder)
+        return await readAside {
+            let waiting = newerStates(of: kind)
+            return {
+                let rows = try store.scan(group: group, kind: kind, after: last)
+                let end = rows.count == AggregateQuery.limitMax ? rows.last?.key.id : nil
+                let newer = waiting.filter { key, _ in
+                    key.id > last ?? "" && key.id <= end ?? key.id
+                }
+                let stored = try decoder(rows.filter { waiting[$0.key] == nil })
+                return transform(stored + newer.values, end)
+            }
+        }
+    }
+
     /// The next stored portion behind an id; nil at the end.
     fileprivate func portion<Output: Sendable>(
         _ kind: AggregateKind, after last: String?, except told: Set<String>,

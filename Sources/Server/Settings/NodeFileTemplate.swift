@@ -84,6 +84,8 @@ public struct NodeFileTemplate: Sendable {
     public var monitoring: (address: SocketAddress, tokenFile: String)?
     /// A folder, or a bucket and its region; nil for no backups.
     public var backup: (destination: String, region: String?)?
+    /// The folder of the lake; nil without one.
+    public var lake: String?
 
     public init(
         heading: String, clusterName: String, plan: ClusterPlan, jurisdiction: String,
@@ -109,7 +111,7 @@ public struct NodeFileTemplate: Sendable {
     public var text: String {
         [
             heading, cluster, node, listeners, proxiesSection, firewallSection, monitoringSection,
-            vault, backupSection, business,
+            vault, backupSection, lake.map { "lake:\n  destination: \(yaml($0))" }, business,
         ].compactMap { $0 }.joined(separator: "\n\n") + "\n"
     }
 

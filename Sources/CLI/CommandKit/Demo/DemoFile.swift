@@ -41,6 +41,11 @@ package struct DemoFile: Codable, Sendable {
         package var pid: pid_t
     }
 
+    package struct Exporter: Codable, Sendable {
+        package var id: String
+        package var pid: pid_t
+    }
+
     /// The signer of the nodes' certificates.
     package struct Signer: Codable, Sendable {
         package var id: String
@@ -59,6 +64,7 @@ package struct DemoFile: Codable, Sendable {
     package var signer: Signer?
     /// Nil for a demo of an older release.
     package var bank: Bank?
+    package var lake: Exporter?
 
     /// Nothing runs yet.
     package init(keys: MerchantKeys) {
@@ -67,7 +73,7 @@ package struct DemoFile: Codable, Sendable {
 
     /// The ids of everything that runs.
     package var ids: [String] {
-        nodes.map(\.id) + acquirers.map(\.id) + [bank?.id, signer?.id].compactMap { $0 }
+        nodes.map(\.id) + acquirers.map(\.id) + [bank?.id, signer?.id, lake?.id].compactMap { $0 }
     }
 
     package mutating func setPID(_ pid: pid_t, of id: String) {
@@ -77,6 +83,7 @@ package struct DemoFile: Codable, Sendable {
         }
         if signer?.id == id { signer?.pid = pid }
         if bank?.id == id { bank?.pid = pid }
+        if lake?.id == id { lake?.pid = pid }
     }
 }
 
@@ -138,6 +145,7 @@ package struct DemoSettings: Codable, Sendable {
     package var usesHsm: Bool? = DemoVault.isInstalled
     /// Nil in a folder of an older release, whose firewall only reports.
     package var hasFirewall: Bool? = true
+    package var hasLake: Bool?
     /// Nil for clusters of chaos runs, whose nodes may be of a release without this setting.
     package var passkeyDomain: String?
     /// Of chaos runs; nil for the defaults, and for no backups.
@@ -180,13 +188,12 @@ package struct DemoSettings: Codable, Sendable {
 extension DemoFile {
     /// The running processes, nodes first: the order in which they end.
     package func processes(in folder: DemoFolder) -> [DemoProcess] {
-        nodes.map { DemoProcess(id: $0.id, pid: $0.pid, mark: folder.configuration(of: $0.id)) }
-            + acquirers.map {
-                DemoProcess(id: $0.id, pid: $0.pid, mark: folder.journal(of: $0.id))
-            }
-            + (bank.map { [DemoProcess(id: $0.id, pid: $0.pid, mark: folder.journal(of: $0.id))] }
-                ?? [])
-            + (signer.map { [DemoProcess(id: $0.id, pid: $0.pid, mark: folder.authority)] } ?? [])
+        var all = nodes.map { ($0.id, $0.pid, folder.configuration(of: $0.id)) }
+        all += acquirers.map { ($0.id, $0.pid, folder.journal(of: $0.id)) }
+        if let bank { all.append((bank.id, bank.pid, folder.journal(of: bank.id))) }
+        if let signer { all.append((signer.id, signer.pid, folder.authority)) }
+        if let lake { all.append((lake.id, lake.pid, folder.lake)) }
+        return all.map { DemoProcess(id: $0, pid: $1, mark: $2) }
     }
 
     package func process(_ id: String, in folder: DemoFolder) throws(CommandFailure) -> DemoProcess

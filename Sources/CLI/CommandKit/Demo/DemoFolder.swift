@@ -16,6 +16,7 @@ package struct DemoFolder: Sendable {
     /// Held while `demo.json` is changed.
     var changeLock: String { path + "/change.lock" }
     package var logs: String { path + "/logs" }
+    package var lake: String { path + "/lake" }
     /// The key of the cards, which all nodes share: a card that came in at one is opened at
     /// another.
     var vaultKey: String { path + "/vault.key" }

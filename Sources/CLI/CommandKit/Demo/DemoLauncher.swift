@@ -79,6 +79,21 @@ package struct DemoLauncher: Sendable {
         return DemoFile.Bank(id: id, journal: journal, pid: process.pid)
     }
 
+    /// Starts the exporter beside the first node; nil without a lake.
+    package func startExporter(_ demo: DemoSettings) throws(CommandFailure) -> DemoFile.Exporter? {
+        guard demo.hasLake == true else { return nil }
+        let id = "lake"
+        let process = try DemoProcess.start(
+            id,
+            [
+                "lake", "export", "--config", folder.configuration(of: demo.nodes[0].id), "--to",
+                folder.lake, "--every", "2s",
+            ] + supervision(folder.portsFile(of: id)), mark: folder.lake, log: folder.log(of: id))
+        _ = try waitForAddresses(of: process, folder.portsFile(of: id))
+        Files.remove(folder.portsFile(of: id))
+        return DemoFile.Exporter(id: id, pid: process.pid)
+    }
+
     /// Starts the signer; nil without one.
     package func startSigner(
         _ demo: inout DemoSettings
@@ -315,6 +330,7 @@ enum DemoConfiguration {
         template.allowsPrivateWebhooks = true
         template.passkeyDomain = demo.passkeyDomain
         template.hasFolders = true
+        if demo.hasLake == true { template.lake = folder.lake }
         template.hasFirewall = demo.hasFirewall == true
         template.backup = demo.backupFolder.map { ($0, nil) }
         let hosts = demo.acquirers.filter { $0.processor == nil }.map(\.id)

@@ -81,7 +81,7 @@ package struct DemoProcess: Sendable {
     }
 
     private static func names(_ command: String) -> Bool {
-        command == "node" || command == "bank" || command == "acquirer" || command == "cluster"
+        ["node", "bank", "acquirer", "cluster", "lake"].contains(command)
     }
 
     package func signal(_ number: Int32) {

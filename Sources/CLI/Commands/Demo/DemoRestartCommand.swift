@@ -64,6 +64,10 @@ struct DemoRestartCommand: ParsableCommand {
             try launcher.folder.changeDemo { $0.setPID(signer.pid, of: id) }
             return nil
         }
+        if id == "lake", let exporter = try launcher.startExporter(settings) {
+            try launcher.folder.changeDemo { $0.lake = exporter }
+            return nil
+        }
         // Every other id of the demo is an acquirer's, or the bank's.
         let pid =
             if let index = settings.acquirers.firstIndex(where: { $0.id == id }) {

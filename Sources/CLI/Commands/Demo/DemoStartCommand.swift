@@ -79,6 +79,11 @@ struct DemoStartCommand: ParsableCommand {
     @Flag(help: "Keep the keys of a new demo in a file, and not in SoftHSM2.")
     var softwareVault = false
 
+    @Flag(
+        inversion: .prefixedNo,
+        help: "Export a lake, which charts need. [default: as at the last start, or no]")
+    var lake: Bool?
+
     @Flag(help: "Return when everything is ready; `sunny demo stop` ends it.")
     var detach = false
 
@@ -122,6 +127,7 @@ struct DemoStartCommand: ParsableCommand {
         var settings = try settings(folder, dialect)
         if let routing { try keep(routing, for: settings, in: folder) }
         settings.passkeyDomain = "localhost"
+        settings.hasLake = lake ?? settings.hasLake
         let demo: DemoFile
         do {
             demo = try start(settings, folder)
@@ -291,6 +297,7 @@ struct DemoStartCommand: ParsableCommand {
             if settings.hasMethods, !Files.exists(folder.settingsFile) {
                 try DemoMethods.switchOn(in: settings)
             }
+            demo.lake = try launcher.startExporter(settings)
             try folder.write(settings)
             try folder.write(demo)
         } catch {

@@ -18,6 +18,12 @@ enum DemoText {
         if let signer = demo.signer {
             table.add(signer.id, signer.address, signer.admin)
         }
+        if let lake = demo.lake { table.add(lake.id, "-", "folder lake") }
+        let query = """
+              \(program) lake query "SELECT status, count(*) FROM charges GROUP BY 1" \\
+                --dir \(folder.path)
+
+            """
         let processes = table.text.split(separator: "\n").map { "  \($0)" }
             .joined(separator: "\n")
         let methods = """
@@ -78,7 +84,7 @@ enum DemoText {
             Look at the cluster:
 
               \(program) cluster status --config \(folder.configuration(of: node.id))
-
+            \(demo.lake == nil ? "" : query)
             Break it, and find that nothing was lost:
 
               \(program) demo control \(demo.acquirers[0].id) duplicate all --dir \(folder.path)

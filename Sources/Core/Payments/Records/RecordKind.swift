@@ -27,7 +27,10 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
     case oauthGrant
     case methodConfiguration = 115
     case identityProvider = 210
+    case valueList, listItem
     case firewallBook = 220
+    case reportRun = 221
+    case chartBook = 233
     /// Has no row: only events keep it.
     case balance = 0
 
@@ -55,12 +58,21 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
         case .payout: RecordSchema(.init(record: 6, list: 6), needs: .settlement, isPersonal: false)
         case .plan, .balance: RecordSchema(.init(record: 6), needs: .settlement, isPersonal: false)
         case .branding: RecordSchema(.init(record: 6), needs: .branding, isPersonal: false)
+        case .reportRun:
+            RecordSchema(
+                .init(record: 6, query: 221, list: 221), needs: .reports, isPersonal: false)
         case .paymentLink: RecordSchema(.init(record: 7), needs: .checkout, isPersonal: false)
         case .identityProvider:
             RecordSchema(.init(record: 210, query: 210), needs: .singleSignOn, isPersonal: false)
+        case .chartBook:
+            RecordSchema(.init(record: 233, query: 233), needs: .lake, isPersonal: false)
         case .teamMember:
             RecordSchema(.init(record: 40, list: 40), needs: .teams, isPersonal: false)
         case .ruleBook: RecordSchema(.init(record: 50, list: 50), needs: .radar, isPersonal: false)
+        case .valueList, .listItem:
+            RecordSchema(
+                .init(record: rawValue, query: rawValue), needs: .valueLists,
+                isPersonal: self == .listItem)
         case .product:
             RecordSchema(
                 .init(record: 74, query: 74), needs: .catalog, isPersonal: false,
@@ -105,6 +117,11 @@ public enum RowKind: UInt8, CaseIterable, Sendable {
     case models = 55
     /// The shelf of a kind of packs, or a piece of a pack.
     case pack
+    /// A card's payments and reports at all merchants of the jurisdiction.
+    case cardHistory = 200
+    /// The last page of the log of changes for the lake, and the full ones.
+    case changes = 227
+    case changePage
 
     /// Numbers that are taken for further rows of risk models: released nodes store them unread.
     public static let reservedForModels: ClosedRange<UInt8> = 57...59

@@ -137,7 +137,7 @@ extension GatewayAggregate {
         case .idempotency(let record, _):
             if case .completed(let outcome) = record.state { outcome.person } else { nil }
         case .books, .backup, .shard, .attempt, .due, .feed, .delivery, .place, .money, .totals,
-            .auditPlace, .radar:
+            .auditPlace, .changes, .radar:
             nil
         }
     }
@@ -156,7 +156,7 @@ extension GatewayAggregate {
             }
             return .idempotency(record, merchant: merchant)
         case .books, .backup, .shard, .attempt, .due, .feed, .delivery, .place, .money, .totals,
-            .auditPlace, .radar:
+            .auditPlace, .changes, .radar:
             return self
         }
     }
@@ -171,6 +171,9 @@ extension GatewayMachine {
                 .money(.file(file.kept(for: [], at: context.stamp))), nil, context, &table)
         }
         guard let erased = table[key]?.erased else { return }
+        if case .record(.money(let record)) = erased, case .report = record {
+            follow(record, nil, context, &table)
+        }
         if expiringKinds.contains(key.kind) {
             table.amend(key, erased)
         } else {

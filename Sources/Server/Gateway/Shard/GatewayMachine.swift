@@ -76,6 +76,8 @@ public enum GatewayMachine: ShardMachine {
                 keys.known.append(.record(record, in: group))
             case .split(let event):
                 keys.known += SplitRules.keys(of: event, in: group)
+            case .changesKept:
+                keys.known.append(ChangeLog.head(in: group))
             case .clockCorrected, .eventsKept, .testClock, .stored, .backup, .idRangesSkipped,
                 .countsInTotals,
                 .auditPlaced, .radar, .allChangesTold, .answersByVersion:
@@ -99,7 +101,13 @@ public enum GatewayMachine: ShardMachine {
         }
         facts.stamp = entry.isCorrected ? entry.stamp : max(facts.stamp, entry.stamp)
         let context = EntryContext(entry, group)
-        for event in entry.events { evolve(event, context, &table, &facts) }
+        if let log = ChangeLog(entry, in: group) {
+            for event in entry.events {
+                log.record(event, in: &table) { evolve(event, context, &$0, &facts) }
+            }
+        } else {
+            for event in entry.events { evolve(event, context, &table, &facts) }
+        }
         table.set(.shard(group), .shard(facts))
         return .applied
     }
@@ -124,7 +132,8 @@ public enum GatewayMachine: ShardMachine {
             (.sessionDue, AggregateKey.notDue + 1),
             (.piece, AggregateKey.notDue + 1),
             (.profile, stamp.milliseconds - Profile.lifetimeMilliseconds),
-        ]
+            (.cardHistory, stamp.milliseconds - Profile.lifetimeMilliseconds),
+        ] + ChangeLog.expired(at: stamp, in: group, table)
     }
 
     /// A child shows no row before it is open, and a parent none that it has given away.
@@ -141,7 +150,10 @@ public enum GatewayMachine: ShardMachine {
 
     /// The kinds of `expired`: each replica removes such rows in its own time.
     package static var expiringKinds: Set<AggregateKind> {
-        [.idempotency, .mintedIdempotency, .feedPage, .eventCopy, .profile]
+        [
+            .idempotency, .mintedIdempotency, .feedPage, .changePage, .eventCopy, .cardHistory,
+            .profile,
+        ]
     }
 
     static func shardFacts(
@@ -182,7 +194,7 @@ public enum GatewayMachine: ShardMachine {
             .answersByVersion, .balanceAvailable, .backup, .recordCarried, .idRangesSkipped,
             .countsInTotals,
             .auditPlaced, .radar,
-            .allChangesTold, .split:
+            .allChangesTold, .changesKept, .split:
             return nil
         }
     }
@@ -255,7 +267,8 @@ public enum GatewayMachine: ShardMachine {
             for row in rows { table.set(row.key(in: group), .radar(row)) }
         case .split(let event):
             SplitRules.evolve(event, group, &table, &facts)
-        case .clockCorrected, .eventsKept, .countsInTotals, .allChangesTold, .answersByVersion:
+        case .clockCorrected, .eventsKept, .countsInTotals, .allChangesTold, .answersByVersion,
+            .changesKept:
             break
         }
     }

@@ -309,7 +309,8 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         guard let slots = await replica.servedSlots(), slots.contains(asker.merchant.stem.slot)
         else { return nil }
         let server = serving.server
-        let scan = ListScan(replica: replica, indexes: server?.searches, deadline: deadline)
+        let scan = ListScan(
+            replica: replica, indexes: server?.searches, lists: server?.lists, deadline: deadline)
         let stored = await admission.gate.reading(query) {
             await replica.answer(query, by: asker, scan)
         }
@@ -483,6 +484,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         case .ping: answer = await current() == nil ? nil : []
         case .erasure(let subject): answer = await eraseHere(subject, deadline: deadline)?.encoded
         case .clearing(let ask): answer = await answerHere(ask)?.encoded
+        case .changes(let ask): answer = await answerHere(ask)?.encoded
         case .backup(let ask): answer = await answerHere(ask)?.encoded
         case .models(let ask): answer = await answerHere(ask)?.encoded
         case .packs(let ask): answer = await answerHere(ask)?.encoded

@@ -29,6 +29,7 @@ public enum GatewayAggregate: Hashable, Sendable {
     case place(PaymentIndexEntry)
     indirect case money(MoneyRow)
     indirect case backup(BackupRow)
+    indirect case changes(ChangePage)
     indirect case totals(HourTotals)
     indirect case auditPlace(AuditPlace)
     indirect case radar(RadarRow)
@@ -303,6 +304,9 @@ extension GatewayAggregate: ShardAggregate {
         case .radar(let row):
             writer.fields(row)
             (owner, created) = (row.owner, row.created)
+        case .changes(let page):
+            writer.fields(page)
+            (owner, created) = ("", page.lastAt.milliseconds)
         case .backup(let row):
             writer.fields(row)
             owner = ""
@@ -365,9 +369,10 @@ extension GatewayAggregate: ShardAggregate {
         case .transaction, .share, .purse, .cursor, .progress, .clearingBreak, .piece, .submission:
             self = .money(try reader.field())
         case .backup: self = .backup(try reader.field())
+        case .changes, .changePage: self = .changes(try reader.field())
         case .totals: self = .totals(try reader.field())
         case .auditPlace: self = .auditPlace(try reader.field())
-        case .profile, .models, .pack: self = .radar(try reader.field())
+        case .profile, .cardHistory, .models, .pack: self = .radar(try reader.field())
         case nil where RadarRow.holds(row.key.kind): self = .radar(try reader.field())
         case nil:
             switch RecordKind(rawValue: row.key.kind.rawValue) {

@@ -13,6 +13,7 @@ import Primitives
 ///     C7       models           ShardModels
 ///     C9       notice           NoticeReceipt
 ///     CB       packs            PackAnswer
+///     E3       changes          ChangeReply
 ///     96       split            SplitAnswer
 enum ShardAsk {
     /// Asks whether the node leads the shard and serves it.
@@ -22,6 +23,7 @@ enum ShardAsk {
     case lateApproval(LateApproval)
     case clearing(ClearingAsk)
     case backup(BackupAsk)
+    case changes(ChangeAsk)
     case models(ModelAsk)
     case notice(LinkedNotice)
     case packs(PackAsk)
@@ -33,6 +35,7 @@ enum ShardAsk {
         static let erasure: UInt8 = 0x20
         static let clearing: UInt8 = 0xC1
         static let backup: UInt8 = 0xC2
+        static let changes: UInt8 = 0xE3
         static let models: UInt8 = 0xC7
         static let notice: UInt8 = 0xC9
         static let packs: UInt8 = 0xCB
@@ -42,6 +45,7 @@ enum ShardAsk {
     var message: [UInt8] {
         switch self {
         case .ping: []
+        case .changes(let ask): [Tag.changes] + ask.encoded
         case .split(let ask): [Tag.split] + ask.encoded
         case .erasure(let subject): [Tag.versioned, Tag.erasure] + subject.description.utf8
         case .merchant(let ask): ask.encoded()
@@ -69,6 +73,7 @@ enum ShardAsk {
             LateApproval(encoded: message).map(lateApproval) ?? merchant
         case (Tag.versioned, _): merchant
         case (Tag.clearing, _): try? .clearing(ClearingAsk(encoded: body))
+        case (Tag.changes, _): try? .changes(ChangeAsk(encoded: body))
         case (Tag.backup, _): try? .backup(BackupAsk(encoded: body))
         case (Tag.models, _): try? .models(ModelAsk(encoded: body))
         case (Tag.notice, _): try? .notice(LinkedNotice(encoded: body))

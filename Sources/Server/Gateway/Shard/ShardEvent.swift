@@ -86,6 +86,8 @@ public enum ShardEvent: Hashable, Sendable {
     case answersByVersion
     /// From version 13 on.
     indirect case split(SplitEvent)
+    /// The entry adds to the `ChangeLog`: last in an entry. From version 15 on.
+    case changesKept
 }
 
 /// A row within its shard.
@@ -153,7 +155,7 @@ public struct ShardEntry: Hashable, Sendable {
             switch event {
             case .keyClaimed(let facts, _), .keyCompleted(let facts, _, _): return facts.requestID
             case .payment, .methodCreated, .answersByVersion, .clockCorrected, .eventsKept,
-                .recordChanged,
+                .recordChanged, .changesKept,
                 .delivered, .cardsResealed, .erased, .testClock, .stored, .balanceAvailable,
                 .backup,
                 .recordCarried, .idRangesSkipped, .countsInTotals, .auditPlaced, .radar,
@@ -277,6 +279,7 @@ extension ShardEvent: BinaryCodable {
         case .recordCarried(let record): writer.fields(14, record)
         case .idRangesSkipped(let eras, let traces): writer.fields(15, eras, traces)
         case .countsInTotals: writer.fields(40)
+        case .changesKept: writer.fields(227 as UInt8)
         case .allChangesTold: writer.fields(56)
         case .answersByVersion: writer.fields(185 as UInt8)
         case .auditPlaced(let place): writer.fields(41, place)
@@ -309,6 +312,7 @@ extension ShardEvent: BinaryCodable {
         case 14: self = .recordCarried(try reader.field())
         case 15: self = .idRangesSkipped(eras: try reader.field(), traces: try reader.field())
         case 40: self = .countsInTotals
+        case 227: self = .changesKept
         case 56: self = .allChangesTold
         case 185: self = .answersByVersion
         case 41: self = .auditPlaced(try reader.field())

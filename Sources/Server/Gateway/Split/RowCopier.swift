@@ -68,7 +68,9 @@ package struct RowCopier: Sendable {
                 continue
             }
             let fate = RowFate(key, aggregate)
-            if case .shared(let copy) = fate {
+            if case .shared(.changes(let page)) = fate {
+                rows.append(MovedRow(key, .changes(page.keeping(slots))))
+            } else if case .shared(let copy) = fate {
                 rows.append(MovedRow(key, copy))
             } else if moves(fate) {
                 hasMerchants = true

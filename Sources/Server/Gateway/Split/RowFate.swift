@@ -32,6 +32,8 @@ package enum RowFate: Hashable, Sendable {
         case .totals(let totals): self.init(totals.owner.merchant.stem)
         case .money(let row): self.init(row)
         case .backup(let row): self.init(row)
+        // `RowCopier` leaves out the lines of the merchants that stay.
+        case .changes: self = .shared(aggregate)
         case .radar(let row): self.init(row)
         // The shard's facts go with the opening. The audit log's index stays with the log.
         case .shard, .auditPlace: self = .stays
@@ -86,7 +88,10 @@ package enum RowFate: Hashable, Sendable {
 
     private init(_ row: RadarRow) {
         if row.kind == .profile {
-            self = ProfileTable.Stored(row).map { .followsOwner($0.key.owner) } ?? .stays
+            self = row.merchantDigest.map { .followsOwner($0) } ?? .stays
+        } else if row.kind == .cardHistory {
+            // It is no merchant's, and reaches the child's nodes only within its jurisdiction.
+            self = .stays
         } else {
             // Each shard has the models, and the operators' shard the packs.
             self = row.kind == .pack ? .stays : .shared(.radar(row))

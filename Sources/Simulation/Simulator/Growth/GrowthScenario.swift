@@ -43,7 +43,7 @@ public enum GrowthScenario {
         let box = VerdictBox()
         do {
             return try World.simulate(seed: seed, parameters: parameters) { world in
-                let verdict = try GrowthRun(world, kind).play()
+                let verdict = try GrowthRun(world, kind, hasLake: seed.isMultiple(of: 3)).play()
                 box.verdict = verdict
                 return verdict
             }
@@ -67,12 +67,13 @@ private final class GrowthRun {
     private let merchants: GrowthMerchants
     private let faults: GrowthFaults
     private let orders: OperatorOrders
+    private let exporter: SimulatedExporter?
     private var days: BusinessDays?
     private var desk: SimulatedOperator {
         SimulatedOperator(gateway: gateway, pauseMax: .milliseconds(200))
     }
 
-    init(_ world: World, _ kind: GrowthCase) throws {
+    init(_ world: World, _ kind: GrowthCase, hasLake: Bool) throws {
         self.world = world
         self.kind = kind
         let nodeCount =
@@ -95,6 +96,7 @@ private final class GrowthRun {
         merchants = GrowthMerchants(gateway, kind)
         faults = GrowthFaults(gateway, story)
         orders = OperatorOrders(gateway)
+        exporter = hasLake ? SimulatedExporter(gateway) : nil
         try configure()
     }
 
@@ -167,6 +169,7 @@ private final class GrowthRun {
         try desk.wait("the start") { gateway.topology.version == gateway.nodes[0].versions.newest }
         try days?.pass(days: 0)
         try merchants.open()
+        exporter?.start()
         // Some restores begin before the first split, and some amid one.
         if kind == .backup, world.random.chance(1, in: 2) { orders.backUp() }
         try world.run(for: .milliseconds(Int64.random(in: 300...1500, using: &world.random)))
@@ -269,6 +272,8 @@ private final class GrowthRun {
         if Set(books.payments.map(\.id)).count < books.payments.count {
             found.append("P2 two shards serve the same payment")
         }
+        found += try exporter?.violations(books.payments) ?? []
+        story.counts["lake_row"] = exporter?.rows.count
         found += try rowViolations(books)
         found += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
         if kind == .rotation {

@@ -1,0 +1,100 @@
+import ArgumentParser
+import CommandKit
+import ConfigText
+import Lake
+import Logging
+import Settings
+
+struct LakeExportCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "export", abstract: "Keep the lake of a node's jurisdiction current.",
+        discussion: """
+            EXAMPLE:
+              sunny lake export --config /etc/sunny/node.yaml
+              sunny lake export --once --to /tmp/lake --dir /tmp/shop
+
+            Writes Parquet files with a Delta log, until Ctrl-C. The first export brings all \
+            earlier payments. It may be killed at any moment, and several may run at a time: each \
+            change arrives once.
+            """)
+
+    @Option(help: "The pause between two commits, from 1s to 1h.")
+    var every = RiskPeriod(argument: "10s")!
+
+    @Flag(help: "Return when the lake has all that was committed before.")
+    var once = false
+
+    @Flag(help: "Replace all rows of the lake by the cluster's present ones, as after a restore.")
+    var rebuild = false
+
+    @OptionGroup var lake: LakeSourceOption
+    @OptionGroup var supervision: SupervisionOptions
+    @OptionGroup var output: OutputOption
+
+    private struct Done: Encodable {
+        let lake: String
+        let rows: Int
+    }
+
+    /// Commits that a single export loses to others before it gives up.
+    private static let conflictCountMax = 20
+
+    func validate() throws {
+        guard (1...3600).contains(every.seconds) else {
+            throw ValidationError("--every takes 1s to 1h")
+        }
+    }
+
+    func run() throws {
+        let (part, logger) = (try lake.part(), supervision.logger("lake"))
+        supervision.followSupervisor(logger)
+        supervision.tell([:])
+        if !once { logger.info("exporter started", metadata: ["every": "\(every.seconds)s"]) }
+        var tally = LakeExporter.Tally(rebuilds: rebuild)
+        var (conflictCount, told) = (0, String?.none)
+        while true {
+            do {
+                return try export(LakeSource(lake.node, part), &tally, logger) {
+                    if told.take() != nil { logger.info("export resumed") }
+                }
+            } catch LakeError.conflict {
+                logger.debug("commit lost to another exporter")
+                conflictCount += 1
+                guard !once || conflictCount < Self.conflictCountMax else {
+                    throw CommandFailure(
+                        .tryAgain, "another exporter keeps writing to the lake",
+                        remedy: "wait for it: sunny lake status")
+                }
+            } catch let failure as CommandFailure
+                where !once && [.unavailable, .tryAgain].contains(failure.status)
+            {
+                if told != failure.what {
+                    logger.warning("export interrupted", metadata: ["reason": "\(failure.what)"])
+                }
+                told = failure.what
+            }
+            if !once { LakeExporter.sleep(until: .now + .seconds(min(every.seconds, 10))) }
+        }
+    }
+
+    private func export(
+        _ source: LakeSource, _ tally: inout LakeExporter.Tally, _ logger: Logger,
+        onRound: () -> Void
+    ) throws {
+        do {
+            var exporter = try LakeExporter(source, tally, logger)
+            defer { tally = exporter.tally }
+            while !once {
+                try exporter.runRound(of: .seconds(every.seconds))
+                onRound()
+            }
+            try exporter.catchUp()
+            let done = Done(lake: source.site.place, rows: exporter.tally.rowCount)
+            output.tell(done, "Exported \(done.rows) rows to \(done.lake).")
+        } catch LakeError.conflict {
+            throw LakeError.conflict
+        } catch {
+            throw source.failure(error)
+        }
+    }
+}
