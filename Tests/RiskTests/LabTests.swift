@@ -30,7 +30,15 @@ struct LabTests {
             good.isFraud = false
             return told.next(one).features != untold.next(good).features
         }
-        #expect(first.map { $0.day - Self.month[0].day } == 7)
+        // The first payment whose card or merchant had a fraud more than seven days before.
+        let frauds = Self.month.filter { $0.isFraud && !$0.isDeclined }
+        let expected = Self.month.first { one in
+            let known = one.at.advanced(byMilliseconds: -7 * CivilDay.milliseconds)
+            return frauds.prefix { $0.at < known }.map(\.observation).contains {
+                $0.card == one.observation.card || $0.merchant == one.observation.merchant
+            }
+        }
+        #expect(first != nil && first == expected)
     }
 
     @Test func ringsAreFoundAndHubsAreNot() {

@@ -24,7 +24,8 @@ struct LearnedRatesTests {
         #expect(zip(rates(&old), rates(&new)).contains { abs($0 - $1) > 300 })
         for _ in 0..<3 { try handOver(from: old, to: &new) }
         for asked in [request(), abroad] {
-            #expect(zip(rates(&old, asked), rates(&new, asked)).allSatisfy { abs($0 - $1) < 20 })
+            let (known, taken) = (rates(&old, asked), rates(&new, asked))
+            #expect(zip(known, taken).allSatisfy { abs($0 - $1) < 20 }, "\(known), \(taken)")
         }
     }
 

@@ -277,8 +277,7 @@ struct ApprovalRates: Sendable {
         for case (let link?, let other) in zip(places, learned.links) {
             links[link].outcomes.adopt(other.whole.usual, age: age, at: now)
             links[link].lead.adopt(other.lead, age: age, at: now)
-            let usual = links[link].outcomes.mean(prior: 0.9, weight: 5)
-            links[link].watch.adopt(other.whole.fall, usual: usual, age: age, at: now)
+            links[link].watch.adopt(other.whole.fall, age: age, at: now)
         }
         for other in learned.rows where key(other.segment) == other.segment {
             var row = rows[other.segment] ?? emptyRow
@@ -288,8 +287,7 @@ struct ApprovalRates: Sendable {
                 row.cells[link].outcomes.adopt(cell.usual, age: age, at: now)
                 // The fall of a whole link ends for all of its segments at once.
                 guard stored.whole.fall == nil else { continue }
-                let usual = usual(row, link)
-                row.cells[link].watch.adopt(cell.fall, usual: usual, age: age, at: now)
+                row.cells[link].watch.adopt(cell.fall, age: age, at: now)
             }
             rows[other.segment] = row
         }

@@ -85,21 +85,22 @@ struct DeclineWatch: Sendable {
     }
 
     /// The latest outcomes while degraded.
-    var fallen: LearnedRates.Share? {
-        isDegraded ? LearnedRates.Share(sum: run.approved, count: run.count) : nil
+    var fallen: LearnedRates.Fall? {
+        guard isDegraded else { return nil }
+        return LearnedRates.Fall(
+            approved: LearnedRates.Share(sum: run.approved, count: run.count),
+            expected: LearnedRates.Share(sum: run.expected, count: run.count))
     }
 
     /// Takes over a fall that another node has found, unless this one has tried the link since.
-    mutating func adopt(
-        _ fallen: LearnedRates.Share?, usual: Double, age: Duration, at now: MonotonicInstant
-    ) {
-        guard let fallen, fallen.count > 0, !isDegraded, age < Self.inheritedAgeMax,
+    mutating func adopt(_ fallen: LearnedRates.Fall?, age: Duration, at now: MonotonicInstant) {
+        guard let fallen, fallen.approved.count > 0, !isDegraded, age < Self.inheritedAgeMax,
             triedAt.map({ now - $0 > age }) ?? true
         else { return }
         (degradedSince, evidence) = (now, 0)
         run = OutcomeRun(
-            count: fallen.count, approved: max(0, fallen.sum),
-            expected: fallen.count * max(0, usual))
+            count: fallen.approved.count, approved: max(0, fallen.approved.sum),
+            expected: max(0, fallen.expected.sum))
     }
 
     mutating func reset() {

@@ -21,8 +21,13 @@ public struct LearnedRates: Hashable, Sendable {
     /// Of a link, or of one segment at a link.
     struct Cell: Hashable, Sendable {
         let usual: Share
-        /// The latest outcomes while it is degraded.
-        let fall: Share?
+        let fall: Fall?
+    }
+
+    /// The latest outcomes of a degraded cell.
+    struct Fall: Hashable, Sendable {
+        let approved: Share
+        let expected: Share
     }
 
     struct Link: Hashable, Sendable {
@@ -54,6 +59,15 @@ extension LearnedRates.Share: BinaryCodable {
         countSixteenths = try reader.field()
         guard (0...1 << 20).contains(countSixteenths), sixteenths.magnitude <= countSixteenths
         else { throw .invalid(what: "count of outcomes", offset: start) }
+    }
+}
+
+extension LearnedRates.Fall: BinaryCodable {
+    func encode(to writer: inout ByteWriter) { writer.fields(approved, expected) }
+
+    init(from reader: inout ByteReader) throws(DecodingError) {
+        approved = try reader.field()
+        expected = try reader.field()
     }
 }
 
