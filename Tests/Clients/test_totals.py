@@ -16,11 +16,13 @@ import phe
 import pytest
 import stripe
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from support import wire
 from support.amounts import next_amount
 from support.demo import read_page, run
 from support.site import must, refused
 from support.waiting import eventually
 from test_jurisdictions import TwoJurisdictions
+from test_operator_access import signed
 
 NODES = {"eu": "eu-1", "world": "us-1"}
 SLOTS = ["charges", "refunds", "disputes", "charged", "refunded", "disputed"]
@@ -61,7 +63,9 @@ class Group:
         self.public = phe.PaillierPublicKey(
             int(read(folder / "key.json")["paillier"]["modulus"], 16)
         )
+        self.merchants: dict[str, str] = {}
         self.clients = {law: self.make_merchant(law) for law in NODES}
+        self.install_rates()
         self.pay("eu")
         self.day = self.begin_day()
         self.ledgers = {law: self.trade(law, size) for law, size in (("eu", 103), ("world", 2))}
@@ -79,8 +83,28 @@ class Group:
 
     def make_merchant(self, law: str) -> stripe.StripeClient:
         command = ["merchants", "create", "--name", law, "--jurisdiction", law, *self.asked(law)]
-        key = eventually(lambda: must(*command), within=60)["secret_key"]
+        made = eventually(lambda: must(*command), within=60)
+        key, self.merchants[law] = made["secret_key"], made["merchant"]["id"]
         return stripe.StripeClient(key, base_addresses={"api": self.cluster.base(NODES[law])})
+
+    def install_rates(self) -> None:
+        table, pack, asked = self.folder / "rates.csv", self.folder / "rates.pack", self.asked("eu")
+        table.write_text(f"Date,USD\n{datetime.now(UTC).date()},1.25\n")
+        must("rates", "pack", table, "--to", pack, "--operator", self.cluster.reader())
+        eventually(lambda: must("packs", "install", pack, *asked), within=60)
+        eventually(lambda: '"pack"' in read_page(f"http://{asked[1]}/admin/rates")[2], within=60)
+
+    def portion(self, law: str, currency: str) -> Any:
+        """The answer of the node in `eu` about a merchant's day of business."""
+        target = (
+            f"/admin/totals?mode=test&merchant={self.merchants[law]}&currency={currency}"
+            f"&from={self.day}&until={self.next_day}"
+        )
+        cluster: Any = self.cluster
+        headers = signed(cluster, f"GET {target}")
+        return json.loads(
+            wire.send(f"http://{self.asked('eu')[1]}", "GET", target, None, headers).body
+        )
 
     def begin_day(self) -> str:
         """Moves the test clock to the next day's noon, far from a midnight."""
@@ -226,11 +250,16 @@ def test_phe_reads_each_contribution_and_adds_alike(
 
 
 def test_other_currencies_are_converted(group: Group, judge: phe.PaillierPrivateKey) -> None:
-    rates = json.loads(read_page(f"http://{group.asked('eu')[1]}/admin/rates")[2])["rates"]
-    [rate] = [float(one["per_euro"]) for one in rates if one["currency"] == "usd"]
     plain = judge.raw_decrypt(ciphertext(group.contribute("eu", group.next_day)))
     charged = (plain >> (64 * SLOTS.index("charged"))) % (1 << 64) - BIAS
-    assert charged == pytest.approx(sum(group.foreign) * rate, abs=1.01)
+    assert charged == sum(round(amount * 1.25) for amount in group.foreign)
+    assert group.portion("eu", "gbp")["refusal"] == "there is no current rate from usd to gbp"
+
+
+def test_a_node_counts_no_merchant_of_another_jurisdiction(group: Group) -> None:
+    assert group.portion("eu", "usd")["counters"] == [group.ledgers["eu"][name] for name in SLOTS]
+    refusal = f"{group.merchants['world']} is of another jurisdiction"
+    assert group.portion("world", "usd") == {"counters": [], "transactions": 0, "refusal": refusal}
 
 
 def test_a_wrong_part_is_refused_by_name(group: Group) -> None:
