@@ -29,12 +29,13 @@ CHARTS: list[tuple[str, dict[str, object]]] = [
 
 
 def peak_megabytes(pid: int | str) -> int:
-    """Of the largest process below this one."""
+    """Of the largest engine below this process."""
     peaks = [0]
     with suppress(OSError):
         for task in Path(f"/proc/{pid}/task").iterdir():
             for child in (task / "children").read_text().split():
-                found = re.findall(r"VmHWM:\s+(\d+)", Path(f"/proc/{child}/status").read_text())
+                status = Path(f"/proc/{child}/status").read_text()
+                found = re.findall(r"(?s)^Name:\s+duckdb.*VmHWM:\s+(\d+)", status)
                 peaks += [int(it) // 1024 for it in found] + [peak_megabytes(child)]
     return max(peaks)
 

@@ -1,7 +1,6 @@
 """Charts in both consoles: over real payments, and over an invented year that Python recounts."""
 
 import csv
-import json
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -18,7 +17,6 @@ from support.browser import inspect, running_browser, visitor
 from support.charts import chart, invent, lake_demo, zone
 from support.console import Person, join
 from support.console_pages import DESK, Tab
-from support.demo import Demo
 from support.lake_engines import delta_rows
 from support.money import Merchant, advance, operate
 from support.operator_console import running_console
@@ -91,10 +89,6 @@ def test_charts_follow_real_payments(tmp_path: Path) -> None:
         assert found == [("mastercard", "900", "jpy")]
         owner.mode = "live"
         assert chart(owner, "payments")["data"] == []
-
-
-def test_a_node_without_a_lake_says_so(demo: Demo) -> None:
-    assert "need a lake" in json.loads(demo.page("/admin/chart")[2])["unavailable"]
 
 
 def test_days_of_a_zone_have_their_own_payments(year: Year) -> None:

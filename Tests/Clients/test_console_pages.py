@@ -172,8 +172,9 @@ def test_a_sensitive_change_goes_on_after_a_new_sign_in(shop, open_tab):
 
 FOR_ALL = (
     "Overview, Charts, Payments, Refunds, Disputes, Reviews, Rules, Customers, Products, Balance, "
-    "Payouts, Events"
+    "Payouts, Reports, Events"
 )
+FOR_SUPPORT = FOR_ALL.replace(" Reports,", "")
 FOR_DEVELOPERS = (
     f"{FOR_ALL}, Webhooks, API keys, Apps, Firewall, Requests, Faults, Payment methods, Branding"
 )
@@ -186,7 +187,7 @@ ALL_ACTIONS = {"Refund", "Respond", "Edit", "Pay out", "Export", "Make a test pa
         ("owner", f"{FOR_DEVELOPERS}, Team, Audit log", ALL_ACTIONS),
         ("admin", f"{FOR_DEVELOPERS}, Team, Audit log", ALL_ACTIONS),
         ("developer", FOR_DEVELOPERS, ALL_ACTIONS),
-        ("support", f"{FOR_ALL}, Payment methods", {"Refund", "Respond", "Edit"}),
+        ("support", f"{FOR_SUPPORT}, Payment methods", {"Refund", "Respond", "Edit"}),
         ("viewer", f"{FOR_ALL}, Payment methods", {"Export"}),
     ],
     ids=lambda value: value if isinstance(value, str) and value.islower() else "",

@@ -15,6 +15,7 @@ from support.amounts import next_amount
 from support.cluster import pay
 from support.demo import run
 from support.made_cluster import MadeCluster
+from support.operator_console import running_console
 from support.shop_page import shop_page
 from support.vault import must
 from support.waiting import eventually
@@ -102,6 +103,19 @@ def test_a_browser_reads_abroad_and_sends_its_card_home(cluster: TwoJurisdiction
     answer = wire.send(abroad, "POST", "/v1/tokens", cards.flat_card(), public)
     assert (answer.status, answer.headers["location"]) == (421, f"{home}/v1/tokens")
     assert wire.send(abroad, "GET", "/v1/elements/sessions", None, public).status == 200
+
+
+def test_charts_are_drawn_at_home(cluster: TwoJurisdictions) -> None:
+    files = [cluster.shop / name / "node.yaml" for name in cluster.ports]
+    account = next(word for word in files[0].read_text().split() if word.startswith("acct_"))
+    nodes = [f"--config={file}" for file in files]
+    with running_console(*nodes, "--operator", cluster.reader()) as console:
+        session = console.sign_in()
+        at_home, abroad = sorted(
+            session.call(f"chart?account={account}&jurisdiction={law}")["unavailable"]
+            for law in PLACES.values()
+        )
+    assert "need a lake" in at_home and cluster.base(cluster.home) in abroad
 
 
 def test_the_body_is_not_waited_for(cluster: TwoJurisdictions) -> None:
