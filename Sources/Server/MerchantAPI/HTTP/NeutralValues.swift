@@ -67,6 +67,6 @@ enum NeutralValues {
         "optional_items", "preferred_locales", "restrictions",
         "shipping_options", "tax_exempt", "tax_id_data",
         "currency_options", "package_dimensions", "tax_code", "tax_details", "tax_rates",
-        "transfer_group",
+        "transfer_group", "payment_method_options[wechat_pay][app_id]",
     ]
 }
