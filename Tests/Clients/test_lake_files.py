@@ -1,6 +1,7 @@
 """The lake's files as other programs read them, and the limits of `sunny lake query`."""
 
 import json
+import os
 import subprocess
 import sys
 from itertools import cycle
@@ -52,6 +53,17 @@ def test_all_readers_agree_behind_a_checkpoint(lake: Path) -> None:
         FROM t WHERE created >= '{day}' AND currency = 'eur' AND NOT livemode"""
     assert duckdb(table, sql) == clickhouse(table, sql) == [expected]
     assert query(lake, "WITH t AS (FROM charges) " + sql) == [expected]
+
+
+def test_old_drafts_of_a_killed_exporter_are_removed(tmp_path: Path) -> None:
+    for name in ("charges", "charges/_delta_log", "_export"):
+        folder = tmp_path / "eu" / name
+        folder.mkdir(parents=True)
+        (folder / ".partial-recent").touch()
+        (folder / ".partial-killed").touch()
+        os.utime(folder / ".partial-killed", (0, 0))
+    fill(tmp_path, 2, 1)
+    assert [path.name for path in tmp_path.rglob(".partial-*")] == [".partial-recent"] * 3
 
 
 def test_a_table_without_rows_has_the_same_types(lake: Path) -> None:

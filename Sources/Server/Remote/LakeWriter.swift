@@ -14,6 +14,7 @@ package struct LakeWriter: Sendable {
     private let catalog: LakeCatalog
     private var random: SeededRandom
     private var horizon: LakeState?
+    private let removeDrafts: @Sendable (_ folder: String) throws -> Void
     private var store: any ExclusiveStore { catalog.store }
 
     /// Replaced files stay for queries that have begun: at least this long, at most twice that.
@@ -21,8 +22,14 @@ package struct LakeWriter: Sendable {
     /// Earlier states stay for readers that have just listed them.
     private static let keptStateCount = 4
 
-    /// - Parameter seed: random; the names of files come from it.
-    package init(_ catalog: LakeCatalog, seed: UInt64) throws {
+    /// - Parameters:
+    ///   - seed: random; the names of files come from it.
+    ///   - removeDrafts: removes the unlisted remains of interrupted writes; called every hour.
+    package init(
+        _ catalog: LakeCatalog, seed: UInt64,
+        removeDrafts: @escaping @Sendable (_ folder: String) throws -> Void = { _ in }
+    ) throws {
+        self.removeDrafts = removeDrafts
         self.catalog = catalog
         random = SeededRandom(seed: seed)
         state = try catalog.latest() ?? LakeState(id: seed)
@@ -146,6 +153,7 @@ package struct LakeWriter: Sendable {
         for table in LakeTable.allCases {
             guard let horizon else { break }
             let log = DeltaLog(of: table, in: horizon)
+            try [table.rawValue, log.folder].forEach(removeDrafts)
             for name in log.obsolete(among: try store.list(log.folder)) {
                 try store.remove("\(log.folder)/\(name)")
             }
@@ -153,6 +161,7 @@ package struct LakeWriter: Sendable {
                 try store.remove("\(table.rawValue)/\(name)")
             }
         }
+        try removeDrafts(LakeCatalog.folder)
         var next = state
         next.written = now
         try store.put(next.bytes, as: LakeCatalog.horizonName)

@@ -1,5 +1,6 @@
 package import ConfigText
 import Environment
+import Glibc
 import Journal
 package import Lake
 package import Remote
@@ -37,7 +38,21 @@ package struct LakeSite: Sendable {
     package func state() throws -> LakeState? { try catalog.latest() }
 
     package func openWriter() throws -> LakeWriter {
-        try LakeWriter(catalog, seed: SystemRandom().next())
+        try LakeWriter(catalog, seed: SystemRandom().next(), removeDrafts: removeDrafts)
+    }
+
+    /// A killed exporter's draft may hold pseudonyms that were erased since. One of the last hour
+    /// may be a running exporter's.
+    private func removeDrafts(in part: String) throws {
+        guard let folder else { return }
+        for name in Files.names(in: "\(folder)/\(part)") where name.hasPrefix(".partial-") {
+            let path = "\(folder)/\(part)/\(name)"
+            var status = stat()
+            guard stat(path, &status) == 0, status.st_mtim.tv_sec < time(nil) - 3600 else {
+                continue
+            }
+            try Self.files.remove(path)
+        }
     }
 }
 
