@@ -119,7 +119,7 @@ struct CardTestingTests {
             return shop.pay(seen, isDeclined: card % 3 != 0, after: gap)
         }
         #expect(first(blockedOf: 30, pay) == 20)
-        #expect((21...100).allSatisfy { pay($0)?.subject == subject })
+        #expect((21...100).allSatisfy { pay($0)?.subject.rawValue == subject.rawValue })
     }
 
     @Test func tinyApprovedAmountsAreARunUnlessTheMerchantSellsForThem() {

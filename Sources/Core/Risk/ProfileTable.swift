@@ -51,11 +51,13 @@ package struct ProfileTable: Sendable {
         profiles.forEach { subject, digest, profile in
             let key = Self.key(profiles.observation, subject, digest)
             let (place, isNew) = table.use(key, isProtected: subject == .merchant)
-            // Every payment changes its merchant's profile: one row a second is enough.
+            // Every payment changes its merchant's profile: one row a second is enough, except for
+            // a report and the first payment after it.
             let canWait =
                 subject == .merchant && !isNew
                 && table.values[place].changedAt == profile.changedAt
                 && table.values[place].fraudCount == profile.fraudCount
+                && profile.frauds?.reportedAtCount != profile.paymentCount - 1
             table.values[place] = profile
             if !canWait { table.noteChange(at: place) }
         }

@@ -4,16 +4,12 @@ import MerchantAPI
 import Node
 import Payments
 import Primitives
+import Telemetry
 import Topology
 
 /// One seeded run in which cards are reported at one merchant and tried at those of other shards,
 /// under crashes.
 package struct CardScenario {
-    // Proof: a world and all its loops run on one thread.
-    private final class Page: @unchecked Sendable {
-        var text: String?
-    }
-
     private let gateway: GatewayWorld
     private var world: World { gateway.world }
 
@@ -130,13 +126,9 @@ package struct CardScenario {
 
     /// The sum of its series.
     private func metric(_ name: String, at place: Int) throws -> Int {
-        let (node, page) = (gateway.nodes[place], Page())
-        if let running = node.running {
-            node.process.incarnation?.loop.start(running) { page.text = await $0.presentMetrics() }
-        }
-        let isRead = try world.run(limit: world.elapsed + .seconds(5)) { page.text != nil }
-        try require(isRead, "node\(place + 1) has no metrics")
-        return (page.text ?? "").split(separator: "\n").filter { $0.hasPrefix(name) }
+        let text = gateway.nodes[place].running?.metrics.exposition()
+        try require(text != nil, "node\(place + 1) is down")
+        return (text ?? "").split(separator: "\n").filter { $0.hasPrefix(name) }
             .compactMap { Int($0.split(separator: " ").last ?? "") }.reduce(0, +)
     }
 
