@@ -7,9 +7,10 @@ from typing import Any
 
 import pytest
 import stripe
+import yaml
 from support.demo import Demo, address, run
 from support.money import Merchant
-from support.site import THREE, SiteCluster, must, running_site
+from support.site import THREE, SiteCluster, must, refused, running_site
 from support.waiting import eventually
 
 FRAUD = {"fraud_details": {"user_report": "fraudulent"}}
@@ -69,12 +70,30 @@ class Shop:
         return eventually(lambda: run("payments", "explain", charge.id, *self.cluster.asked).stdout)
 
 
+def keep_histories(file: Path, count: int) -> None:
+    node = yaml.safe_load(file.read_text())["node"]
+    SiteCluster.configure(file, node=node | {"card_histories": count})
+
+
 @pytest.fixture
 def cluster(tmp_path: Path) -> Iterator[SiteCluster]:
     with running_site(tmp_path) as site:
         link = {"name": "live", "mode": "live", "address": f"127.0.0.1:{site.port}"}
         links = [link | {"quiet_period": "1s"}]
-        yield SiteCluster(site, *THREE, links=links, banks=None, merchants=[], backup=None).start()
+        cluster = SiteCluster(site, *THREE, links=links, banks=None, merchants=[], backup=None)
+        # The nodes' tables may differ.
+        keep_histories(cluster.files[2], 1_048_576)
+        yield cluster.start()
+
+
+def test_the_count_of_histories_has_bounds(tmp_path: Path) -> None:
+    with running_site(tmp_path) as site:
+        (file,) = SiteCluster(site).files
+        keep_histories(file, 100_000)
+        assert must("config", "show", file)["node"]["card_histories"] == 100_000
+        for count in (65_535, 1_048_577):
+            keep_histories(file, count)
+            assert "from 65536 to 1048576" in refused(78, "config", "show", file)
 
 
 def test_a_card_that_was_caught_at_one_merchant_is_stopped_at_the_next(
