@@ -1,6 +1,7 @@
 """Charts in both consoles: over real payments, and over an invented year that Python recounts."""
 
 import csv
+import subprocess
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -17,6 +18,7 @@ from support.browser import inspect, running_browser, visitor
 from support.charts import chart, invent, lake_demo, zone
 from support.console import Person, join
 from support.console_pages import DESK, Tab
+from support.demo import binary
 from support.lake_engines import delta_rows
 from support.money import Merchant, advance, operate
 from support.operator_console import running_console
@@ -89,6 +91,19 @@ def test_charts_follow_real_payments(tmp_path: Path) -> None:
         assert found == [("mastercard", "900", "jpy")]
         owner.mode = "live"
         assert chart(owner, "payments")["data"] == []
+
+        # No engine starts and answers within a millisecond.
+        settings = demo.folder / f"{demo.node['id']}.yaml"
+        text = settings.read_text()
+        settings.write_text(text.replace("\nlake:\n", "\nlake:\n  query_timeout: 1ms\n"))
+        demo.kill_node()
+        # The demo would write the file anew.
+        with subprocess.Popen([binary(), "node", "--config", settings]) as node:
+            try:
+                demo.await_ready()
+                eventually(lambda: owner.get("/chart").error.get("code") == "timeout")
+            finally:
+                node.kill()
 
 
 def test_days_of_a_zone_have_their_own_payments(year: Year) -> None:

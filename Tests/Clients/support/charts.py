@@ -24,10 +24,10 @@ def lake_demo(folder: Path) -> Iterator[Demo]:
     demo.shape += ["--lake", "--software-vault"]
     with patch.dict(os.environ, SUNNY_DUCKDB=str(DUCKDB)):
         demo.start()
-    try:
-        yield demo
-    finally:
-        demo.stop()
+        try:
+            yield demo
+        finally:
+            demo.stop()
 
 
 def invent(demo: Demo, count: int, *accounts: str) -> Path:
