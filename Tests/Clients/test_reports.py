@@ -15,6 +15,7 @@ import pytest
 import requests
 import stripe
 from playwright.sync_api import Browser, expect
+from support.apps import App
 from support.browser import visitor
 from support.console import join
 from support.console_pages import DESK, Tab
@@ -75,7 +76,7 @@ def shop(cluster: Demo) -> Merchant:
 
 
 def fetch(url: str, key: str) -> requests.Response:
-    return requests.get(url, auth=(key, ""), timeout=60)
+    return requests.get(url, headers={"Authorization": f"Bearer {key}"}, timeout=60)
 
 
 def present(shop: Merchant) -> int:
@@ -275,6 +276,8 @@ def test_a_report_is_for_its_merchant_and_needs_its_permission(shop: Merchant) -
     for access, status in [("files:read", 403), ("files:read,report_runs:read", 200)]:
         key = operate(demo, "keys", "create", shop.id, "--access", access)["secret_key"]
         assert [fetch(url, key).status_code for url in urls] == [status, status]
+        token = App(demo, shop.id, scope=access).tokens()["access_token"]
+        assert [fetch(url, token).status_code for url in urls] == [status, status]
     assert join(demo, shop.id, "support").get(f"/v1/files/{done.result.id}/contents").status == 403
 
 
