@@ -15,6 +15,7 @@ import pytest
 import stripe
 from bench_firewall import exchange, payment
 from pyarrow.parquet import ParquetFile
+from support import wire
 from support.cluster import pay
 from support.demo import Demo, binary, run
 from support.lake_engines import clickhouse, duckdb
@@ -308,3 +309,24 @@ def test_a_debit_and_a_settlement_at_a_processor_s_rate_arrive(tmp_path: Path) -
         debits = [it for it in signed_rows(lake / "charges") if it["country"] == "DE"]
         story = sorted((it["status"], it["sign"]) for it in debits)
         assert story == [("pending", -1), ("pending", 1), ("succeeded", 1)]
+
+
+def test_the_pseudonym_of_an_erased_payer_by_pix_does_not_return(tmp_path: Path) -> None:
+    with running_demo(ProcessorDemo(tmp_path / "demo", "pix")) as demo:
+        options = ["--dir", demo.folder, "--to", tmp_path / "lake"]
+        shop = Merchant(demo, "manual")
+        person = shop.v1.customers.create()
+        pix = {"type": "pix", "billing_details": {"name": "Erika"}}
+        sale = {"amount": 900, "currency": "brl", "customer": person.id, "confirm": True}
+        made = shop.v1.payment_intents.create(
+            sale | {"payment_method_types": ["pix"], "payment_method_data": pix}
+        )
+        bank = demo.processor("pix")
+        [code] = [it.reference for it in bank.lines() if it.kind == "request"]
+        assert wire.send(bank.base, "POST", f"/payer/{code}", {"act": "pay"}).status == 200
+        awaited(shop, made.id, "succeeded")
+        [charge] = signed_rows(export(*options) / "charges")
+        assert charge["payer"] is not None
+        operate(demo, "vault", "erase", person.id)
+        for way in ([], ["--rebuild"]):
+            assert [it["payer"] for it in signed_rows(export(*way, *options) / "charges")] == [None]

@@ -91,7 +91,7 @@ struct ObjectRows {
                 LakeValue(failure?.reason.code), .text(outcome),
                 LakeValue(risk?.score.map { Int64($0) }),
                 LakeValue(instrument.card?.funding.name), .flag(attempt.start.isFallback),
-                LakeValue(payer(payment.terms.details.customer, instrument)),
+                LakeValue(payer(payment.terms.details.customer, attempt)),
                 .text(payment.id.description),
             ])
     }
@@ -129,12 +129,17 @@ struct ObjectRows {
         rows.append(Row(table: table, id: id, values: values))
     }
 
-    /// The pseudonym of a customer, or of a guest's card, at one merchant; nil once the card is
+    /// The pseudonym of a customer, or of a guest's card, at one merchant; nil once the attempt is
     /// erased. FNV-1a is enough: ids are random, and fingerprints are keyed digests already.
-    private func payer(_ customer: CustomerID?, _ instrument: Instrument) -> Int64? {
-        let isErased = instrument.fingerprint.isEmpty && !instrument.lastFour.isEmpty
-        let name = customer?.stem.text ?? instrument.fingerprint
-        guard !isErased, !name.isEmpty else { return nil }
+    private func payer(_ customer: CustomerID?, _ attempt: Attempt) -> Int64? {
+        let fingerprint = attempt.method.instrument.fingerprint
+        // An erased payment keeps its customer's id, and has no mark but the lack of all these.
+        let isPersonal =
+            !fingerprint.isEmpty || attempt.method.billing != BillingDetails()
+            || attempt.presence.redirect?.returnURL != nil
+            || attempt.presence.screening?.payer.address != nil
+        let name = customer?.stem.text ?? fingerprint
+        guard isPersonal, !name.isEmpty else { return nil }
         var digest: UInt64 = 0xCBF2_9CE4_8422_2325 ^ (owner.isLive ? 1 : 0)
         func mix(_ byte: UInt8) { digest = (digest ^ UInt64(byte)) &* 0x100_0000_01B3 }
         owner.merchant.stem.withBytes { $0.forEach(mix) }
