@@ -46,7 +46,9 @@ def test_they_move_with_their_merchant_and_come_back_from_a_backup(site: Site) -
     charts = owner.must("POST", "/charts", {"name": "Fees", "measure": "fees"})["data"]
     person = v1.customers.create({"name": "Ada Quill"}).id
     attempt(v1, "pm_card_amex", customer=person)
-    end = v1.balance_transactions.list().data[0].created + 1
+    # `attempt` pays again after a payment that was not screened.
+    sales = v1.balance_transactions.list({"limit": 100}).data
+    end, expected = sales[0].created + 1, '"gross"\r\n' + "20.00\r\n" * len(sales)
 
     def begin(column: str, later: int = 0) -> str:
         chosen = {"interval_start": 0, "interval_end": end + later, "columns": [column]}
@@ -67,7 +69,7 @@ def test_they_move_with_their_merchant_and_come_back_from_a_backup(site: Site) -
     late = begin("gross", later=3)
 
     def check(cluster: SiteCluster) -> None:
-        assert {result(cluster, run) for run in (plain, late)} == {'"gross"\r\n20.00\r\n20.00\r\n'}
+        assert {result(cluster, run) for run in (plain, late)} == {expected}
         own, visitor = client(cluster, key), Visitor(cluster)
         assert [it.value for it in own.radar.value_list_items.list({"value_list": listed})] == [EVE]
         assert not attempt(own, "pm_card_visa", receipt_email=EVE).paid

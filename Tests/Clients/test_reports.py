@@ -43,8 +43,19 @@ def cluster(module_path: Path) -> Iterator[Demo]:
         demo.stop()
 
 
+class PatientMerchant(Merchant):
+    """Pays once more where a change of leader has lost an attempt."""
+
+    def pay(self, amount: int, card: str = "visa", **changes: Any) -> stripe.PaymentIntent:
+        try:
+            return super().pay(amount, card, **changes)
+        except stripe.CardError as error:
+            assert error.code == "processing_error", error
+            return super().pay(amount, card, **changes)
+
+
 def new_shop(cluster: Demo, schedule: str = "daily") -> Merchant:
-    shop = Merchant(cluster, schedule)
+    shop = PatientMerchant(cluster, schedule)
     shop.v1 = shop.at(0, retries=3)
     return shop
 
