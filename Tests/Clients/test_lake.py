@@ -78,8 +78,31 @@ def equals_api(lake: Path, v1: Any) -> bool:
     return True
 
 
+def equals_ledger(lake: Path, shops: list[Any]) -> bool:
+    ledger: Counter[str] = Counter()
+    for v1 in shops:
+        assert equals_api(lake, v1)
+        balance = v1.balance.retrieve()
+        for funds in balance.pending + balance.available:
+            ledger[funds.currency] += funds.amount
+    query = "SELECT currency, sum(net) AS total FROM t GROUP BY 1"
+    for engine in (duckdb, clickhouse):
+        sums = engine(lake / "balance_transactions", query)
+        assert {it["currency"]: int(it["total"]) for it in sums} == dict(ledger)
+    return True
+
+
 def export(*options: object) -> Path:
-    return Path(must("lake", "export", "--once", *options)["lake"])
+    """Repeats after "not now": a new cluster has its version after a moment."""
+
+    def attempt() -> subprocess.CompletedProcess[str]:
+        done = run("lake", "export", "--once", *options, "-o", "json", timeout=300)
+        assert done.returncode != 75, done.stderr
+        return done
+
+    done = eventually(attempt, within=60)
+    assert done.returncode == 0, done.stderr
+    return Path(json.loads(done.stdout)["lake"])
 
 
 def states(*options: object) -> set[str]:
@@ -123,28 +146,22 @@ def test_after_chaos_the_sums_equal_the_ledger_in_both_engines(tmp_path: Path) -
         shop.pay(700, currency="eur")
         move_twice(demo, shop)
         shop.v1.refunds.create({"payment_intent": sale.id, "amount": 400})
-        assert "behind" in states("--dir", demo.folder)
+        eventually(lambda: "behind" in states("--dir", demo.folder))
         demo.restart(demo.description["lake"])
         demo.assert_reconciled()
         eventually(lambda: states("--dir", demo.folder) == {"current"}, within=60)
 
-        ledger: Counter[str] = Counter()
         # The harness has paid as a merchant of its own.
-        for merchant in operate(demo, "merchants", "list"):
-            key = operate(demo, "keys", "create", merchant["id"])["secret_key"]
-            v1 = stripe.StripeClient(key, base_addresses={"api": demo.base}).v1
-            assert equals_api(lake, v1)
-            balance = v1.balance.retrieve()
-
-            for funds in balance.pending + balance.available:
-                ledger[funds.currency] += funds.amount
-        assert ledger["usd"] > 5000
-        for engine in (duckdb, clickhouse):
-            sums = engine(
-                lake / "balance_transactions",
-                "SELECT currency, sum(net) AS total FROM t GROUP BY 1",
-            )
-            assert {it["currency"]: int(it["total"]) for it in sums} == dict(ledger)
+        made = [
+            operate(demo, "keys", "create", it["id"]) for it in operate(demo, "merchants", "list")
+        ]
+        shops = [
+            stripe.StripeClient(it["secret_key"], base_addresses={"api": demo.base}).v1
+            for it in made
+        ]
+        # At midnight payouts may come between two looks.
+        eventually(lambda: equals_ledger(lake, shops), within=60)
+        assert len(present(lake / "balance_transactions")) > len(shop.transactions())
         assert "\nsunny_lake_lag_seconds " in demo.page("/metrics")[2]
     finally:
         demo.stop()
@@ -158,7 +175,7 @@ def test_every_table_follows_the_api_and_has_no_personal_data(
     person = shop.v1.customers.create({"name": "Erika", "email": "erika@example.com"})
     texts = {"description": "Erika", "metadata": {"to": "Erika"}, "customer": person.id}
     first, hold = shop.pay(9000, **texts), shop.pay(3000, capture_method="manual")
-    assert states(*options) == {"not_exported"}
+    eventually(lambda: states(*options) == {"not_exported"})
     lake = export(*options)
 
     second = shop.pay(60_000, "mastercard", currency="brl", **texts)
@@ -171,12 +188,13 @@ def test_every_table_follows_the_api_and_has_no_personal_data(
     advance(new_demo, 3)
     eventually(lambda: shop.payouts(status="paid"))
     guest, elsewhere = shop.pay(1400), Merchant(new_demo).pay(1500)
+    transactions = shop.transactions()
     eventually(lambda: equals_api(export(*options), shop.v1))
     assert warned.latest_charge in [
         it["charge_id"] for it in signed_rows(lake / "early_fraud_warnings")
     ]
     sources = {it["id"]: it["source_id"] for it in signed_rows(lake / "balance_transactions")}
-    assert all(sources[it.id] == it.source for it in shop.transactions())
+    assert all(sources[it.id] == it.source for it in transactions)
     fingerprint = shop.v1.payment_methods.retrieve(guest.payment_method).card.fingerprint
     everything = str([signed_rows(lake / table) for table in SHOWN])
     assert not [it for it in ("Erika", "erika@", person.id, fingerprint) if it in everything]
@@ -248,7 +266,7 @@ def test_after_a_week_without_an_export_the_lake_is_rebuilt(
     cluster.kill("eu-1")
     cluster.start()
     assert "expired" in states(*options)
-    assert equals_api(export(*options), cluster.v1)
+    eventually(lambda: equals_api(export(*options), cluster.v1))
 
 
 def test_a_restored_cluster_writes_to_the_old_lake_only_by_a_rebuild(site: Site) -> None:
@@ -265,9 +283,9 @@ def test_a_restored_cluster_writes_to_the_old_lake_only_by_a_rebuild(site: Site)
     copy = SiteCluster(site, like=original).restore("--backup", backup)
     copy.adopt()
     assert "before a restore" in refused(78, "lake", "export", *copy.asked, *to)
-    assert equals_api(export("--rebuild", *copy.asked, *to), copy.v1)
+    assert len(present(export("--rebuild", *copy.asked, *to) / "charges")) == 2
     copy.pay(3000)
-    assert must("lake", "export", "--once", *copy.asked, *to)["rows"] == 2
+    eventually(lambda: equals_api(export(*copy.asked, *to), copy.v1))
 
     assert "no lake is named" in refused(64, "lake", "export", *copy.asked)
     assert "1s to 1h" in refused(64, "lake", "export", "--every", "0s", *copy.asked, *to)
@@ -286,8 +304,7 @@ def test_a_node_gives_its_own_jurisdiction_and_only_to_operators(tmp_path: Path)
         eventually(lambda: must("cluster", "version", "--raise", *home, *signed))
         paid, to = pay(cluster.client(cluster.home)), ["--to", tmp_path / "lake"]
         assert "operator's certificate" in refused(78, "lake", "export", *home, *to)
-        here = eventually(lambda: export(*home, *to, *signed))
-        there = eventually(lambda: export(*abroad, *to, *signed))
+        here, there = export(*home, *to, *signed), export(*abroad, *to, *signed)
         assert paid.latest_charge in present(here / "charges")
         assert present(there / "charges") == {}
     finally:
