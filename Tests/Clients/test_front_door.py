@@ -47,6 +47,7 @@ IDS_IN_FORMS = [
     SALE + "&confirm=true&payment_method={payment_methods}",
     "POST /v1/charges?amount=900&currency=usd&source={tokens}",
     "POST /v1/refunds?charge={charges}",
+    "POST /v1/radar/value_list_items?value=ada&value_list={radar/value_lists}",
     "POST /v1/setup_intents?customer={customers}",
     "POST /v1/prices?currency=usd&unit_amount=900&product={products}",
     "POST /v1/payment_links?line_items[0][quantity]=1&line_items[0][price]={prices}",
@@ -100,6 +101,11 @@ class Shop(Merchant):
         )
         eventually(lambda: v1.payouts.retrieve(objects.payout).status == "paid")
         session = checkout.new_session(v1, 900).id
+        values = v1.radar.value_lists.create({"alias": "bad", "name": "Bad"}).id
+        item = v1.radar.value_list_items.create({"value_list": values, "value": "eve"})
+        runs, interval = v1.reporting.report_runs, {"interval_start": 0, "interval_end": 1}
+        report = runs.create({"report_type": "balance.summary.1", "parameters": interval}).id
+        eventually(lambda: runs.retrieve(report).result)
         listed = "refunds prices payment_links balance_transactions payment_method_configurations"
         warnings = eventually(lambda: v1.radar.early_fraud_warnings.list().data)
         return {name: getattr(v1, name).list().data[0].id for name in listed.split()} | {
@@ -108,6 +114,9 @@ class Shop(Merchant):
             "charges": warned.latest_charge,
             "reviews": warned.review,
             "radar/rules": rule["id"],
+            "radar/value_lists": values,
+            "radar/value_list_items": item.id,
+            "reporting/report_runs": report,
             "radar/early_fraud_warnings": warnings[0].id,
             "customers": objects.customer,
             "payment_methods": v1.customers.payment_methods.list(objects.customer).data[0].id,
@@ -152,6 +161,8 @@ class World:
         collection = path.removeprefix("/v1").split("/:id")[0][1:]
         # Keys and exports have names that mean something only within an account.
         ids = self.ids | {"keys": "99", "exports": "nothing", "oauth/grants": self.stranger.app.id}
+        # Types of reports are no merchant's.
+        ids["reporting/report_types"] = "nothing"
         if ":id" in path:
             path = path.replace(":id", ids[collection])
         target = f"{path}?{PARAMETERS[route]}" if route in PARAMETERS else path
@@ -177,6 +188,7 @@ class World:
     def objects(self) -> dict[str, Any]:
         """As their owner reads them."""
         routes = [route for route in self.api if route.startswith("GET") and route.endswith(":id")]
+        routes.remove("GET /v1/reporting/report_types/:id")
         found = self.walk(routes, bearer(self.victim.key))
         assert other_than(found, 200) == {}
         return {route: it.json | {"pending_webhooks": 0} for route, it in found.items()}
@@ -267,7 +279,8 @@ def test_a_revoked_token_that_the_node_remembers_opens_no_route(world: World) ->
     tokens = [{"Authorization": f"Bearer {app.tokens()['access_token']}"} for _ in world.api]
     assert {world.demo.send("GET", "/v1/balance", headers=it).status for it in tokens} == {200}
     operate(world.demo, "oauth", "revoke", app.id)
-    answers = world.walk(world.api, lambda _method, _url: tokens.pop())
+    routes = [it.replace("report_types/:id", "report_types/balance.summary.1") for it in world.api]
+    answers = world.walk(routes, lambda _method, _url: tokens.pop())
     # As with a key, the shard is not asked for this constant, nor for an incomplete form.
     assert not answers.pop("GET /v1/accounts").json.get("data")
     assert other_than(answers, 400, 401) == {}
