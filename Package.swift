@@ -46,6 +46,15 @@ func program(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target
         ])
 }
 
+/// The layers whose lines `make coverage` counts. Counters in the others would only slow it.
+let counted: Set<String> =
+    Context.environment["SUNNY_COVERAGE"] == nil ? [] : ["Core", "System", "Server"]
+
+/// Relocated counters live in a mapped file, and so outlast a process that is killed.
+let counters: SwiftSetting = .unsafeFlags([
+    "-profile-generate", "-profile-coverage-mapping", "-Xllvm", "-runtime-counter-relocation",
+])
+
 /// The targets that stand below the next one.
 var lower: Set<String> = []
 
@@ -58,6 +67,11 @@ func layer(_ folder: String, _ targets: [Target]) -> [Target] {
         }
         target.path = "Sources/\(folder)/\(target.name)"
         lower.insert(target.name)
+        if counted.contains(folder), let settings = target.swiftSettings {
+            target.swiftSettings = settings + [counters]
+            target.linkerSettings =
+                (target.linkerSettings ?? []) + [.unsafeFlags(["-profile-generate"])]
+        }
     }
     return targets
 }
