@@ -135,6 +135,16 @@ public enum ClusterFeature: Hashable, Sendable {
     case reports
     /// The changes of shards, as the lake reads them.
     case lake
+    /// Rule packs, what they decide of a payment, and merchants' facts for authorities.
+    case rulePacks
+    /// Lists of sanctions, and payouts that a hit holds.
+    case sanctions
+    /// Redaction jobs, and closed merchants.
+    case privacy
+    /// Periods of retention, and legal holds.
+    case retention
+    /// The dates of certifications, audits and penetration tests.
+    case assessments
 
     /// The first version that has it.
     public var version: ClusterVersion {
@@ -161,6 +171,7 @@ public enum ClusterFeature: Hashable, Sendable {
         case .splits, .largeClusters, .healing, .loadBalancing, .compactRows: .thirteenth
         case .oauth, .singleSignOn, .firewall: .fourteenth
         case .sharedRisk, .valueLists, .reports, .lake: .fifteenth
+        case .rulePacks, .sanctions, .privacy, .retention, .assessments: .sixteenth
         }
     }
 }

@@ -27,7 +27,8 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let thirteenth = ClusterVersion(rawValue: 13)
     public static let fourteenth = ClusterVersion(rawValue: 14)
     public static let fifteenth = ClusterVersion(rawValue: 15)
-    public static let newest = fifteenth
+    public static let sixteenth = ClusterVersion(rawValue: 16)
+    public static let newest = sixteenth
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }
