@@ -156,6 +156,8 @@ def test_manual_and_completions_are_there(machine: Machine) -> None:
     assert "--config" in completions and "--backend" in completions
     assert "CHAOS RUN" in machine.run("zcat", "/usr/share/man/man1/sunny-chaos.1.gz")
     assert (share / "sunny/monitoring/alerts.yaml").exists()
+    for bill in ("materials", "ciphers"):
+        assert json.loads((share / f"sunny/{bill}.cdx.json").read_text())["components"]
 
 
 def test_the_laboratory_is_there_with_its_scenarios(machine: Machine) -> None:
