@@ -3,6 +3,7 @@
 #   SUNNY_SCRATCH  where built things are kept (default .build); a folder outside the clone keeps
 #                  the dependencies, which cost minutes, between clones
 #   SUNNY_VENV     where the Python of the client tests is kept (default .venv)
+#   COVERAGE       where `coverage` keeps its build and reports (default SUNNY_SCRATCH/coverage)
 #   TEST           what `check` runs: a pattern of Swift tests' names, or a file of client tests
 #   ARGS           passed on to what `demo` and `bench` run
 #   PREFIX         where `install` puts the program (default /usr/local); DESTDIR goes before it
@@ -175,6 +176,18 @@ build-tests:
 test-clients:
 	cd Tests/Clients && SUNNY_BIN="$(BINARY)" $(PYTEST) --numprocesses auto --dist loadfile \
 	  --durations 10
+
+COVERAGE ?= $(SUNNY_SCRATCH)/coverage
+COUNTED := $(abspath $(COVERAGE))
+
+.PHONY: coverage coverage-report
+coverage: test-setup ## Run every test with counters, and say which lines have run.
+	SUNNY_COVERAGE=1 $(MAKE) build-tests SUNNY_SCRATCH="$(COUNTED)"
+	@status=0; python3 Tests/run.py "$(COUNTED)/release" --profiles "$(COUNTED)/profiles" \
+	  || status=$$?; $(MAKE) -s coverage-report; exit $$status
+
+coverage-report: ## Say it again, from the counts of the last run.
+	@python3 Tests/line_coverage.py "$(COUNTED)/release" "$(COUNTED)/profiles" "$(COUNTED)"
 
 # Payments without an operating system: the golden vectors, replayed by Node.js.
 WASM := $(abspath $(SUNNY_SCRATCH))/wasm

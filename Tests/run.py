@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Runs the parts of `make test`, and says how long each took.
 
-    run.py BUILT                  every part; BUILT is the folder of the optimized build
-    run.py BUILT --only PATTERN   the Swift tests whose names match, as they are built
+    run.py BUILT                    every part; BUILT is the folder of the optimized build
+    run.py BUILT --only PATTERN     the Swift tests whose names match, as they are built
+    run.py BUILT --profiles FOLDER  every test of a build with counters; FOLDER gets the counts
 
 A process runs its Swift tests one by one, so that a test with a deadline never competes with an
 explorer. Tests in virtual time get the processor time that the client tests leave.
@@ -11,8 +12,10 @@ explorer. Tests in virtual time get the processor time that the client tests lea
 import argparse
 import os
 import re
+import shutil
 import subprocess
 import sys
+import tempfile
 import time
 from collections import Counter
 from collections.abc import Callable
@@ -169,17 +172,18 @@ class Parts:
             return all(list(pool.map(timed, parts)))
 
 
-def run_all(built: Path) -> bool:
+def run_all(built: Path, is_built: bool = False) -> bool:
     begun, parts, swift = time.monotonic(), Parts(), None
-    passed = parts.run({"set-up": make("test-setup")}) and parts.run(
-        {"build": make("build-tests"), "lint and WebAssembly": make("lint", "wasm")}
+    passed = is_built or (
+        parts.run({"set-up": make("test-setup")})
+        and parts.run({"build": make("build-tests"), "lint and WebAssembly": make("lint", "wasm")})
     )
     if passed:
         swift = tests = SwiftTests(built, "")
         passed = parts.run({"Swift tests in real time": lambda: tests.run(real_time=True)})
         passed &= parts.run(
             {
-                "client tests": make("test-clients"),
+                "client tests": make("test-clients", f"BINARY={built / 'sunny'}"),
                 "Swift tests in virtual time": lambda: tests.run(real_time=False),
             }
         )
@@ -190,6 +194,18 @@ def run_all(built: Path) -> bool:
     if swift:
         say(swift.summary())
     return passed
+
+
+def run_counted(built: Path, profiles: Path) -> bool:
+    """Processes count in mapped files (%c), two for each program (%2m), so a kill loses nothing."""
+    shutil.rmtree(profiles, ignore_errors=True)
+    # On a disk, a process would wait whenever a page of its counters is written back.
+    with tempfile.TemporaryDirectory(prefix="sunny-profiles-", dir="/dev/shm") as folder:
+        os.environ["LLVM_PROFILE_FILE"] = f"{folder}/%2m%c.profraw"
+        try:
+            return run_all(built, is_built=True)
+        finally:
+            shutil.copytree(folder, profiles)
 
 
 def run_only(built: Path, pattern: str) -> bool:
@@ -208,7 +224,10 @@ def main() -> int:
     parser = argparse.ArgumentParser(description="Runs the parts of make test.")
     parser.add_argument("built", type=Path, help="the folder of programs and tests")
     parser.add_argument("--only", metavar="PATTERN", help="only the Swift tests that match")
+    parser.add_argument("--profiles", metavar="FOLDER", type=Path, help="replaced by the counts")
     options = parser.parse_args()
+    if options.profiles is not None:
+        return 0 if run_counted(options.built, options.profiles) else 1
     if options.only is not None:
         return 0 if run_only(options.built, options.only) else 1
     return 0 if run_all(options.built) else 1
