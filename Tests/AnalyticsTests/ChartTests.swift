@@ -77,6 +77,19 @@ import WebWire
             months.map { $0["progress"] } == ["1.0", "0.99", "0.681", "1.0"].map(JSONValue.number))
     }
 
+    @Test("a rule pack replaces a limit from its date on")
+    func limitsOfPack() throws {
+        var chart = try chart(["measure": "dispute_limits"])
+        chart.law = { name, time in
+            "\(CivilDay(time))" < "2026-05"
+                ? nil : ["visa_ratio_percent": 900, "visa_case_count": 0][name]
+        }
+        let months = try drawn(chart, [["a", "visa", 4, 1, 10]]).suffix(3)
+        #expect(
+            months.map { $0["rate_limit"] } == ["0.015", "0.009", "0.009"].map(JSONValue.number))
+        #expect(months.map { $0["cases_limit"] } == [1500, 1, 1])
+    }
+
     @Test("customers are sampled only beyond two million rows")
     func sample() throws {
         let samples = try [2_000_000, 2_000_001, 10_000_000].map { (count: Int) in

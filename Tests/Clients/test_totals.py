@@ -319,3 +319,15 @@ def test_a_jurisdiction_counts_a_past_period_at_home_and_once(group: Group) -> N
     assert "is not a day" in refused(64, *group.contribution("eu", group.day[:7]))
     assert "node is in world" in refused(64, *group.contribution("eu", "2020-01-01", at="world"))
     assert read_page(f"http://{group.asked('eu')[1]}/admin/totals")[0] == 401
+
+
+def test_a_report_to_an_authority_stays_in_its_jurisdiction(group: Group) -> None:
+    own, other = group.merchants["eu"], group.merchants["world"]
+    form = ["compliance", "report", "1099-k", group.day[:4], "--test", "--so-far"]
+    text = refused(78, *form, "--into", group.file(), *group.asked("eu"))
+    assert "no country" in text and own in text and other not in text
+    target = f"/admin/filings?mode=test&merchant={other}&from=0.&until={group.today}"
+    cluster: Any = group.cluster
+    headers = signed(cluster, f"GET {target}")
+    answer = wire.send(f"http://{group.asked('eu')[1]}", "GET", target, None, headers)
+    assert json.loads(answer.body)["content"] == "" and b"another jurisdiction" in answer.body

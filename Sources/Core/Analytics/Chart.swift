@@ -52,6 +52,10 @@ public struct Chart: Sendable {
         case allAccounts
     }
 
+    /// A parameter of the rule packs at a time, in thousandths.
+    public typealias Law = @Sendable (_ name: String, Timestamp) -> Int64?
+
+    public var law: Law = { _, _ in nil }
     let choice: ChartChoice
     let clock: LocalClock
     private let scope: Scope

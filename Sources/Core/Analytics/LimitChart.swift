@@ -7,12 +7,16 @@ private struct DisputeLimit {
     let cases: Int64
     let basisPoints: Int64
 
-    /// The Excessive Chargeback Program: chargebacks, over the sales of the month before.
-    static let mastercard = DisputeLimit(cases: 100, basisPoints: 150)
-
-    /// The Acquirer Monitoring Program: disputes and reports of fraud, over the month's sales.
-    static func visa(in month: String) -> DisputeLimit {
-        DisputeLimit(cases: 1500, basisPoints: month < "2026-04" ? 220 : 150)
+    /// That of the rule packs on the month's first day, or else the published one. Visa counts
+    /// disputes and reports of fraud over the month's sales, Mastercard chargebacks over the sales
+    /// of the month before.
+    init(isVisa: Bool, in slot: Int, of periods: ChartPeriods, _ law: Chart.Law) {
+        let scheme = isVisa ? "visa" : "mastercard"
+        let start = Timestamp(milliseconds: periods.edges[slot] * 1000)
+        let usual: Int64 = isVisa && periods.labels[slot] < "2026-04" ? 2200 : 1500
+        let count = law(scheme + "_case_count", start).map { $0 / 1000 }
+        cases = max(1, count ?? (isVisa ? 1500 : 100))
+        basisPoints = max(1, (law(scheme + "_ratio_percent", start) ?? usual) / 10)
     }
 
     /// The part of the way to it, in thousandths: that of the figure that is further off.
@@ -54,7 +58,9 @@ struct LimitChart: ChartForm {
                 periods, keys: "account, card_brand,",
                 from: chart.rows(of: source.table, from: since, to: periods.end))
         }
-        let visa = DisputeLimit.visa(in: periods.labels[periods.count - 1])
+        let cases = [true, false].map {
+            DisputeLimit(isVisa: $0, in: periods.count - 1, of: periods, chart.law).cases
+        }
         return """
             WITH cells AS MATERIALIZED (
               SELECT * FROM (\(cells.joined(separator: " UNION ALL ")))
@@ -62,7 +68,7 @@ struct LimitChart: ChartForm {
             pairs AS (
               SELECT account, card_brand FROM cells GROUP BY 1, 2
               ORDER BY sum(if(slot < \(periods.count - 2), 0, val))
-                / if(card_brand = 'visa', \(visa.cases), \(DisputeLimit.mastercard.cases)) DESC,
+                / if(card_brand = 'visa', \(cases[0]), \(cases[1])) DESC,
                 account, card_brand
               LIMIT \(Self.pairCountMax))
             SELECT account, card_brand, slot, sum(val), sum(base)
@@ -80,7 +86,7 @@ struct LimitChart: ChartForm {
                 let cases = months.first { $0.number(2) == slot }?.number(3) ?? 0
                 let salesSlot = isVisa ? slot : slot - 1
                 let sales = months.first { $0.number(2) == salesSlot }?.number(4) ?? 0
-                let limit = isVisa ? DisputeLimit.visa(in: periods.labels[slot]) : .mastercard
+                let limit = DisputeLimit(isVisa: isVisa, in: slot, of: periods, chart.law)
                 lines.append([
                     JSONValue(first.text(0)), JSONValue(first.text(1)),
                     JSONValue(periods.labels[slot]), JSONValue(cases), JSONValue(sales),

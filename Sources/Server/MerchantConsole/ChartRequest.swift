@@ -1,6 +1,7 @@
 import Analytics
 import Environment
 import Lake
+import Law
 import MerchantAPI
 import Payments
 import Primitives
@@ -49,10 +50,13 @@ struct ChartRequest: Sendable {
 
     func table(at service: isolated ConsoleService) async throws(APIError) -> ChartTable {
         let (zone, now) = (zone, service.now)
-        let chart = Chart(
+        var chart = Chart(
             try APIError.checking { () throws(ChartMistake) in try ChartChoice(choices) },
             of: merchant.map { .account("\($0)") } ?? .allAccounts, isLive: isLive, now: now,
             clock: { zone.local($0) })
+        if let statutes = await service.statutes() {
+            chart.law = { statutes.figures($0, at: $1).map(\.thousandths).min() }
+        }
         let survey = try await run(try APIError.checking(chart.survey), at: service)
         let plan = try APIError.checking { () throws(ChartMistake) in try chart.plan(after: survey)
         }

@@ -1,4 +1,5 @@
 package import Environment
+package import Law
 package import MerchantAPI
 import Payments
 import Primitives
@@ -33,6 +34,8 @@ package actor ConsoleService {
     let passkeyDomain: String?
     /// Draws charts; nil at a node without a lake.
     let lake: (any QueryEngine)?
+    /// The rule packs in force, which have the card schemes' limits.
+    let statutes: @Sendable () async -> Statutes?
     var signInLimits = SignInLimits()
     var signOnLimits = SignOnLimits()
     var auditShares = AuditShares()
@@ -49,8 +52,10 @@ package actor ConsoleService {
 
     package init(
         api: MerchantService, peers: any ConsolePeers, worker: any BlockingWorker,
-        web: any WebFetcher, passkeyDomain: String?, lake: (any QueryEngine)?
+        web: any WebFetcher, passkeyDomain: String?, lake: (any QueryEngine)?,
+        statutes: @escaping @Sendable () async -> Statutes?
     ) {
+        self.statutes = statutes
         self.lake = lake
         self.api = api
         (loop, gateway, random) = (api.loop, api.gateway, api.random)

@@ -1,6 +1,8 @@
 import Cluster
 import Environment
-import Gateway
+package import Filings
+package import Gateway
+package import Law
 package import Payments
 package import Primitives
 import Topology
@@ -14,12 +16,27 @@ package struct JurisdictionLedger: Sendable {
     package var jurisdiction: String { get async { await node.ownJurisdiction } }
 
     /// Nil when a shard does not answer, as for all that follow.
-    package func merchants() async -> [MerchantID]? {
+    package func merchants() async -> [MerchantID]? { await payees()?.map(\.id) }
+
+    package func payees() async -> [FilingMerchant]? {
         guard let accounts = await node.accounts() else { return nil }
         // A merchant of the file takes payments before it has an account.
-        let all = Set(accounts.map(\.id) + node.fileAccounts.map(\.merchant))
-        return await node.atHome(all.sorted())
+        let known = node.fileAccounts.map { ($0.merchant, $0.settings) }
+        let settings = Dictionary(known + accounts.map { ($0.id, $0.settings) }) { $1 }
+        let assigned = Dictionary(accounts.map { ($0.id, $0.identities.map(\.identity)) }) { $1 }
+        let links = await node.linkIdentities.sorted { $0.key < $1.key }.map(\.value)
+        return await node.atHome(settings.keys.sorted()).compactMap { id in
+            var found = settings[id].map { FilingMerchant(id, name: $0.name, $0.profile) }
+            let identities =
+                assigned[id, default: []] + links.map { $0.identity(of: id, assigned: nil) }
+            found?.category = identities.compactMap(\.category).first
+            return found
+        }
     }
+
+    package var hasFilings: Bool { get async { await node.hasFilings } }
+
+    package func portion(_ ask: FilingAsk) async -> FilingPortion? { await node.read(ask) }
 
     /// The time of a mode, at the shard whose test clock is furthest behind.
     package func now(isLive: Bool) async -> Timestamp? {
@@ -27,6 +44,10 @@ package struct JurisdictionLedger: Sendable {
         var leads: [Int64] = []
         for case .standing(let shard) in answers { leads.append(shard.testLead) }
         return await node.now.advanced(byMilliseconds: isLive ? 0 : leads.min() ?? 0)
+    }
+
+    package func statutes() async -> Statutes? {
+        if case .packs(let found) = await node.law(in: jurisdiction) { found } else { nil }
     }
 
     package func has(_ merchant: MerchantID) async -> Bool {
@@ -51,6 +72,12 @@ package struct JurisdictionLedger: Sendable {
 // The steps that need the node's loop.
 extension Node {
     fileprivate var ownJurisdiction: String { rotation.jurisdiction }
+
+    fileprivate var hasFilings: Bool { cluster.version.supports(.rulePacks) }
+
+    fileprivate func read(_ ask: FilingAsk) async -> FilingPortion? {
+        await router.answer(ask, deadline: loop.now + Self.accountDeadline)
+    }
 
     fileprivate func atHome(_ merchants: [MerchantID]) -> [MerchantID] {
         let (topology, slots, own) = (cluster.topology, hosts.slots, ownJurisdiction)

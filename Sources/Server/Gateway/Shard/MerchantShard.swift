@@ -1,5 +1,6 @@
 import Cluster
 import Environment
+import Filings
 import Links
 import Payments
 import Primitives
@@ -485,6 +486,7 @@ actor MerchantShard: TermServing, ShardObserver, AskHandler {
         case .erasure(let subject): answer = await eraseHere(subject, deadline: deadline)?.encoded
         case .clearing(let ask): answer = await answerHere(ask)?.encoded
         case .changes(let ask): answer = await answerHere(ask)?.encoded
+        case .filing(let ask): answer = await answerHere(ask)?.encoded
         case .backup(let ask): answer = await answerHere(ask)?.encoded
         case .models(let ask): answer = await answerHere(ask)?.encoded
         case .packs(let ask): answer = await answerHere(ask)?.encoded

@@ -13,6 +13,7 @@ import Primitives
 ///     C7       models           ShardModels
 ///     C9       notice           NoticeReceipt
 ///     CB       packs            PackAnswer
+///     D6       filing           FilingPortion
 ///     E3       changes          ChangeReply
 ///     96       split            SplitAnswer
 enum ShardAsk {
@@ -24,6 +25,7 @@ enum ShardAsk {
     case clearing(ClearingAsk)
     case backup(BackupAsk)
     case changes(ChangeAsk)
+    case filing(FilingAsk)
     case models(ModelAsk)
     case notice(LinkedNotice)
     case packs(PackAsk)
@@ -36,6 +38,7 @@ enum ShardAsk {
         static let clearing: UInt8 = 0xC1
         static let backup: UInt8 = 0xC2
         static let changes: UInt8 = 0xE3
+        static let filing: UInt8 = 0xD6
         static let models: UInt8 = 0xC7
         static let notice: UInt8 = 0xC9
         static let packs: UInt8 = 0xCB
@@ -45,6 +48,7 @@ enum ShardAsk {
     var message: [UInt8] {
         switch self {
         case .ping: []
+        case .filing(let ask): [Tag.filing] + ask.encoded
         case .changes(let ask): [Tag.changes] + ask.encoded
         case .split(let ask): [Tag.split] + ask.encoded
         case .erasure(let subject): [Tag.versioned, Tag.erasure] + subject.description.utf8
@@ -74,6 +78,7 @@ enum ShardAsk {
         case (Tag.versioned, _): merchant
         case (Tag.clearing, _): try? .clearing(ClearingAsk(encoded: body))
         case (Tag.changes, _): try? .changes(ChangeAsk(encoded: body))
+        case (Tag.filing, _): try? .filing(FilingAsk(encoded: body))
         case (Tag.backup, _): try? .backup(BackupAsk(encoded: body))
         case (Tag.models, _): try? .models(ModelAsk(encoded: body))
         case (Tag.notice, _): try? .notice(LinkedNotice(encoded: body))
