@@ -222,6 +222,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The books and a partner disagree. Run sunny settlement breaks."
+      - alert: SunnySanctionsHit
+        expr: sunny_sanctions_hits > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Payouts wait for a decision. Run sunny compliance sanctions hits."
       - alert: SunnyReconciliationOld
         expr: time() - sunny_reconcile_completed_seconds > 26 * 3600
         labels: {severity: warning}
@@ -255,11 +260,51 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Merchants' requests exceed a limit of the cluster. Run sunny firewall limits."
+      - alert: SunnyAssessmentDue
+        expr: max by (job, assessment) (sunny_assessment_due_seconds) - time() <= 30 * 86400 > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.assessment }} is due in 30 days. Run sunny compliance assessments."
+      - alert: SunnyAssessmentOverdue
+        expr: max by (job, assessment) (sunny_assessment_due_seconds) <= time()
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.assessment }} is overdue. Run sunny compliance assessments."
       - alert: SunnyRuleSetUnavailable
         expr: increase(sunny_inspections_total{outcome="unavailable"}[1h]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot load the Core Rule Set. Its log says why."
+      - alert: SunnyPacksBehind
+        expr: sunny_packs_behind > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} lacks an installed pack. Can it reach shard 0?"
+      - alert: SunnyPackFeedDown
+        expr: sunny_pack_feed_up == 0
+        for: 3h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} takes no {{ $labels.pack }} from its feed. See its log."
+      - alert: SunnyPackFeedStale
+        expr: sunny_pack_feed_stale == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The feed of {{ $labels.pack }} has no recently signed pack."
+      - alert: SunnyRulePackExpiring
+        expr: max by (job, pack) (sunny_rule_pack_until_seconds) - time() < 14 * 86400
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The rule pack {{ $labels.pack }} is expired, or will be within two weeks."
+      - alert: SunnyRulePackWaiting
+        expr: max by (job) (sunny_rule_packs_in_shadow) > 0
+        for: 24h
+        labels: {severity: warning}
+        annotations:
+          summary: "A rule pack awaits its promotion: sunny compliance packs list."
       - alert: SunnyCrowdSecDown
         expr: sunny_crowdsec_up == 0
         for: 10m

@@ -71,7 +71,8 @@ def test_no_page_shows_a_payment_unsigned(cluster: OperatedCluster, payment: str
         if answer.status == 401:
             closed.add(path.removeprefix("/admin/"))
     assert " ".join(sorted(closed)) == (
-        "attempts books changes chart decisions payment payments payouts settlement totals"
+        "attempts books changes chart decisions filings payment payments payouts "
+        "retention rule-packs sanctions settlement totals"
     )
     for page in ("payment", "traces", "activity", "%70ayment", "logs&page=payment"):
         assert read(cluster, f"/admin/peer?node=eu-1&page={page}/{payment}", {}).status == 401

@@ -37,7 +37,8 @@ import Testing
         "a tag names one kind, or the family of money or checkout", arguments: RecordKind.allCases)
     func uniqueTags(_ kind: RecordKind) {
         let families: [Set<RecordKind>] = [
-            [.payout, .plan, .file, .balance, .branding, .reportRun], [.session, .paymentLink],
+            [.payout, .plan, .file, .balance, .branding, .reportRun, .sanctionsCase],
+            [.session, .paymentLink],
         ]
         func sharing(_ column: (RecordSchema.Tags) -> UInt8?) -> Set<RecordKind> {
             guard let tag = column(kind.schema.tags) else { return [kind] }

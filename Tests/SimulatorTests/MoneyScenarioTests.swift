@@ -39,6 +39,15 @@ import Testing
         #expect(seen.isSuperset(of: ["payout_paid", "payout_returned", "order_resent"]))
     }
 
+    @Test("no payout is ordered between a sanctions hit and its clearance, whatever breaks")
+    func sanctions() throws {
+        for seed in 1...4 as ClosedRange<UInt64> {
+            let verdict = try MoneyScenario.run(
+                seed: seed, speaksISO20022: seed > 2, isListed: true)
+            #expect(verdict.violations == [], "seed \(seed)")
+        }
+    }
+
     @Test("a seed goes the same way twice") func replay() throws {
         #expect(try MoneyScenario.run(seed: 1).traceHash == MoneyScenario.run(seed: 1).traceHash)
     }

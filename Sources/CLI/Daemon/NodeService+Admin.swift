@@ -135,8 +135,17 @@ extension NodeService {
                                 request.name, request.parameters, on: process.node)
                         }
                     }),
+                "retention": .init(
+                    page: { await RetentionPage.json(process.node, $0) },
+                    change: { request in
+                        await desk.changeByName(AdminChange(request), .business) {
+                            await RetentionDesk(process.node)
+                                .perform(request.name, request.parameters, by: $0)
+                        }
+                    }),
                 "slots": .init(page: { _ in await process.node.heldSlots().map(JSON.line) }),
                 "changes": .init(page: { JSON.line(await ChangesPage(process.node, $0)) }),
+                "filings": .init(page: { await FilingsPage(process.node, $0).map(JSON.line) }),
                 "books": .init(page: { await BooksPage(process.node, $0).map(JSON.line) }),
                 "backups": .init(
                     page: { _ in JSON.line(await BackupPage(process.node)) },
@@ -192,6 +201,23 @@ extension NodeService {
                         let (status, text, _) = await perform()
                         return (status, text)
                     }),
+                "sanctions": .init(
+                    page: { await SanctionsPage(process.node, $0).map(JSON.line) },
+                    change: { request in
+                        if let leak = FirewallRequest.leak(in: request.parameters) { return leak }
+                        return await desk.changeByName(AdminChange(request), .business) {
+                            await SanctionsPage.change(
+                                request.name, request.parameters, by: $0, on: process.node)
+                        }
+                    }),
+                "rule-packs": .init(
+                    page: { _ in await RulePacksPage(process.node).map(JSON.line) },
+                    change: { request in
+                        await desk.change(AdminChange(request), .business) {
+                            await process.rulePackDesk
+                                .perform(request.name, request.parameters, request.body)
+                        }
+                    }),
                 "ranges": .init(page: { JSON.line(await RangesPage(process.node, $0)) }),
                 "rates": .init(page: { _ in JSON.line(await RatesPage(process.node)) }),
                 "team": .init(
@@ -211,6 +237,16 @@ extension NodeService {
                         }
                         return await desk.change(AdminChange(request), .named) {
                             await change.perform(on: process.node)
+                        }
+                    }),
+                "safeguards": .init(page: { _ in JSON.line(await process.safeguards()) }),
+                "assessments": .init(
+                    page: { _ in await process.assessments.page(of: process.node).map(JSON.line) },
+                    change: { request in
+                        if let leak = FirewallRequest.leak(in: request.parameters) { return leak }
+                        let change = AdminChange(request)
+                        return await desk.change(change, .business) {
+                            await process.assessments.perform(change, on: process.node)
                         }
                     }),
                 "oauth": .init(

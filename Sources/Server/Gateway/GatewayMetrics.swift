@@ -1,6 +1,6 @@
 import Environment
 import Links
-import Payments
+package import Payments
 import Primitives
 public import Telemetry
 
@@ -10,9 +10,13 @@ public struct GatewayMetrics: Sendable {
     let links: LinkMetrics
     private let events: MetricRegistry.Counter
     private let attempts: MetricRegistry.Counter
+    private let rulings: MetricRegistry.Counter
+    private let unmetRules: MetricRegistry.Counter
     private let proposals: MetricRegistry.Counter
     private let webhooks: MetricRegistry.Counter
     private let reports: MetricRegistry.Counter
+    private let retention: MetricRegistry.Counter
+    private let privacyJobs: MetricRegistry.Counter
     private let breaks: MetricRegistry.Gauge
     private let obstacles: MetricRegistry.Gauge
     /// Nil while traces are off.
@@ -27,12 +31,23 @@ public struct GatewayMetrics: Sendable {
         attempts = registry.counter(
             "sunny_link_attempts_total", "Attempts to pay, by their link and their end.",
             labels: "link", "outcome")
+        rulings = registry.counter(
+            "sunny_rulings_total", "Requests that a rule of a pack has matched.",
+            labels: "pack", "rule")
+        unmetRules = registry.counter(
+            "sunny_rulings_blocked_total", "Those that it has blocked.", labels: "pack", "rule")
         proposals = registry.counter("sunny_proposals_total", "Committed entries.")
         webhooks = registry.counter(
             "sunny_webhook_deliveries_total", "Messages to merchants' endpoints, by their answer.",
             labels: "answer")
         reports = registry.counter(
             "sunny_report_runs_total", "Report runs that have ended.", labels: "status")
+        privacyJobs = registry.counter(
+            "sunny_privacy_jobs_total", "Redaction jobs and exports that have succeeded or failed.",
+            labels: "kind", "status")
+        retention = registry.counter(
+            "sunny_retention_objects_total", "Objects that have outlived their period.",
+            labels: "outcome")
         breaks = registry.gauge(
             "sunny_settlement_breaks", "Open breaks of a shard that this node leads.",
             labels: "shard")
@@ -47,6 +62,20 @@ public struct GatewayMetrics: Sendable {
     }
 
     func reportEnded(hasSucceeded: Bool) { reports.add(1, hasSucceeded ? "succeeded" : "failed") }
+
+    package func applied(_ law: AppliedLaw) {
+        for rule in law.rules { rulings.add(1, rule.pack, rule.name) }
+        if let rule = law.unmet { unmetRules.add(1, rule.pack, rule.name) }
+    }
+
+    func privacyJobEnded(_ job: PrivacyJob) {
+        privacyJobs.add(1, job.purpose.rawValue, job.obstacles.isEmpty ? "succeeded" : "failed")
+    }
+
+    func swept(removed: Int64, erased: Int64) {
+        retention.add(removed, "removed")
+        retention.add(erased, "erased")
+    }
 
     func webhookAnswered(_ answer: WebhookAnswer) {
         switch answer {
@@ -89,6 +118,7 @@ package struct GatewayBacklog: Sendable {
     package var paymentCount = 0
     package var reversalCount = 0
     package var webhookCount = 0
+    package var sanctionsHitCount = 0
     package var archiveLag = Duration.zero
     /// By link: how much of the fullest pool of terminals is used.
     package var terminalPercents: [String: Int] = [:]

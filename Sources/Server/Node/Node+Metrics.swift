@@ -100,6 +100,9 @@ extension Node {
         found.report(
             "sunny_webhook_backlog", "Events that endpoints wait for.", backlog.webhookCount)
         found.report(
+            "sunny_sanctions_hits", "Undecided sanctions hits of shards led here.",
+            backlog.sanctionsHitCount)
+        found.report(
             "sunny_terminals_used_percent",
             "The fullest pool of terminals of shards led here; at 100 it takes no new payments.",
             by: "link", backlog.terminalPercents)

@@ -69,6 +69,21 @@ extension Node {
         return .noSuchBreak
     }
 
+    package func sanctions(_ ask: SanctionsAsk) async throws(MoneyObstacle) -> [SanctionsStanding] {
+        try checkVersion(.sanctions)
+        return try await self.ask(.sanctions(ask)).compactMap {
+            if case .sanctions(let standing) = $0 { standing } else { nil }
+        }
+    }
+
+    /// Each shard's periods and holds, after the request.
+    package func retention(_ ask: RetentionAsk) async throws(MoneyObstacle) -> [RetentionStatus] {
+        try checkVersion(.retention)
+        return try await self.ask(.retention(ask)).compactMap {
+            if case .retention(let status) = $0 { status } else { nil }
+        }
+    }
+
     /// The answers of all shards.
     package func ask(_ ask: ClearingAsk) async throws(MoneyObstacle) -> [ClearingAnswer] {
         try checkVersion()

@@ -22,14 +22,20 @@ struct SimulateMoneyCommand: ParsableCommand {
         help: "The bank speaks ISO 20022, and pays a repeated order again.")
     var speaksISO20022 = false
 
+    @Flag(help: "A sanctions list comes to name the shop, whose payouts then have to wait.")
+    var sanctions = false
+
     @OptionGroup var player: SeedPlayer
 
     func run() throws {
-        let name = "money" + (mapped ? " --mapped" : "") + (speaksISO20022 ? " --iso20022" : "")
+        let name =
+            "money" + (mapped ? " --mapped" : "") + (speaksISO20022 ? " --iso20022" : "")
+            + (sanctions ? " --sanctions" : "")
         try player.run(
-            SeededWorld(name: name) { [mapped, speaksISO20022] in
+            SeededWorld(name: name) { [mapped, speaksISO20022, sanctions] in
                 try MoneyScenario.run(
-                    seed: $0, isMapped: mapped, speaksISO20022: speaksISO20022, onTraceLine: $1)
+                    seed: $0, isMapped: mapped, speaksISO20022: speaksISO20022, isListed: sanctions,
+                    onTraceLine: $1)
             })
     }
 }

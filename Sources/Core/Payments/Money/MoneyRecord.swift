@@ -18,6 +18,7 @@ public enum MoneyRecord: Hashable, Sendable {
     case file(EvidenceFile)
     case branding(Branding)
     case report(ReportRun)
+    case sanctions(SanctionsCase)
     /// Stored only as the object of an event.
     case balance(Balance)
 
@@ -28,6 +29,7 @@ public enum MoneyRecord: Hashable, Sendable {
         case .file(let file): file.owner
         case .branding(let branding): branding.owner
         case .report(let run): run.owner
+        case .sanctions(let found): found.header.owner
         case .balance(let balance): balance.owner
         }
     }
@@ -48,6 +50,10 @@ public enum MoneyRefusal: String, Hashable, Sendable, CaseIterable, BinaryCodabl
     case noSuchLogo
     /// From version 15 on.
     case reportEndsLater, unknownZone, noAutomaticPayout, reportsExhausted
+    /// From version 16 on.
+    case reportStartsEarlier
+    /// From version 16 on.
+    case payoutsHeld
 }
 
 extension MerchantMode: BinaryCodable {
@@ -69,6 +75,7 @@ extension MoneyRecord: BinaryCodable {
         case .file(let file): writer.fields(file.purpose == .logo ? 92 : 2, file)
         case .branding(let branding): writer.fields(93, branding)
         case .report(let run): writer.fields(221 as UInt8, run)
+        case .sanctions(let found): writer.fields(223 as UInt8, found)
         case .balance(let balance): writer.fields(3, balance)
         }
     }
@@ -85,6 +92,7 @@ extension MoneyRecord: BinaryCodable {
             file.purpose = .logo
             self = .file(file)
         case 93: self = .branding(try reader.field())
+        case 223: self = .sanctions(try reader.field())
         case 221: self = .report(try reader.field())
         default: throw .invalid(what: "record about money", offset: start)
         }

@@ -29,6 +29,8 @@ package enum ClearingAsk: Hashable, Sendable {
     /// For a shard that serves exactly these slots. Any other ask is for a shard with the slots of
     /// its founding. From version 13 on.
     indirect case within(SlotRange, ClearingAsk)
+    case sanctions(SanctionsAsk)
+    case retention(RetentionAsk)
 }
 
 package enum ClearingAnswer: Hashable, Sendable {
@@ -47,6 +49,8 @@ package enum ClearingAnswer: Hashable, Sendable {
     case found([Timestamp?])
     /// The asker's slot map is outdated, and nothing was done.
     case otherSlots
+    case sanctions(SanctionsStanding)
+    indirect case retention(RetentionStatus)
 }
 
 /// How far a shard is with its sources.
@@ -68,11 +72,13 @@ extension ClearingAsk: BinaryCodable {
         case .obstruct(let source, let file, let reason): writer.fields(2, source, file, reason)
         case .setClock(let lead): writer.fields(3, lead)
         case .standing: writer.fields(4)
+        case .retention(let ask): writer.fields(240 as UInt8, ask)
         case .within(let slots, let ask): writer.fields(150 as UInt8, slots, ask)
         case .files(let source, let number, let count): writer.fields(5, source, number, count)
         case .breaks(let areOpen): writer.fields(6, areOpen)
         case .resolve(let id, let note): writer.fields(7, id, note)
         case .correct(let id, let note): writer.fields(8, id, note)
+        case .sanctions(let ask): writer.fields(223 as UInt8, ask)
         case .books(let ask): writer.fields(9, ask)
         case .resend(let id, let note): writer.fields(10, id, note)
         case .inbox(let source, let ask): writer.fields(20, source, ask)
@@ -93,6 +99,7 @@ extension ClearingAsk: BinaryCodable {
                 source: try reader.field(), file: try reader.field(), reason: try reader.field())
         case 3: self = .setClock(lead: try reader.field())
         case 4: self = .standing
+        case 240: self = .retention(try reader.field())
         case 5:
             self = .files(
                 source: try reader.field(), through: try reader.field(), count: try reader.field())
@@ -107,6 +114,7 @@ extension ClearingAsk: BinaryCodable {
             self = .surplus(
                 try reader.field(), number: try reader.field(), isRepaid: try reader.field(),
                 note: try reader.field())
+        case 223: self = .sanctions(try reader.field())
         // Only at the start, so that asks do not nest.
         case 150 where start == 0: self = .within(try reader.field(), try reader.field())
         default: throw .invalid(what: "ask about clearing", offset: start)
@@ -127,6 +135,8 @@ extension ClearingAnswer: BinaryCodable {
         case .resent(let outcome): writer.fields(7, outcome)
         case .inbox(let answer): writer.fields(20, answer)
         case .found(let times): writer.fields(30, times)
+        case .sanctions(let standing): writer.fields(223 as UInt8, standing)
+        case .retention(let status): writer.fields(240 as UInt8, status)
         case .otherSlots: writer.fields(150 as UInt8)
         }
     }
@@ -145,6 +155,8 @@ extension ClearingAnswer: BinaryCodable {
         case 20: self = .inbox(try reader.field())
         case 30: self = .found(try reader.field())
         case 150: self = .otherSlots
+        case 240: self = .retention(try reader.field())
+        case 223: self = .sanctions(try reader.field())
         default: throw .invalid(what: "answer about clearing", offset: start)
         }
     }

@@ -114,7 +114,7 @@ extension GatewayMachine {
         case .report(let run):
             let object = ExpiringObject.file(run.file, isLive: run.owner.isLive)
             table.set(.due(object, in: context.group), .due(object, at: run.expires))
-        case .plan, .balance, .branding: break
+        case .plan, .balance, .branding, .sanctions: break
         }
     }
 

@@ -89,12 +89,15 @@ extension Replica where Machine == GatewayMachine {
         switch query {
         case .balance: return own(.balance(await balance(of: owner)))
         case .plan: return own(.plan(await plan(of: owner)))
+        case .planUnlessHeld:
+            return await own(holdsPayouts(of: owner.merchant) ? nil : .plan(plan(of: owner)))
         case .payout(let id): return own(await payout(id).map { .payout($0) })
         case .file(let id): return own(await file(id).map { .file($0) })
         case .logo: return own(await logo(of: owner).map { .file($0) })
         case .time:
             let lead = owner.isLive ? 0 : await facts().testLead ?? 0
-            return .report(.time(host.clusterTime.timestamp.advanced(byMilliseconds: lead)))
+            let now = host.clusterTime.timestamp.advanced(byMilliseconds: lead)
+            return .report(.time(now, removedThrough: await carried(of: owner).removedThrough))
         case .contents(let id, let piece):
             if let run: ReportRun = await stored(id.stem), run.owner == owner {
                 return await result(of: run, from: piece)

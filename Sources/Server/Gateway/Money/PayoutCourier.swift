@@ -55,6 +55,7 @@ struct PayoutCourier {
         guard shard.host.clusterVersion.supports(.singleDelivery) else {
             return await hold("ISO 20022 needs version 11 of the cluster; upgrade all nodes")
         }
+        guard await inLane({ await treasury.sanctions.allows(payout) }) else { return }
         let transfer: CreditTransfer
         do {
             transfer = try CreditTransfer(
@@ -72,9 +73,13 @@ struct PayoutCourier {
                     return true
                 })
         else { return await hold("the bank's folder cannot be written; the log says why") }
-        guard await inLane({ await begin(due, at: now) }) else {
-            // A restore would otherwise adopt a payout that was canceled meanwhile.
-            if isFirst, await replica.payout(id)?.state == .canceled {
+        // Nil for a payout that was held meanwhile.
+        let isBegun: Bool? = await inLane {
+            await treasury.sanctions.allows(payout) ? begin(due, at: now) : nil
+        }
+        guard isBegun == true else {
+            // A restore would otherwise adopt a payout that was canceled or held.
+            if isFirst, await replica.payout(id)?.state == .canceled || isBegun == nil {
                 _ = await treasury.inFolder(of: bank) { try $0.remove(path) }
             }
             return

@@ -21,6 +21,7 @@ extension Treasury {
                     try await treasury.decide(command, of: owner, &facts))
                 facts.append(.keyCompleted(key, .record(record), payment: nil))
                 guard await shard.propose(facts) else { return .failure(.unavailable) }
+                if case .plan(_, _?) = command { await treasury.sanctions.screen(owner.merchant) }
                 if let run = ReportRun(record: record) { await treasury.reporter.take(run.id) }
                 return .outcome(.record(record), replayOf: nil)
             } catch {
@@ -82,6 +83,8 @@ extension Treasury {
         guard let account = await replica.plan(of: owner).account(for: amount.currency) else {
             throw .money(.noBankAccount)
         }
+        // One that cannot be screened now is screened before it is ordered.
+        guard await sanctions.screen(owner.merchant) != .held else { throw .money(.payoutsHeld) }
         let terms = PayoutTerms(
             owner: owner, amount: amount, created: shard.clock.now(isLive: owner.isLive),
             bank: bank.name, destination: account, period: period, description: description)
@@ -181,7 +184,9 @@ extension Treasury {
                 now - last < Self.patience(isLive: bank.isLive)
             {
                 unknown[payout.id] = last
-            } else if await treasury.send(payout.order.bytes, named: "\(payout.id).csv", to: bank) {
+            } else if await treasury.inLane({ await $0.sanctions.allows(payout) }),
+                await treasury.send(payout.order.bytes, named: "\(payout.id).csv", to: bank)
+            {
                 unknown[payout.id] = now
             }
         }
@@ -210,7 +215,7 @@ extension Treasury {
         switch payout.state {
         case .pending:
             guard await !cancelIfRedirected(payout), bank.profile == nil,
-                terms.departure <= CivilDay(now),
+                terms.departure <= CivilDay(now), await sanctions.allows(payout),
                 case .success(let next) = payout.decide(.send, at: now)
             else { return }
             _ = await shard.proposeCertainly([next.fact(after: payout)])

@@ -22,6 +22,9 @@ actor Treasury: LoopActor {
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
     nonisolated let sources: [ClearingSource]
     nonisolated let reporter: Reporter
+    nonisolated let retention: RetentionKeeper
+    nonisolated let privacy: PrivacyDesk
+    nonisolated let sanctions: SanctionsKeeper
     private let exchange: ExchangeParts?
     /// Nil while the shard is closed.
     private let expiry: ExpirySweep?
@@ -47,6 +50,9 @@ actor Treasury: LoopActor {
         loop = shard.loop
         sources = shard.options.sources
         reporter = Reporter(shard, isClosed: expiry == nil)
+        privacy = PrivacyDesk(shard)
+        sanctions = SanctionsKeeper(shard, isClosed: expiry == nil)
+        retention = RetentionKeeper(shard)
         self.exchange = exchange
     }
 
@@ -126,6 +132,8 @@ actor Treasury: LoopActor {
         case .inbox(let name, let ask):
             guard let source = sources.first(where: { $0.name == name }) else { return nil }
             return await Inbox(treasury: self, source: source).answer(ask).map { .inbox($0) }
+        case .sanctions(let ask): return await sanctions.answer(ask).map { .sanctions($0) }
+        case .retention(let ask): return await retention.answer(ask).map { .retention($0) }
         case .books(let ask): return await Bookkeeper(treasury: self).answer(ask)
         case .find(let source, let lines):
             await prefetch(lines, at: source)
@@ -203,6 +211,8 @@ actor Treasury: LoopActor {
             await expiry?.expireDue()
         }
         await reporter.resume()
+        await retention.resume()
+        await privacy.resume()
         let hasBooks = !shard.routing.directory.linksWithBooks.isEmpty
         guard !sources.isEmpty || hasBooks, shard.host.clusterVersion.supports(.settlement) else {
             return

@@ -23,15 +23,23 @@ extension MerchantActor {
         }
         var facts: [ShardEvent] = []
         switch await decide(command, request, &facts) {
+        // The node does not know its rule packs yet.
+        case .failure(.noLinkAvailable): return .failure(.unavailable)
         case .failure(let refusal):
             return await refuse(refusal, key)
         case .success(let record):
             let shown = record.withoutSecrets
             facts.append(.keyCompleted(key, .record(shown), payment: nil))
             guard await shard.propose(facts) else { return .failure(.unavailable) }
+            if case .account = record { await shard.treasury?.sanctions.accountChanged(id) }
             if case .endpoint(let endpoint) = record {
                 await shard.deliveries?.endpointChanged(endpoint)
             }
+            for case .recordChanged(.endpoint(let ended), _) in facts where record.kind == .account
+            {
+                await shard.deliveries?.endpointChanged(ended)
+            }
+            if case .privacy(let job) = record { await shard.treasury?.privacy.take(job) }
             return .outcome(.record(shown), replayOf: nil)
         }
     }
@@ -42,6 +50,8 @@ extension MerchantActor {
     ) async -> Result<MerchantRecord, Refusal> {
         switch command {
         case .edit(.createEndpoint(let new)): await createEndpoint(new, request, &facts)
+        case .edit(.deleteCustomer(let id)): await deleteCustomer(id, request, &facts)
+        case .edit(.privacy(let edit)): await decide(edit, request, &facts)
         case .edit(let edit): await decide(edit, request, &facts)
         case .account(let command): await decide(command, &facts)
         case .team(let command): await decide(command, &facts)

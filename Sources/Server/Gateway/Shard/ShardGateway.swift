@@ -105,7 +105,7 @@ actor ShardGateway: LoopActor {
         reserves = BalanceReserves(replica)
         decider = Decider(
             replica, options: options, clock: clock, routing: routing, screener: screener,
-            reserves: reserves, traces: traces)
+            reserves: reserves, traces: traces, metrics: metrics)
         declines = CardDeclines(replica)
         codes = VerificationCodes(loop: loop, random: random)
         payers = RecentPayers(loop: loop)
@@ -324,6 +324,7 @@ actor ShardGateway: LoopActor {
         if case .split(.purged(_, isLast: true))? = events.first { held?.handover = nil }
         screener.onLoop { $0.committed(events) }
         searches.onLoop { $0.committed(events) }
+        treasury?.retention.onLoop { $0.pass }?.onLoop { $0.committed(events) }
         isUrgent = isUrgent || events.contains { $0.outlivesRestore }
         deliveries?.onLoop { $0.committed(events) }
     }
@@ -418,6 +419,7 @@ actor ShardGateway: LoopActor {
 
     func addBacklog(to backlog: inout GatewayBacklog) async {
         backlog.paymentCount += payments.count
+        backlog.sanctionsHitCount += treasury?.sanctions.undecidedCount ?? 0
         backlog.reversalCount += payments.values.count { $0.onLoop { $0.isReversing } }
         traces.onLoop { $0.addUse(to: &backlog.terminalPercents) }
         backlog.webhookCount += await deliveries?.backlog() ?? 0

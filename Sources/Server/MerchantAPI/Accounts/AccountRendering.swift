@@ -8,6 +8,7 @@ struct ShownAccount: Sendable {
     /// Nil for an account of a configuration file.
     var created: Timestamp?
     var plan: PayoutPlan?
+    var arePayoutsHeld = false
     var logo: FileID?
     var profile = MerchantProfile()
     var settlement: SettlementTerms?
@@ -48,7 +49,7 @@ extension JSONWriter {
         member("details_submitted", true)
         emptyList("external_accounts", url: "/v1/accounts/\(id)/external_accounts")
         object("metadata") { _ in }
-        member("payouts_enabled", plan?.accounts.isEmpty == false)
+        member("payouts_enabled", plan?.accounts.isEmpty == false && !account.arePayoutsHeld)
         object("settings") { writer in
             writer.object("branding") { writer in
                 writer.null("icon")

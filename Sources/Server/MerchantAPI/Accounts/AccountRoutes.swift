@@ -81,6 +81,9 @@ extension MerchantReader {
         {
             shown = ShownAccount(account, plan: plan)
         }
+        if clusterVersion.supports(.sanctions) {
+            shown.arePayoutsHeld = try await record(.planUnlessHeld) == nil
+        }
         shown.logo = try await logo()?.id
         return shown
     }

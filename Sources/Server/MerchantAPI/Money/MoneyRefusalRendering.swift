@@ -48,6 +48,10 @@ extension CommandDraft {
             return .invalid(
                 "This gateway has no bank for payouts in this mode. Ask its operator.",
                 code: "payouts_not_allowed")
+        case .payoutsHeld:
+            return .invalid(
+                "Your payouts are paused for a review. Ask the gateway's operator.",
+                code: "payouts_not_allowed")
         case .noBankAccount:
             return .invalid(
                 "You have no bank account for this currency. Ask the gateway's operator.",
@@ -62,6 +66,10 @@ extension CommandDraft {
             return .invalid(
                 "interval_end is in the future: see the report type's data_available_end.",
                 param: "parameters[interval_end]")
+        case .reportStartsEarlier:
+            return .invalid(
+                "The data of this time has passed its retention period: see the report type's "
+                    + "data_available_start.", param: "parameters[interval_start]")
         case .unknownZone:
             return .invalid(
                 "Invalid timezone: give UTC, or a name such as Europe/Berlin.",

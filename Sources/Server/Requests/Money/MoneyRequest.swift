@@ -33,6 +33,8 @@ public enum MoneyQuery: Hashable, Sendable {
     case logo
     /// The time by the mode's clock. From version 15 on.
     case time
+    /// The plan, or nothing while payouts are held. From version 16 on.
+    case planUnlessHeld
 }
 
 /// A page of a merchant's balance transactions, or of a scheduled payout's, newest first.
@@ -119,6 +121,7 @@ extension MoneyQuery: BinaryCodable {
             writer.fields(6, page)
         case .transactions(let page): writer.fields(7, page, page.type, page.currency)
         case .logo: writer.fields(92)
+        case .planUnlessHeld: writer.fields(223 as UInt8)
         case .time: writer.fields(221 as UInt8)
         }
     }
@@ -143,6 +146,7 @@ extension MoneyQuery: BinaryCodable {
             self = .transactions(page)
         case 92: self = .logo
         case 221: self = .time
+        case 223: self = .planUnlessHeld
         default: throw .invalid(what: "query about money", offset: start)
         }
     }

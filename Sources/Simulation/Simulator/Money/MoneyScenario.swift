@@ -20,15 +20,19 @@ public enum MoneyScenario {
     /// - Parameters:
     ///   - isMapped: whether the acquirer pays net, and writes its own CSV.
     ///   - speaksISO20022: whether the bank does, in a style that follows from the seed.
+    ///   - isListed: whether a sanctions list comes to name the holder of the shop's account.
     public static func run(
         seed: UInt64, isMapped: Bool = false, speaksISO20022: Bool = false,
+        isListed: Bool = false,
         onTraceLine: (@Sendable (String) -> Void)? = nil
     ) throws -> Verdict {
         var parameters = WorldParameters()
         parameters.escapes = .failRun
         parameters.onTraceLine = onTraceLine
         return try World.simulate(seed: seed, parameters: parameters) {
-            try MoneyRun($0, isMapped: isMapped, speaksISO20022: speaksISO20022).play()
+            let run = try MoneyRun($0, isMapped: isMapped, speaksISO20022: speaksISO20022)
+            if isListed { run.watchSanctions() }
+            return try run.play()
         }
     }
 }
@@ -43,6 +47,7 @@ private final class MoneyRun: @unchecked Sendable {
     private let shop: MoneyShop
     private var desk: SimulatedOperator { SimulatedOperator(gateway: gateway) }
     private var aimedCount = 0
+    private var sanctions: SanctionsWatch?
 
     private static let faultMilliseconds: Int64 = 14_000
 
@@ -57,19 +62,24 @@ private final class MoneyRun: @unchecked Sendable {
             gateway, shops: [shop], isMapped: isMapped, speaksISO20022: speaksISO20022)
     }
 
+    func watchSanctions() { sanctions = SanctionsWatch(gateway, days) }
+
     func play() throws -> MoneyScenario.Verdict {
         gateway.start()
         days.startBank()
         try days.pass(days: 0)
+        try sanctions?.begin()
         let faults = try live()
         faults.stop()
         (folders.isFaulty, archive.isFaulty) = (false, false)
         try desk.wait("the shop's requests") {
             shop.client.openCount == 0 && faults.membership.isAtRest
         }
+        let duringHold = try sanctions?.end(shop.client) ?? []
         try days.close()
         let books = try GatewaySnapshot.read(gateway)
         var (found, counts) = try days.check(books)
+        found += duringHold
         found += try archive.holes(seenBy: gateway.nodes[0])
         try desk.backUp()
         // The archive and the stores catch up.
@@ -94,7 +104,8 @@ private final class MoneyRun: @unchecked Sendable {
         ).filter { $0.kind != .quiet }.map { GatewayFault(at: start + $0.at / 2, $0.kind) }
         let faults = GatewayFaults(gateway, clients: [], script: script)
         faults.start()
-        for _ in 0..<Self.faultMilliseconds / 250 {
+        for step in 0..<Int(Self.faultMilliseconds / 250) {
+            if step > 15, step.isMultiple(of: 6) { sanctions?.act(at: step) }
             shop.act()
             try world.run(for: .milliseconds(Int64.random(in: 0...500, using: &world.random)))
             try disturb(faults)

@@ -1,0 +1,236 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import ConfigText
+import Glibc
+import Packs
+import Payments
+import Primitives
+import Sanctions
+import Vault
+
+struct SanctionsCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "sanctions", abstract: "Screen merchants against OFAC's lists.",
+        discussion: """
+            EXAMPLE:
+              sunny compliance sanctions pack sdn.csv alt.csv --to ofac.pack --dir /tmp/shop
+              sunny packs install ofac.pack --dir /tmp/shop
+              sunny compliance sanctions hits --dir /tmp/shop
+            """,
+        subcommands: [
+            SanctionsPackCommand.self, SanctionsSearchCommand.self, SanctionsHitsCommand.self,
+            SanctionsClearCommand.self, SanctionsConfirmCommand.self,
+        ])
+}
+
+struct SanctionsPackCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "pack", abstract: "Make a pack of OFAC's files, and sign it.",
+        discussion: """
+            EXAMPLE:
+              sunny compliance sanctions pack sdn.csv alt.csv --to ofac.pack --dir /tmp/shop
+
+            Add cons_prim.csv and cons_alt.csv for OFAC's other lists.
+            """)
+
+    @Argument(help: "OFAC's CSV files of entries and of aliases.", completion: .file())
+    var files: [String]
+
+    @Option(help: "The file to write.", completion: .file())
+    var to: String
+
+    @Option(help: "The day of the files, such as 2026-12-01. [default: today]")
+    var date: String?
+
+    @Flag(help: "Take files without OFAC's end mark, and a list without aliases.")
+    var force = false
+
+    @OptionGroup var signer: SignerOption
+    @OptionGroup var output: OutputOption
+
+    func validate() throws {
+        guard date.map({ CivilDay($0) != nil }) ?? true else {
+            throw ValidationError("--date takes a day such as 2026-12-01")
+        }
+    }
+
+    func run() throws {
+        var read = OFACFiles(isForced: force)
+        for path in files {
+            guard let bytes = Files.read(path) else {
+                throw CommandFailure(
+                    .unavailable, "cannot read it", at: path, remedy: "name OFAC's CSV files")
+            }
+            do { try read.read(bytes) } catch { throw Self.failure(error, at: path) }
+        }
+        let parties: [ListedParty]
+        do { parties = try read.parties() } catch {
+            throw Self.failure(error, at: files.joined(separator: ", "))
+        }
+        let pack = try PackFile(
+            .sanctions, date: date.flatMap { CivilDay($0) } ?? CivilDay(CivilClock.now),
+            entryCount: parties.count, content: SanctionsList.content(of: parties),
+            sha256: sha256Digest)
+        let summary = try pack.write(to: to, signedBy: signer.folder)
+        let unsigned = "clusters refuse the pack until it is signed: sunny packs sign"
+        output.tell(summary, summary.text, warning: summary.signedBy == nil ? unsigned : nil)
+    }
+
+    private static func failure(_ fault: CSVFault, at path: String) -> CommandFailure {
+        CommandFailure(
+            .badConfiguration, fault.what, at: path + (fault.line.map { ":\($0)" } ?? ""),
+            remedy: fault.remedy)
+    }
+}
+
+struct SanctionsSearchCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "search", abstract: "Look for names in a pack, as a cluster would.",
+        discussion: """
+            EXAMPLE:
+              sunny compliance sanctions search ofac.pack "Vortan Shipping Ltd"
+            """)
+
+    @Argument(help: "The pack.", completion: .file())
+    var file: String
+
+    @Argument(help: "The names, each in quotes.")
+    var names: [String]
+
+    @OptionGroup var output: OutputOption
+
+    private struct Result: Encodable {
+        let name: String
+        let isHit: Bool
+        let matches: [SanctionsPage.Match]
+    }
+
+    func run() throws {
+        let pack = try PackFile(path: file)
+        guard let list = try? PackContent(pack.head.kind, pieces: pack.pieces).sanctions else {
+            throw CommandFailure(
+                .badConfiguration, "this is not a sanctions list", at: file,
+                remedy: "sunny compliance sanctions pack makes one")
+        }
+        let results = names.map { name in
+            let matches = list.matches(of: name).map {
+                SanctionsPage.Match(
+                    entry: $0.party.number, name: $0.name, programs: $0.party.programs,
+                    score: $0.score)
+            }
+            return Result(
+                name: name, isHit: !matches.isEmpty || !SanctionsList.canCompare(name),
+                matches: matches)
+        }
+        let lines = results.flatMap { [$0.name] + ($0.isHit ? $0.matches.lines : ["  no match"]) }
+        output.tell(results, lines.joined(separator: "\n"))
+    }
+}
+
+struct SanctionsHitsCommand: WatchableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "hits", abstract: "List the hits that hold payouts.",
+        discussion: """
+            EXAMPLE:
+              sunny compliance sanctions hits --dir /tmp/shop
+            """)
+
+    @Option(help: "List all hits of this merchant, also the cleared ones.")
+    var merchant: String?
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+    @OptionGroup var watching: WatchOption
+
+    func validate() throws {
+        guard merchant.map({ MerchantID($0) != nil }) ?? true else {
+            throw ValidationError("--merchant takes an id; sunny merchants list shows them")
+        }
+    }
+
+    func run() throws {
+        let path = "sanctions" + (merchant.map { "?merchant=\($0)" } ?? "")
+        var page: SanctionsPage = try node.page(path)
+        // A pass through a few hundred merchants.
+        for _ in 0..<15 where page.list != nil && !page.isScreened {
+            Console.progress("screening the merchants")
+            usleep(200_000)
+            page = try node.page(path)
+        }
+        let list = page.list.map { "list \($0.id) of \($0.date), \($0.entries) entries" }
+        var lines = [
+            "\(list ?? "no list is installed"); hits: \(page.undecided) open, "
+                + "\(page.confirmed) confirmed"
+        ]
+        for hit in page.hits {
+            lines += ["", "\(hit.id)  \(hit.state)  \(hit.role)  \(hit.name)"] + hit.matches.lines
+            if case let rest = hit.entries.count - hit.matches.count, rest > 0 {
+                lines.append("  and \(rest) more: sunny compliance sanctions search shows them")
+            }
+            if let name = hit.decidedBy { lines.append("  \(name): \(hit.note ?? "")") }
+        }
+        if page.hasMore { lines += ["", "There are more hits than can be listed at once."] }
+        let isPartial = page.list != nil && !page.isScreened
+        output.tell(
+            page, lines.joined(separator: "\n"),
+            warning: isPartial ? "not all merchants are screened against this list yet" : nil)
+    }
+}
+
+struct SanctionsClearCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "clear", abstract: "Decide that a hit does not hold payouts.",
+        discussion: """
+            EXAMPLE:
+              sunny compliance sanctions clear acct_1a0…:1 --note "born 1991" --dir /tmp/shop
+
+            Later lists leave it cleared. Payouts go on once all of the merchant's hits are.
+            """)
+
+    @OptionGroup var decision: HitDecision
+
+    func run() throws { try decision.send("clear") }
+}
+
+struct SanctionsConfirmCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "confirm", abstract: "Decide that a hit is the listed party.",
+        discussion: """
+            EXAMPLE:
+              sunny compliance sanctions confirm acct_1a0…:1 --note "case 17" --dir /tmp/shop
+
+            The alert ends, and payouts stay held until the hit is cleared.
+            """)
+
+    @OptionGroup var decision: HitDecision
+
+    func run() throws { try decision.send("confirm") }
+}
+
+struct HitDecision: ParsableArguments {
+    @Argument(help: "The hit, as `sunny compliance sanctions hits` names it.")
+    var hit: String
+
+    @Option(help: "The reason, which the hit and the audit log keep.")
+    var note: String
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    fileprivate func send(_ change: String) throws {
+        let answer = try node.change(
+            "sanctions", "\(change)?\(PercentCoding.query([("hit", hit), ("note", note)]))",
+            remedy: "sunny compliance sanctions hits shows them")
+        output.tell(["id": hit, "result": answer.line], answer.line)
+    }
+}
+
+extension [SanctionsPage.Match] {
+    /// For the matches of a hit.
+    fileprivate var lines: [String] {
+        isEmpty
+            ? ["  its script cannot be compared: look for its spelling in Latin letters"]
+            : map { "  score \($0.score)  entry \($0.entry)  \($0.name)  [\($0.programs)]" }
+    }
+}
