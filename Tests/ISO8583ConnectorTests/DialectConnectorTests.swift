@@ -79,6 +79,18 @@ struct DialectConnectorTests {
         #expect(kinds == [.hold, .authenticated, .recurring, nil])
     }
 
+    @Test("a dialect can tell the host an exemption") func exemption() throws {
+        let text = try #require(Dialect.text(ofShipped: "iso1987-bcd")).replacing(
+            "48.EC: $eci", with: "48.EX: { by: exemption, low_value: \"04\" }")
+        let connector = ISO8583Connector(try Dialect.read(text, file: "own"))
+        var hold = try Operations()["hold"]
+        #expect(try connector.whole(hold).text(48)?.contains("EX") == false)
+        hold.presence.law = AppliedLaw([
+            AppliedRule(.exempt(.lowValue), pack: "p", version: 1, packID: PackID(1), name: "r")
+        ])
+        #expect(try connector.whole(hold).text(48)?.contains("EX00204") == true)
+    }
+
     @Test("an unlisted code is unknown, and a listed decline has the schemes' code")
     func codes() throws {
         let (connector, operations) = (try ISO8583Connector("iso1993"), try Operations())

@@ -37,9 +37,10 @@ struct AdyenPayment {
                 : asksForChallenge ? ["attemptAuthentication": "always"] : .null
         let members: JSONValue = [
             "amount": operation.adyenAmount, "reference": "\(operation.reference)",
-            "additionalData": ["manualCapture": "true"], "shopperStatement": statement,
+            "additionalData": ["manualCapture": "true", "scaExemption": exemption],
+            "shopperStatement": statement,
             "returnUrl": .string(challengeURL ?? Self.noReturnURL),
-            "shopperInteraction": isOnFile ? "ContAuth" : "Ecommerce",
+            "shopperInteraction": interaction,
             "recurringProcessingModel": processingModel, "authenticationData": authentication,
             "threeDS2RequestData": challengeRequest, "mpiData": importedResult,
         ]
@@ -115,6 +116,15 @@ struct AdyenPayment {
         operation.kind == .authorize && presence.canAuthenticate && !isByMerchant ? returnURL : nil
     }
 
+    /// Adyen derives the others from the interaction and the card.
+    private var exemption: JSONValue {
+        switch operation.exemption {
+        case .lowValue: "lowValue"
+        case .riskAnalysis: "transactionRiskAnalysis"
+        case .merchantInitiated, .mailOrder, .oneLegOut, .mandate, nil: .null
+        }
+    }
+
     private var challengeRequest: JSONValue {
         asksForChallenge ? ["threeDSRequestorChallengeInd": "03"] : .null
     }
@@ -146,8 +156,10 @@ struct AdyenPayment {
 
     // MARK: Stored cards
 
-    private var isByMerchant: Bool {
-        presence.isOffSession || presence.credential?.initiator == .merchant
+    private var isByMerchant: Bool { presence.isMerchantInitiated }
+
+    private var interaction: JSONValue {
+        presence.isMailOrder ? "Moto" : isOnFile ? "ContAuth" : "Ecommerce"
     }
 
     private var isOnFile: Bool { isByMerchant || presence.credential?.networkTransactionID != nil }

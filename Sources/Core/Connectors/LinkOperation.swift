@@ -85,6 +85,9 @@ public struct LinkOperation: Sendable {
     /// Whether the payer sends the money.
     public var isRegional: Bool { method.instrument.regional != nil }
 
+    /// The exemption from authentication that the request claims.
+    public var exemption: Exemption? { presence.exemption(under: arrangement) }
+
     /// The payer's time; nil for a card.
     public var lifetimeSeconds: Int? { presence.lifetimeSeconds(of: method.instrument.kind) }
 

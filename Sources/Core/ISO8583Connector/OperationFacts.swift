@@ -79,6 +79,7 @@ final class OperationFacts: FactSource {
         case .cryptogram: text(operation.presence.authentication?.verificationValue)
         case .cryptogramHex: text(cryptogramDigits)
         case .directoryID: text(operation.presence.authentication?.transactionID)
+        case .exemption: text(operation.exemption?.name)
         case .initiator:
             text(
                 operation.presence.credential.map {

@@ -177,7 +177,9 @@ struct StripeCalls {
 
     /// The result of another provider's 3-D Secure, or else the demand for Stripe's.
     private var authentication: Form {
-        guard let result = operation.presence.authentication else { return [challenge] }
+        guard let result = operation.presence.authentication else {
+            return [operation.presence.isMailOrder ? ("\(Self.options)[moto]", "true") : challenge]
+        }
         let isListed = [1, 2, 5, 6, 7].contains(result.indicator)
         let fields: Form = [
             ("version", result.version), ("ares_trans_status", result.imported?.status),
@@ -195,9 +197,7 @@ struct StripeCalls {
         return ("\(Self.options)[request_three_d_secure]", isAsked ? "challenge" : nil)
     }
 
-    private var isOffSession: Bool {
-        operation.presence.isOffSession || operation.presence.credential?.initiator == .merchant
-    }
+    private var isOffSession: Bool { operation.presence.isMerchantInitiated }
 
     /// Stripe puts the account's name first, which at a merchant's own account is the merchant's.
     private var statementSuffix: String? { statement(droppingName: operation.account != nil) }

@@ -90,27 +90,32 @@ extension Redirect: BinaryCodable {
 extension ConfirmationContext: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         // Bit 1 says that the redirect follows at the end: the first form has none. Bit 2 says so
-        // of the screening, and bit 3 of the request for a challenge.
+        // of the screening, bit 3 of the request for a challenge, and bit 4 of the law.
         var more: UInt8 = (redirect == nil ? 0 : 2) | (screening == nil ? 0 : 4)
         if challengeRequest != nil { more |= 8 }
+        if law != nil { more |= 16 }
+        if isMailOrder { more |= 32 }
         writer.writeRegionalPrefix(regional)
         writer.fields((isOffSession ? 1 : 0) | more, declinesOnAction, authentication, credential)
         if let redirect { writer.fields(redirect) }
         if let screening { writer.fields(screening) }
         if let challengeRequest { writer.fields(challengeRequest.rawValue) }
+        if let law { writer.fields(law) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         let regional = try reader.readRegionalPrefix(RegionalConfirmation.self)
         let flags = try reader.readByte()
-        guard flags < 16 else { throw .invalid(what: "presence", offset: start) }
+        guard flags < 64 else { throw .invalid(what: "presence", offset: start) }
         self.init(
             isOffSession: flags & 1 != 0, declinesOnAction: try reader.field(),
             authentication: try reader.field(), credential: try reader.field(),
             redirect: flags & 2 != 0 ? try reader.field(Redirect.self) : nil,
             screening: flags & 4 != 0 ? try reader.field(Screening.self) : nil)
         if flags & 8 != 0 { challengeRequest = try reader.readEnum() as ChallengeRequest }
+        if flags & 16 != 0 { law = try reader.field(AppliedLaw.self) }
+        isMailOrder = flags & 32 != 0
         self.regional = regional
     }
 }

@@ -102,6 +102,8 @@ public struct ConfirmationContext: Hashable, Sendable {
     public let isOffSession: Bool
     /// The caller cannot handle a required action, and wants a decline instead.
     public private(set) var declinesOnAction: Bool
+    /// The merchant took the card by mail or telephone. From version 16 of the cluster on.
+    public var isMailOrder = false
     public var authentication: CardholderAuthentication?
     public private(set) var credential: StoredCredential?
     /// From version 3 of the cluster on.
@@ -112,6 +114,8 @@ public struct ConfirmationContext: Hashable, Sendable {
     public var challengeRequest: ChallengeRequest?
     /// From version 12 on.
     public var regional: RegionalConfirmation?
+    /// Set by the leader. From version 16 on.
+    public var law: AppliedLaw?
 
     public init(
         isOffSession: Bool = false, declinesOnAction: Bool = false,
@@ -147,6 +151,13 @@ public struct ConfirmationContext: Hashable, Sendable {
     public var withoutChallenge: ConfirmationContext {
         var copy = self
         (copy.declinesOnAction, copy.redirect) = (true, nil)
+        return copy
+    }
+
+    /// Undoes `withoutChallenge`.
+    package func withChallenge(_ redirect: Redirect) -> ConfirmationContext {
+        var copy = self
+        (copy.declinesOnAction, copy.redirect) = (false, redirect)
         return copy
     }
 
@@ -461,7 +472,7 @@ public struct Attempt: Hashable, Sendable {
         case .declined(let decline): decline
         case .reversed(.blocked(let check)):
             Decline(reason: check == .fail ? .incorrectCVC : .fraudulent)
-        case .notSent where isBlocked: Decline(reason: .fraudulent)
+        case .notSent where isBlocked: Decline(reason: unmetRule?.declineReason ?? .fraudulent)
         case .reversed(.abandoned) where isRegional: Decline(reason: .attemptExpired)
         case .notSent, .reversed: Decline(reason: .processingError)
         case .captured where collectible == 0:

@@ -152,6 +152,8 @@ extension Payment {
 
     private func failure(of attempt: Int, next: PaymentEvent? = nil) -> [Announcement] {
         if case .requiresPaymentMethod(.authentication?) = status {
+            // After a soft decline the cardholder is asked instead.
+            if case .attemptStarted(let start)? = next, start.isFallback { return [] }
             return [Announcement(.paymentFailed)]
         }
         if attempts.look(attempt, { $0.isRegional && !$0.isCharge }) {

@@ -71,12 +71,9 @@ extension Payment {
         guard count < Self.retriedCountMax,
             given.now < confirmed.advanced(byMilliseconds: Self.retryWindowMilliseconds)
         else { return nil }
-        var chosen = Route.Candidate(link: last.link, standing: .usable)
-        chosen.share = Route.whole
         var context = given
-        context.route = Route(
-            policy: "-", rule: nil, reason: .only, candidates: [chosen], fallback: cause)
-        context.route?.border = last.start.route?.border
+        context.route = Route(onlyTo: last.link, after: last)
+        context.route?.fallback = cause
         let asks = last.arrangement?.asksForChallenge ?? false
         return try? start(last.method, last.presence, last.link, context, &traces, challenges: asks)
             .get()
@@ -97,6 +94,16 @@ extension Payment {
         var number = attempt
         while number + 1 < attempts.count, attempts[number + 1].start.isFallback { number += 1 }
         return number
+    }
+}
+
+extension Route {
+    /// That of a further attempt which had no choice.
+    init(onlyTo link: String, after last: Attempt) {
+        var chosen = Candidate(link: link, standing: .usable)
+        chosen.share = Route.whole
+        self.init(policy: "-", rule: nil, reason: .only, candidates: [chosen])
+        border = last.start.route?.border
     }
 }
 

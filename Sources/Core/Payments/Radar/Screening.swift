@@ -203,7 +203,9 @@ extension UnknownReason: RawRepresentable {
 
 extension AttemptStarted {
     /// True when no acquirer may see the attempt.
-    public var isBlocked: Bool { presence.screening?.decision?.action == .block }
+    public var isBlocked: Bool {
+        presence.screening?.decision?.action == .block || presence.law?.unmet != nil
+    }
 }
 
 extension Payer: BinaryCodable {

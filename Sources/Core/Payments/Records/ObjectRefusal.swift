@@ -29,6 +29,10 @@ public enum ObjectRefusal: Hashable, Sendable {
     case oauth(OAuthRefusal)
     /// The stored outcome of a proof: it is valid for this use alone.
     case spent(by: UInt64)
+    /// From version 16 on.
+    indirect case privacy(PrivacyRefusal)
+    /// The command cannot meet this rule of a pack. From version 16 on.
+    indirect case law(AppliedRule)
 }
 
 /// Reasons why the links of a mode cannot serve a confirmation, however long it waits.
@@ -63,6 +67,7 @@ extension ObjectRefusal: BinaryCodable {
         case .rate(let refusal): writer.fields(105, refusal)
         case .oauth(let refusal): writer.fields(195 as UInt8, refusal.rawValue)
         case .spent(let use): writer.fields(196 as UInt8, use)
+        case .law(let rule): writer.fields(204 as UInt8, rule)
         case .money(let refusal): writer.fields(9, refusal)
         case .checkout(let refusal): writer.fields(10, refusal)
         case .order(let refusal): writer.fields(80, refusal)
@@ -70,6 +75,7 @@ extension ObjectRefusal: BinaryCodable {
         case .rules(let refusal): writer.fields(50, refusal)
         case .unserved(let reason): writer.fields(51, reason.rawValue)
         case .catalog(let refusal): writer.fields(74, refusal)
+        case .privacy(let refusal): writer.fields(235 as UInt8, refusal)
         }
     }
 
@@ -93,6 +99,8 @@ extension ObjectRefusal: BinaryCodable {
         case 105: self = .rate(try reader.field())
         case 195: self = .oauth(try reader.readEnum())
         case 196: self = .spent(by: try reader.field())
+        case 235: self = .privacy(try reader.field())
+        case 204: self = .law(try reader.field())
         case let tag:
             guard let kind = RecordKind(tag: tag, in: { $0.missing }) else {
                 throw .invalid(what: "refusal about an object", offset: start)

@@ -79,6 +79,8 @@ public struct Route: Hashable, Sendable {
         /// The merchant has no identity there, or its terminals have no STAN for a new payment.
         /// These need version 11.
         case noIdentity, terminalsExhausted
+        /// A rule pack permits only other links. From version 16 on.
+        case forbidden
 
         public var isUsable: Bool { self == .usable || self == .degraded }
     }
