@@ -18,6 +18,21 @@ import Testing
         #expect(paths.filter { !seen.contains($0) } == [])
     }
 
+    @Test("a rule pack binds each payment by its stamp, through restarts and soft declines")
+    func law() throws {
+        var seen: Set<String> = []
+        for seed in stride(from: 23, through: 138, by: 23) {
+            let verdict = try ProcessorScenario.run(seed: UInt64(seed))
+            #expect(verdict.violations == [], "seed \(seed)")
+            seen.formUnion(verdict.counts.keys)
+        }
+        let paths = [
+            "rule_small", "rule_large", "rule_huge", "rule_home", "before_the_turn",
+            "after_the_turn", "challenge_after_soft_decline",
+        ]
+        #expect(paths.filter { !seen.contains($0) } == [])
+    }
+
     // A refund comes back before its answer; a look-up of a capture names another amount; a close
     // gets a 500 that is replayed, and no notice.
     @Test("seeds that have failed", arguments: [94, 246, 2214] as [UInt64])

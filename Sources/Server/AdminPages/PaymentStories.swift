@@ -22,6 +22,7 @@ package struct PaymentStory: Codable, Sendable {
         package var details: [String]?
         package var route: RouteStory?
         package var card: Card?
+        package var law: [RuleStory]?
     }
 
     /// The facts of a card's range, and their source.
@@ -148,11 +149,22 @@ extension PaymentStory {
                 let currency = payment.terms.amount.currency
                 step.details = route.lines(chosen: start.trace.link, currency: currency)
                 step.route = RouteStory(route)
+                if start.isFallback, start.number > 0,
+                    payment.attempts[start.number - 1].failure?.reason == .authenticationRequired
+                {
+                    step.details?.append("the issuer refused the exemption: 3-D Secure follows")
+                }
                 // A fallback has the screening of the attempt before.
                 if start.isFallback { return step }
             }
-            let details =
-                (step.card.map { [$0.line] } ?? []) + event.riskLines + (step.details ?? [])
+            let confirmation = event.confirmation
+            var details = step.card.map { [$0.line] } ?? []
+            details += confirmation?.screening?.decision?.explanation ?? []
+            if let law = confirmation?.law {
+                step.law = law.rules.map { RuleStory($0, of: law) }
+                details += law.lines
+            }
+            details += step.details ?? []
             step.details = details.isEmpty ? nil : details
             return step
         }
@@ -225,16 +237,13 @@ extension PaymentEvent {
         }
     }
 
-    /// The decision about a confirmation, at the first event that has it.
-    fileprivate var riskLines: [String] {
-        let presence: ConfirmationContext? =
-            switch self {
-            case .attemptStarted(let start) where !start.presence.followsOwnChallenge:
-                start.presence
-            case .actionRequired(let challenge) where challenge.attempt == nil: challenge.presence
-            default: nil
-            }
-        return presence?.screening?.decision?.explanation ?? []
+    /// A confirmation with the decisions about it, at the first event that has it.
+    fileprivate var confirmation: ConfirmationContext? {
+        switch self {
+        case .attemptStarted(let start) where !start.presence.followsOwnChallenge: start.presence
+        case .actionRequired(let challenge) where challenge.attempt == nil: challenge.presence
+        default: nil
+        }
     }
 
     fileprivate func words(in payment: Payment) -> String {

@@ -199,7 +199,8 @@ extension Fact {
         case .cryptogram: digits(27) + "="
         case .cryptogramHex: digits(39) + "F"
         case .directoryID: digits(35) + "-"
-        case .brand, .initiator, .reversalReason: words?.max { $0.count < $1.count } ?? ""
+        case .brand, .initiator, .exemption, .reversalReason:
+            words?.max { $0.count < $1.count } ?? ""
         }
     }
 
@@ -212,6 +213,7 @@ extension Fact {
     fileprivate var words: [String]? {
         switch self {
         case .brand: CardBrand.allCases.map(\.name)
+        case .exemption: Exemption.allCases.map(\.name)
         case .initiator: ["cardholder", "merchant"]
         case .reversalReason: ["timeout", "cancel"]
         default: nil

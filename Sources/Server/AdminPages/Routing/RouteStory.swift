@@ -75,6 +75,7 @@ extension Route.Standing {
         case .noIdentity: "has no merchant number, category or terminal for this merchant"
         case .terminalsExhausted: "has no STAN left on this merchant's terminals"
         case .noCardNumbers: "is not cleared for card numbers"
+        case .forbidden: "a rule pack does not permit it"
         case .noPage: "has no payment page"
         case .noChallenge: "cannot authenticate the cardholder"
         }

@@ -42,6 +42,16 @@ extension MerchantActor {
     func owned(
         _ source: MethodSource, by customer: CustomerID, _ request: MerchantRequest
     ) async -> Result<PaymentMethod, Refusal> {
+        let result = await transferred(source, to: customer, request)
+        guard case .success(let method) = result,
+            let refusal = await shard.decider.law.refusal(toStore: method)
+        else { return result }
+        return .failure(refusal)
+    }
+
+    private func transferred(
+        _ source: MethodSource, to customer: CustomerID, _ request: MerchantRequest
+    ) async -> Result<PaymentMethod, Refusal> {
         switch source {
         case .new(let new):
             return .success(await register(new, request, owner: .customer(customer)))

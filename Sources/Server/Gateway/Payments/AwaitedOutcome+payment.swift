@@ -76,8 +76,12 @@ extension AwaitedOutcome {
 extension OutcomeReference {
     /// The outcome of a confirmation that was blocked; nil for other events.
     init?(blocked events: [PaymentEvent]) {
-        guard case .attemptStarted(let start)? = events.first, start.isBlocked else { return nil }
-        self = .declined(attempt: start.number)
+        // A browser's update may precede it.
+        for case .attemptStarted(let start) in events where start.isBlocked {
+            self = .declined(attempt: start.number)
+            return
+        }
+        return nil
     }
 
     /// The outcome of a command that waits for nothing.

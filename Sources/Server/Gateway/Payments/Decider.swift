@@ -9,7 +9,7 @@ import Routing
 
 /// Gives the pure decisions of payments and setups their context.
 ///
-///     command ─▶ screening ─▶ fees, rates, the balance's limit ─▶ link ─▶ Payment.decide ─▶ events
+///     command ─▶ law, screening ─▶ fees, rates, the balance's limit ─▶ link ─▶ decide ─▶ events
 actor Decider: LoopActor {
     nonisolated let loop: any NodeLoop
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
@@ -22,11 +22,18 @@ actor Decider: LoopActor {
     private let screener: Screener
     private let reserves: BalanceReserves
     private let traces: TraceKeeper
+    nonisolated let law: LawClerk
+    private var lawful: LawfulDecisions {
+        LawfulDecisions(decider: self, screener: screener, routing: routing)
+    }
 
     init(
         _ replica: Replica<GatewayMachine>, options: GatewayOptions, clock: ShardClock,
-        routing: LinkChooser, screener: Screener, reserves: BalanceReserves, traces: TraceKeeper
+        routing: LinkChooser, screener: Screener, reserves: BalanceReserves, traces: TraceKeeper,
+        metrics: GatewayMetrics
     ) {
+        law = LawClerk(
+            replica: replica, options: options, clock: clock, traces: traces, metrics: metrics)
         self.replica = replica
         self.options = options
         self.clock = clock
@@ -42,6 +49,9 @@ actor Decider: LoopActor {
     func decide(
         _ payment: Payment, _ given: PaymentCommand
     ) async -> Result<[PaymentEvent], Refusal> {
+        if given.asksForMoney, law.mayHaveLaw, let ruled = await lawful.decide(payment, given) {
+            return ruled
+        }
         let command = payment.screened(given)
         if let screened = await screener.screen(command, of: payment) {
             return await decideWithinBalance(payment, screened.command).map { events in
@@ -58,13 +68,43 @@ actor Decider: LoopActor {
 
     /// The same for a setup intent.
     func decide(
-        _ intent: SetupIntent, _ command: SetupCommand
-    ) -> Result<[SetupEvent], Refusal> {
+        _ intent: SetupIntent, _ given: SetupCommand
+    ) async -> Result<[SetupEvent], Refusal> {
+        var command = given
+        if law.mayHaveLaw {
+            do throws(Refusal) { command = try await lawful.ruled(given, of: intent) } catch {
+                return .failure(error)
+            }
+        }
         var context = DecisionContext(
             now: clock.nextStamp(), link: routing.link(for: command, of: intent), fees: options.fees
         )
         context.identity = traces.identity(of: intent.facts.merchant, at: context.link)
-        return traces.use { [context] in intent.decide(command, in: context, traces: &$0) }
+        return traces.use { [context, command] in
+            intent.decide(command, in: context, traces: &$0)
+        }
+    }
+
+    /// The start of the attempt that asks the cardholder after a soft decline; nil when there is to
+    /// be none.
+    func decideChallenge(afterDeclineOf payment: Payment, _ redirect: Redirect) -> PaymentEvent? {
+        guard let last = payment.softlyDeclinedAttempt, routing.canOpenCards else { return nil }
+        var found: (link: String?, route: Route?) = (last.trace.link, nil)
+        if routing.links?.connector(of: last.trace.link).abilities.challenges != true {
+            let presence = last.presence.withChallenge(redirect)
+            found = routing.route(
+                .confirm(method: last.method, presence, authenticates: true), of: payment,
+                merchantCountry: last.start.route?.border?.merchant)
+        }
+        guard let link = found.link else { return nil }
+        var context = DecisionContext(
+            now: clock.now(isLive: payment.isLive), link: link, fees: options.fees,
+            currencies: routing.links?.options(of: link)?.currencies ?? .standard,
+            route: found.route, clusterVersion: host.clusterVersion)
+        arrange(&context, for: payment.merchant)
+        return traces.use { [context] in
+            payment.decideChallengeAfterDecline(redirect, in: context, traces: &$0)
+        }
     }
 
     /// The start of a fallback from the payment's last attempt; nil when there is to be none.
@@ -120,8 +160,9 @@ actor Decider: LoopActor {
             terms, table: table, pack: pack, today: CivilDay(clock.nextStamp()), adopts: adopts)
     }
 
-    private func decideWithinBalance(
-        _ payment: Payment, _ command: PaymentCommand
+    /// - Parameter time: that of a ruling, so that its attempt bears the same side of midnight.
+    func decideWithinBalance(
+        _ payment: Payment, _ command: PaymentCommand, at time: Timestamp? = nil
     ) async -> Result<[PaymentEvent], Refusal> {
         let account = await replica.account(payment.merchant)
         let fees = account?.settings.fees ?? options.fees
@@ -141,13 +182,16 @@ actor Decider: LoopActor {
             }
         }
         guard let limit = wanted?.minorUnits(in: payment.settlementCurrency) else {
-            return decide(payment, command, in: country, fees: fees, rates, refundMaximum: nil)
+            return decide(
+                payment, command, in: country, fees: fees, rates, refundMaximum: nil, at: time)
         }
         let quote = rates?.quote(for: payment) ?? payment.conversion?.latest
         return await reserves.decide(command, on: payment, limit: limit) { allowed in
             let maximum = quote?.largestAmount(within: allowed) ?? allowed
             return onLoop {
-                $0.decide(payment, command, in: country, fees: fees, rates, refundMaximum: maximum)
+                $0.decide(
+                    payment, command, in: country, fees: fees, rates, refundMaximum: maximum,
+                    at: time)
             }
         }
     }
@@ -155,12 +199,12 @@ actor Decider: LoopActor {
     /// Synchronous, so that nothing can change meanwhile.
     private func decide(
         _ payment: Payment, _ command: PaymentCommand, in country: Country?, fees: FeeSchedule,
-        _ converter: Converter?, refundMaximum: Int64?
+        _ converter: Converter?, refundMaximum: Int64?, at time: Timestamp?
     ) -> Result<[PaymentEvent], Refusal> {
         let (link, route) = routing.route(command, of: payment, merchantCountry: country)
         let currencies = link.flatMap { routing.links?.options(of: $0)?.currencies }
         var context = DecisionContext(
-            now: clock.now(isLive: payment.isLive), link: link, fees: fees,
+            now: time ?? clock.now(isLive: payment.isLive), link: link, fees: fees,
             offer: options.offer(isLive: payment.isLive), refundMaximum: refundMaximum,
             currencies: currencies ?? .standard,
             route: route.map(storable), clusterVersion: host.clusterVersion)
@@ -182,5 +226,14 @@ actor Decider: LoopActor {
         context.linkChallenges = abilities.challenges
         context.arrangement = Arrangement(
             payee: links.options(of: link)?.payee ?? .gateway, prepares: abilities.prepares)
+    }
+}
+
+extension PaymentCommand {
+    fileprivate var asksForMoney: Bool {
+        switch self {
+        case .confirm, .increment: true
+        default: false
+        }
     }
 }

@@ -92,6 +92,7 @@ actor ExpirySweep: LoopActor {
     private func tick() {
         guard !shard.hasEnded else { return }
         shard.codes.onLoop { $0.expire() }
+        shard.onLoop { $0.treasury }?.sanctions.onLoop { $0.tick() }
         if rest?.holds(for: shard) == true {
             // The ticks of all resting shards share one turn of the loop.
             let passed = (loop.now - MonotonicInstant(nanoseconds: 0)).wholeMilliseconds

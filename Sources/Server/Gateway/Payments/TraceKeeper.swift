@@ -82,6 +82,12 @@ actor TraceKeeper: LoopActor {
         return given.identity(of: merchant, assigned: assigned?.identity)
     }
 
+    /// The merchant's category; nil unless the acquirers that have assigned one agree.
+    nonisolated func category(of merchant: MerchantID) -> String? {
+        let all = linksOfNewVersion.compactMap { identity(of: merchant, at: $0)?.category }
+        return all.allSatisfy { $0 == all.first } ? all.first : nil
+    }
+
     /// The links at which the merchant can begin no payment now, and why.
     nonisolated func obstacles(of merchant: MerchantID) -> [String: Route.Standing] {
         var found: [String: Route.Standing] = [:]

@@ -165,6 +165,9 @@ extension TransactionActor {
             return start
         }
         guard fallbackDeadline != nil else { return nil }
+        if let way = wayToCardholder, payment.softlyDeclinedAttempt != nil {
+            return shard.decider.onLoop { $0.decideChallenge(afterDeclineOf: payment, way) }
+        }
         return shard.decider.onLoop { $0.decideFallback(of: payment) }
     }
 
@@ -373,9 +376,9 @@ extension TransactionActor {
         }
         var card: SealedCard?
         if links.options(of: link)?.wantsCardInAdvices == true {
-            guard let found = await shard.replica.method(operation.method.id) else { return nil }
+            let found = await shard.replica.method(operation.method.id)
             // If the card was erased, the message goes without it, and the acquirer decides.
-            if !found.sealedCard.isEmpty { card = SealedCard(found) }
+            if let found, !found.sealedCard.isEmpty { card = SealedCard(found) }
         }
         let reply = await send(message, card, to: link, reversing: request, over: links)
         if case .notSent = reply { return nil }

@@ -48,6 +48,8 @@ actor TransactionActor: LoopActor {
     var keptCode: PaymentMethodID?
     /// The proof that the latest confirmation brought, with the cryptogram that is never committed.
     var proof: CardholderAuthentication?
+    /// The way to the cardholder of an exempt attempt, which one at a live ISO 8583 host drops.
+    var wayToCardholder: Redirect?
 
     var interruption: Interruption?
 
@@ -232,13 +234,20 @@ actor TransactionActor: LoopActor {
             startWork(after)
             return .concluded(.outcome(reference.outcome(of: after), replayOf: nil))
         }
-        if case .confirm(_, let presence, _) = order.command { proof = presence.authentication }
+        if case .confirm(_, let presence, _) = order.command { keep(presence, of: after) }
         // The command has to be pending before the work that answers it.
         let commandID = register(
             awaited, key: order.key, patience(for: awaited, order.deadline), hasCaller: true)
         startWork(
             after, begun: awaited.request.map { ($0, SendWindow(sendBy, order.deadline)) })
         return .pending(commandID)
+    }
+
+    /// Keeps the parts of a confirmation that its further attempts need, and the log lacks.
+    private func keep(_ presence: ConfirmationContext, of payment: Payment) {
+        proof = presence.authentication
+        let mayAsk = presence.canAuthenticate && payment.attempts.last?.exemption != nil
+        wayToCardholder = mayAsk ? presence.redirect : nil
     }
 
     /// Stores a rejection under its key, and returns it.
@@ -480,7 +489,8 @@ actor TransactionActor: LoopActor {
     /// The deadline of the caller that waits for an attempt, if there is time for a fallback. A
     /// caller that was told `processing`, or is gone, gets the outcome of the attempt it knows.
     var fallbackDeadline: MonotonicInstant? {
-        shard.options.routing == nil ? nil : attemptDeadline(needsCaller: true)
+        shard.options.routing == nil && wayToCardholder == nil
+            ? nil : attemptDeadline(needsCaller: true)
     }
 
     /// The same for a retry. The caller of a crashed leader waits at another node, or comes again.

@@ -69,13 +69,34 @@ struct LinkChooser {
 
     /// The link for a setup intent.
     func link(for command: SetupCommand, of intent: SetupIntent) -> String? {
-        let needs = needs(of: intent.facts.merchant, isLive: intent.facts.isLive)
+        let needs = needs(of: command, on: intent)
         guard hasPolicy else { return usableLink(for: needs) }
         var method = intent.method
         if case .confirm(let given?, _, _) = command { method = given }
         if case .requiresAction(let challenge) = intent.status { method = challenge.method }
         guard let method else { return nil }
         return links?.onLoop { $0.route(method, needs: needs) }
+    }
+
+    private func needs(of command: SetupCommand, on intent: SetupIntent) -> LinkNeeds {
+        var needs = needs(of: intent.facts.merchant, isLive: intent.facts.isLive)
+        if case .confirm(_, let presence, _) = command {
+            needs.permitted = presence.law?.permittedLinks
+        } else if case .requiresAction(let challenge) = intent.status {
+            needs.permitted = challenge.presence.law?.permittedLinks
+        }
+        return needs
+    }
+
+    /// Whether no link can take a command's verification until an operator changes something.
+    func rulesOut(_ command: SetupCommand, of intent: SetupIntent) -> Bool {
+        let needs = needs(of: command, on: intent)
+        return links?.onLoop { $0.cannotMeet(needs) } == true
+    }
+
+    /// The same for a command's attempt.
+    func rulesOut(_ command: PaymentCommand, of payment: Payment) -> Bool {
+        if case .outcome = replyWithoutLink(to: command, on: payment) { true } else { false }
     }
 
     /// The reply to a command that found no usable link. It is never stored under the key, as a
@@ -130,22 +151,26 @@ struct LinkChooser {
     ) -> (method: PaymentMethodSnapshot, kind: PaymentKind, needs: LinkNeeds)? {
         let method: PaymentMethodSnapshot?
         let kind: PaymentKind
+        let law: AppliedLaw?
         var challenge = false
         switch (command, payment.status) {
         case (.confirm(let given, _, _), _) where payment.passedChallenge(of: given) != nil:
             (method, kind) = (payment.passedChallenge(of: given)?.method, .authenticated)
+            law = payment.passedChallenge(of: given)?.presence.law
         case (.confirm(let given, let presence, let authenticates), _):
             (method, kind) = (given ?? payment.method, PaymentKind(payment.terms.capture, presence))
+            law = presence.law
             // In test mode the gateway has a page of its own.
             challenge = payment.isLive && authenticates && presence.canAuthenticate
         case (.authenticated, .requiresAction(let passed)):
-            (method, kind) = (passed.method, .authenticated)
+            (method, kind, law) = (passed.method, .authenticated, passed.presence.law)
         default: return nil
         }
         guard let method else { return nil }
-        let needs = needs(
+        var needs = needs(
             of: payment.merchant, isLive: payment.isLive, method: method.instrument.kind,
             challenge: challenge && method.instrument.regional == nil)
+        needs.permitted = law?.permittedLinks
         return (method, kind, needs)
     }
 }

@@ -38,11 +38,12 @@ actor MerchantActor: LoopActor {
     /// Whether the account has the key that a request came with. Without an account, the node
     /// that was asked has checked the key against its configuration.
     private func accepts(_ request: MerchantRequest) async -> Bool {
-        guard let digest = request.keyDigest,
+        guard request.keyDigest != nil || request.command.beginsBusiness,
             let account = await shard.replica.account(request.merchant)
         else {
             return true
         }
+        guard let digest = request.keyDigest else { return account.closed == nil }
         let now = shard.clock.nextStamp()
         if account.accepts(digest, isLive: request.isLive, at: now) { return true }
         return await shard.replica.token(digest, of: id)?.isLive == request.isLive
@@ -501,7 +502,7 @@ actor MerchantActor: LoopActor {
 }
 
 extension Refusal.StatusName {
-    fileprivate var takesMethod: Bool {
+    var takesMethod: Bool {
         self == .requiresPaymentMethod || self == .requiresConfirmation
     }
 }

@@ -12,6 +12,8 @@ package struct LinkNeeds: Sendable {
     let challenge: Bool
     /// The links at which the merchant lacks an identity or a free STAN, as its shard knows.
     package let obstacles: [String: Route.Standing]
+    /// The links that a rule pack permits; nil for all.
+    package var permitted: [String]?
 
     package init(
         of merchant: MerchantID, isLive: Bool, method: Instrument.Kind = .card,
@@ -39,6 +41,7 @@ extension RegionLinks {
     /// - Parameter link: nil for an ISO 8583 link that only its owner's file names.
     func obstacle(of link: LinkOptions?, to needs: LinkNeeds) -> Route.Standing? {
         guard link.map(needs.concerns) ?? (needs.method.rules == nil) else { return .unfit }
+        if needs.permitted?.contains(link?.name ?? "") == false { return .forbidden }
         if let link, let standing = needs.obstacles[link.name] { return standing }
         guard link?.connector != nil || !needs.hasCard || needs.challenge else { return nil }
         let abilities = parts.connectors[link?.connector].connector.abilities

@@ -81,10 +81,11 @@ extension RegionLinks {
             let cause = payment.permittedFallbackCause, let last = payment.attempts.last
         else { return nil }
         let tried = payment.latestLinks
-        let needs = LinkNeeds(
+        var needs = LinkNeeds(
             of: payment.merchant, isLive: payment.isLive,
             method: last.method.instrument.kind,
             challenge: last.arrangement?.asksForChallenge ?? false, obstacles: obstacles)
+        needs.permitted = last.presence.law?.permittedLinks
         guard tried.count <= policy.fallbackCountMax,
             cause != .declined || policy.fallbackCodes.contains(last.failure?.responseCode ?? ""),
             var found = route(

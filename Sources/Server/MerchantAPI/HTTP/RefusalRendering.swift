@@ -177,8 +177,10 @@ extension CommandDraft {
         case .checkout(let refusal): return error(for: refusal)
         case .order(let refusal): return error(for: refusal)
         case .rules(let refusal): return APIError(refusal)
+        case .privacy(let refusal): return APIError(refusal)
         case .catalog(let refusal): return error(for: refusal)
         case .unserved(let reason): return APIError(reason)
+        case .law(let rule): return APIError(unmet: rule)
         case .rate(let refusal): return APIError(refusal)
         case .method(let refusal): return APIError(refusal)
         case .endpointsExhausted:

@@ -71,6 +71,19 @@ enum AuthenticationParameters {
         return StoredCredential(initiator: .merchant, networkTransactionID: id)
     }
 
+    /// `moto`: the merchant took the card by mail or telephone.
+    static func isMailOrder(
+        _ parameters: inout Parameters, confirms: Bool, in context: ReadingContext
+    ) throws(APIError) -> Bool {
+        let name = "payment_method_options[card][moto]"
+        guard try parameters.boolean(name) == true else { return false }
+        guard confirms else {
+            throw .invalid("The parameter \(name) can only be used with confirm=true.", param: name)
+        }
+        guard context.clusterVersion.supports(.rulePacks) else { throw .beingUpdated }
+        return true
+    }
+
     private static func cryptogram(_ parameters: inout Parameters) throws(APIError) -> String {
         guard let secret = try parameters.takeSecret(cryptogramName) else {
             throw .missing(cryptogramName)
@@ -153,7 +166,7 @@ extension APIError {
             case .cardholderAbsent:
                 .invalid(
                     "3D Secure needs the cardholder: request_three_d_secure cannot be used with "
-                        + "off_session or error_on_requires_action.", param: request)
+                        + "moto, off_session or error_on_requires_action.", param: request)
             case .pageSavesNoCard:
                 .invalid(
                     "A card that is entered on a processor's page cannot be saved: "

@@ -194,6 +194,7 @@ extension JSONWriter {
         null("installments")
         member("last4", card.lastFour)
         null("mandate")
+        if attempt.presence.isMailOrder { member("moto", true) }
         availability("multicapture", granted.allowsMulticapture)
         member("network", card.brand.name)
         object("network_token") { $0.member("used", false) }

@@ -199,13 +199,17 @@ enum PaymentParameters {
             ? nil
             : try AuthenticationParameters.exemption(
                 &parameters, isOffSession: isOffSession ?? false)
+        let isMailOrder = try AuthenticationParameters.isMailOrder(
+            &parameters, confirms: confirms, in: context)
         guard context.clusterVersion.supports(.confirmationContext) else { return nil }
         let origin = context.mayRedirect(forSetup: ofSetup) ? context.origin : nil
         let redirect = origin.map { Redirect(origin: $0, returnURL: returnURL) }
-        return ConfirmationContext(
+        var presence = ConfirmationContext(
             isOffSession: isOffSession ?? false,
             declinesOnAction: declinesOnAction || redirect == nil, authentication: proof,
             credential: credential, redirect: redirect)
+        presence.isMailOrder = isMailOrder
+        return isMailOrder ? presence.withoutChallenge : presence
     }
 
     static func readAmount(

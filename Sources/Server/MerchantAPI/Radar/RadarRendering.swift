@@ -32,7 +32,9 @@ extension JSONWriter {
         case .allow where attempt.hold != nil && risk.rule?.action == .allow: reason = "rule"
         case .allow, .review: break
         }
+        if let rule = attempt.unmetRule { (type, message) = ("blocked", rule.unmetMessage) }
         member("reason", reason)
+        if let law = attempt.presence.law { regulations(law) }
         member("risk_level", risk.level.name)
         if let score = risk.score { member("risk_score", Int64(score)) }
         if let score = risk.anomalyScore { member("anomaly_score", Int64(score)) }
@@ -47,7 +49,7 @@ extension JSONWriter {
 
     mutating func fraudDetails(_ attempt: Attempt, of payment: Payment) {
         object("fraud_details") { writer in
-            if attempt.isBlocked, attempt.risk?.rule == nil {
+            if attempt.isBlocked, attempt.risk?.rule == nil, attempt.unmetRule == nil {
                 writer.member("stripe_report", "fraudulent")
             }
             guard attempt.number == payment.attempts.count - 1 else { return }

@@ -50,6 +50,7 @@ struct StripeConfirmation: Sendable {
         confirmation.isOffSession = try form.flag("off_session") ?? false
         confirmation.failsOnAction = try form.flag("error_on_requires_action") ?? false
         confirmation.asksForChallenge = try readChallenge(&form)
+        _ = try form.flag("\(options)[moto]")
         if account.takesCardNumbers {
             confirmation.namesFirstPayment =
                 form.text("\(options)[mit_exemption][network_transaction_id]") != nil

@@ -34,6 +34,8 @@ private final class ProcessorRun: @unchecked Sendable {
     /// Only in some worlds, so that in the others every notice has to count.
     private let losesNotices: Bool
 
+    private var law: DatedLaw?
+
     private static let stepCount = 40
 
     private static let faults = [
@@ -72,6 +74,7 @@ private final class ProcessorRun: @unchecked Sendable {
         gateway.start()
         balancer.start()
         for processor in processors { try processor.start(witness, seed: world.random.next()) }
+        if world.seed.isMultiple(of: 23) { law = try DatedLaw(desk, world) }
         let faults = try live()
         try rest(faults)
         try settle()
@@ -86,8 +89,9 @@ private final class ProcessorRun: @unchecked Sendable {
             }.map { "\($0.id) went to a link that its rule excludes" }
         }
         found += processors.flatMap(\.process.haltReasons)
-        return MoneyScenario.Verdict(
-            traceHash: world.traceHash, counts: checks.counts, violations: found)
+        found += books.payments.compactMap { law?.fault(of: $0) }
+        let counts = checks.counts.merging(law?.counts(of: books.payments) ?? [:]) { $0 + $1 }
+        return MoneyScenario.Verdict(traceHash: world.traceHash, counts: counts, violations: found)
     }
 
     private func live() throws -> GatewayFaults {
@@ -133,6 +137,7 @@ private final class ProcessorRun: @unchecked Sendable {
             return processor.tell(
                 ["return", "fail-captures", "settle"].randomElement(using: &world.random)!)
         }
+        if law != nil, world.random.chance(1, in: 2) { return processor.tell("decline 1A count 1") }
         let names = Self.faults + (losesNotices ? ["notices never", "notices never"] : [])
         let name = names.randomElement(using: &world.random)!
         var words = [

@@ -175,6 +175,8 @@ function MethodDetails({ charge }: { charge: Charge }): JSX.Element {
   const { name, email, address } = charge.billing_details;
   const check = card?.checks?.cvc_check;
   const authentication = card?.three_d_secure?.result;
+  const rules = charge.outcome.regulations
+    ?.map(({ effect, pack, rule }) => `${formatName(effect)} (${pack}: ${rule})`);
   return (
     <Card title="Card">
       <Facts
@@ -189,6 +191,7 @@ function MethodDetails({ charge }: { charge: Charge }): JSX.Element {
           ["Address", addressText(address)],
           ["CVC check", check && formatName(check)],
           ["3-D Secure", authentication && formatName(authentication)],
+          ["Regulation", rules?.join("; ")],
           ["Processor's id", processor_page?.reference],
           ["Acquirer's reference", card?.acquirer_reference],
           ["Approval code", charge.authorization_code],
