@@ -3,14 +3,20 @@
 import json
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Any
 
 import pytest
 import stripe
+from playwright.sync_api import Browser, expect
 from support import checkout, sdk_parameters
+from support.browser import visitor
+from support.console import join
+from support.console_pages import DESK, Tab
 from support.customer import RETURN, act
+from support.demo import Demo
+from support.money import Merchant
 from support.processors import ACCOUNTS, KINDS, Processor, running_processor
 from support.site import SiteCluster, must, running_site
 from support.waiting import eventually
@@ -333,3 +339,15 @@ def test_processors_are_told(shops: dict[str, Shop], processors: dict[str, Proce
     sent = call("stripe", 8103, **options(moto=True))
     assert "moto" in sent.request
     assert sdk_parameters.faults("POST", sent.target, sent.request) == []
+
+
+def test_merchants_see_the_ruling(new_demo: Demo, browser: Browser) -> None:
+    shop = Merchant(new_demo)
+    for verb in ("install", "promote"):
+        eventually(partial(must, "compliance", "packs", verb, "eea", "--dir", new_demo.folder))
+    payment = pay(shop.v1, 2500)
+    with visitor(browser, viewport=DESK, locale="en-US") as page:
+        tab = Tab(page, new_demo)
+        tab.adopt(join(new_demo, shop.id))
+        tab.open(f"payments/{payment.id}")
+        expect(page.get_by_text("Exempt (eea: low-value)")).to_be_visible()
