@@ -203,6 +203,19 @@ def test_a_decoy_card_from_abroad_is_known_at_home(cluster: TwoJurisdictions) ->
     eventually(is_touched)
 
 
+def test_the_evidence_of_one_jurisdiction_looks_for_its_shards_abroad(
+    cluster: TwoJurisdictions,
+) -> None:
+    admin = cluster.node_called("us-1")["admin"]
+    done = run("compliance", "evidence", "--jurisdiction", "eu", "--admin", admin, "-o", "json")
+    report = json.loads(done.stdout)
+    [residency] = [it for it in report["checks"] if it["check"] == "residency"]
+    assert (report["nodes"], residency["verdict"]) == (["eu-1"], "passed")
+    assert [it["subjects"] for it in residency["observations"]] == [["eu-1"], ["us-1"]]
+    page = wire.send(f"http://{admin}", "GET", "/admin/safeguards").json
+    assert page["held_jurisdictions"] == ["world"]
+
+
 def test_flags_are_the_clusters(cluster: TwoJurisdictions) -> None:
     def flags(name: str) -> dict[str, bool]:
         admin = cluster.node_called(name)["admin"]

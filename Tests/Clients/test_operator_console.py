@@ -621,6 +621,7 @@ ROUTES = [
         "log",
         "log/check",
         "firewall",
+        "compliance?page=assessments",
         "scenarios",
         "scenario",
         "reports",

@@ -50,6 +50,9 @@ extension NodeProcess {
         found.report(
             "sunny_first_start_offered", "Whether a lost disk would get the mark first-start.",
             FirstStartMark.isStillOffered)
+        found.report(
+            "sunny_assessment_due_seconds", "When an assessment becomes overdue, since 1970.",
+            by: "assessment", assessments.deadlines)
         return await NodeMetricsText.text(served) + found.exposition()
             + NodeMetricsText.seconds(
                 "process_cpu_seconds_total", "User and system CPU time in seconds.",
@@ -68,6 +71,11 @@ extension NodeProcess {
             .flatMap { Int($0) } ?? 0
     }
 
+    func safeguards() async -> SafeguardsPage {
+        let lives = certificates.lives(revoked: await node.revokedOperators, at: CivilClock.now)
+        return await SafeguardsPage(served, file, certificates: lives, metrics: metrics)
+    }
+
     /// A page that other nodes may ask for.
     func peerPage(_ name: String) async -> [UInt8]? {
         let argument = String(name.drop { $0 != "/" }.dropFirst())
@@ -75,6 +83,7 @@ extension NodeProcess {
         case "metrics": Array((metrics.exposition() + (await presentMetrics())).utf8)
         case "activity": node.service.activity.page(name)
         case "cluster": JSON.line(await ClusterPage(served))
+        case "safeguards": JSON.line(await safeguards())
         case "firewall": JSON.line(await FirewallCounts(served))
         case "routing": JSON.line(await RoutingPage.Member(node, file.configuration))
         case "payment": await PaymentStories.part(argument, node)

@@ -44,6 +44,7 @@ struct NodeProcess: Sendable {
     /// The same for the listener of health and metrics.
     let monitoringCertificate: IngressCertificate?
     let certificates: CertificateWatch
+    let assessments = AssessmentDesk()
     let hostLinks: HostLinks
     let firewallParts: FirewallParts
     /// The subject of the admin pages.
@@ -152,9 +153,10 @@ struct NodeProcess: Sendable {
                 .badConfiguration, "\(error)", at: folder,
                 remedy: "the folder is left as it was; keep a copy of it before anything else")
         }
+        let ledger = JurisdictionLedger(node)
         console = ConsoleService(
             api: node.service, peers: node.pages, worker: workers[6], web: webhooks,
-            passkeyDomain: file.passkeyDomain, lake: lake)
+            passkeyDomain: file.passkeyDomain, lake: lake, statutes: { await ledger.statutes() })
     }
 
     private static func readCertificate(

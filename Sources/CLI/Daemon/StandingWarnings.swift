@@ -11,7 +11,8 @@ import Telemetry
 import Transport
 
 /// Logs what will harm later unless an operator acts: certificates in the last third of their
-/// lives, live links without TLS, and a mark of the first start that is still offered.
+/// lives, live links without TLS, a mark of the first start that is still offered, and assessments
+/// that are due.
 struct StandingWarnings {
     private static let interval = Duration.seconds(60)
     /// Operators also sign at other nodes, and have signed before this process began.
@@ -30,6 +31,7 @@ struct StandingWarnings {
             await warnings.lookAtCertificates()
             warnings.lookAtLinks()
             warnings.lookAtFirstStart()
+            await warnings.lookAtAssessments()
             await process.node.pause(for: interval)
         }
     }
@@ -57,6 +59,17 @@ struct StandingWarnings {
                 metadata: [
                     "certificate": "\(name)", "valid_until": "\(CivilText.text(life.end))",
                     "remedy": "\(CertificateWatch.remedy(for: name))",
+                ])
+        }
+    }
+
+    private mutating func lookAtAssessments() async {
+        for entry in await process.assessments.refresh(from: process.node).assessments
+        where entry.state != .current && isDue("\(entry.kind) \(entry.region) \(entry.state)") {
+            process.logger.warning(
+                entry.state == .overdue ? "assessment overdue" : "assessment due soon",
+                metadata: [
+                    "kind": "\(entry.kind)", "region": "\(entry.region)", "due": "\(entry.due)",
                 ])
         }
     }

@@ -163,6 +163,7 @@ struct ConsoleSite: Sendable {
         case ("POST", "/api/payments"):
             return .json(try (body() as PaymentSearch).find(by: watch, reader))
         case ("GET", "/api/firewall"): return .json(bytes: try firewall(request.parameters))
+        case ("GET", "/api/compliance"): return .json(bytes: try compliance(request.parameters))
         case ("GET", "/api/chart"): return .json(bytes: try chart(request.parameters))
         case ("GET", "/api/log"):
             return .json(try log.page(before: request.parameters["before"].flatMap { UInt64($0) }))
@@ -185,6 +186,9 @@ struct ConsoleSite: Sendable {
     private static func role(for request: LocalSite.Request) -> ConsolePerson.Role {
         switch (request.method, request.path) {
         case (_, "/api/payments"), (_, "/api/chart"): .support
+        // Pages that a node shows only to operators name people.
+        case (_, "/api/compliance") where !OpenPages.contain(request.parameters["page"] ?? "", [:]):
+            .support
         case ("GET", _), (_, "/api/sign-out"): .viewer
         default: .admin
         }
@@ -197,6 +201,21 @@ struct ConsoleSite: Sendable {
         guard let answer, answer.status == 200 else {
             throw ConsoleRefusal(
                 503, "the node does not show its firewall", remedy: "does it run this release?")
+        }
+        return answer.body
+    }
+
+    private static let compliancePages = ["assessments", "retention", "rule-packs", "sanctions"]
+
+    private func compliance(_ parameters: [String: String]) throws -> [UInt8] {
+        guard let page = parameters["page"], Self.compliancePages.contains(page) else {
+            throw Self.notFound
+        }
+        let answer = try reader.get("/admin/" + page, from: watch.node().address, seconds: 30)
+        guard let answer, answer.status == 200 else {
+            throw ConsoleRefusal(
+                503, "the node does not show \(page) now",
+                remedy: "has every shard a leader, and does the node run this release?")
         }
         return answer.body
     }

@@ -4,9 +4,11 @@ package enum OpenPages {
     private static let own: Set = [
         "audit", "backups", "cluster", "credentials", "firewall", "link-check", "links",
         "merchants", "oauth", "packs", "payout-plan", "plan", "ranges", "rates", "restore", "risk",
-        "routing", "slots", "team", "vault",
+        "routing", "slots", "team", "vault", "assessments", "safeguards",
     ]
-    private static let ofPeers: Set<Substring> = ["cluster", "logs", "metrics", "routing"]
+    private static let ofPeers: Set<Substring> = [
+        "cluster", "logs", "metrics", "routing", "safeguards",
+    ]
 
     /// - Parameter name: below `/admin`.
     package static func contain(_ name: String, _ parameters: [String: String]) -> Bool {

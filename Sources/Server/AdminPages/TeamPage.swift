@@ -17,6 +17,8 @@ package struct TeamPage: Codable, Sendable {
         package let status: String
         /// Left out until the member has joined.
         package let lastSeen: String?
+        /// Of `passkey`, `password_and_code` and `provider`; left out until then too.
+        package let signsInWith: [String]?
     }
 
     package let members: [Member]
@@ -89,5 +91,10 @@ extension TeamPage.Member {
             case .removed: "removed"
             }
         lastSeen = member.access.map { CivilText.text($0.lastSeen) }
+        signsInWith = member.access.map {
+            ($0.passkeys.isEmpty ? [] : ["passkey"])
+                + ($0.password == nil ? [] : ["password_and_code"])
+                + ($0.binding == nil ? [] : ["provider"])
+        }
     }
 }

@@ -26,6 +26,7 @@ extension APIRoute {
         ValueListRoutes.all,
         FileRoutes.all,
         ReportRoutes.all,
+        PrivacyRoutes.all,
         AccountRoutes.all,
         MethodConfigurationRoutes.all,
     ].flatMap { $0 }
@@ -49,8 +50,10 @@ extension MerchantRecord {
         case .price(let price): price
         case .valueList(let list): ShownValueList(list: list)
         case .listItem(let item): item
+        case .privacy(let job): job
+        case .money(.sanctions): nil
         case .rules, .auditLine, .teamMember, .money(.plan), .money(.branding), .lookupKey,
-            .identityProvider, .charts,
+            .assessments, .identityProvider, .charts,
             .oauthClient, .oauthGrant, .credentials, .methodConfiguration, .firewall:
             nil
         }
@@ -69,10 +72,11 @@ extension RecordKind {
         case .valueList: ValueListRoutes.lists
         case .listItem: ValueListRoutes.items
         case .reportRun: ReportRoutes.resource
+        case .privacyJob: PrivacyRoutes.redactions
         case .method, .session, .file, .account, .auditLine, .payout, .plan, .paymentLink,
             .oauthClient, .oauthGrant,
             .teamMember, .identityProvider, .ruleBook, .credentialBook, .lookupKey, .branding,
-            .balance, .chartBook,
+            .assessmentBook, .balance, .chartBook, .sanctionsCase,
             .methodConfiguration, .firewallBook:
             nil
         }

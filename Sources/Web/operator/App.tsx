@@ -5,6 +5,7 @@ import {
 import { signOut } from "./api";
 import { ChangeDialog } from "./ChangeDialog";
 import { ChartsPage } from "./ChartsPage";
+import { CompliancePage } from "./CompliancePage";
 import { FirewallPage } from "./FirewallPage";
 import { LinksPage } from "./LinksPage";
 import { LogPage } from "./LogPage";
@@ -28,6 +29,7 @@ const NAVIGATION: NavigationGroup[] = [
       { to: "/payments", label: "Payments", key: "p" },
       { to: "/charts", label: "Charts", key: "z" },
       { to: "/firewall", label: "Firewall", key: "f" },
+      { to: "/compliance", label: "Compliance", key: "o" },
       { to: "/log", label: "Audit log", key: "l" },
     ],
   },
@@ -55,6 +57,7 @@ const OTHER_PAGES: Record<string, () => JSX.Element> = {
   "/payments": PaymentsPage,
   "/payments/one": PaymentPage,
   "/firewall": FirewallPage,
+  "/compliance": CompliancePage,
   "/log": LogPage,
   "/scenarios": ScenariosPage,
   "/scenarios/one": ScenarioPage,

@@ -1,11 +1,11 @@
-import { FormEvent, ReactNode, useState } from "react";
+import { FormEvent, useState } from "react";
 import {
   Badge, Button, Card, Column, Facts, Field, formatCount, formatName, Loaded, Notice, Page, Stat,
-  Stats, Table, Time, usePolling,
+  Stats, Time, usePolling,
 } from "../design";
 import { get } from "./api";
 import { Address, Firewall, Found, Refusal } from "./firewallTypes";
-import { ChangeButton, StateBadge } from "./parts";
+import { ChangeButton, List, StateBadge } from "./parts";
 import { capital, State } from "./words";
 
 /** Each reading asks every node. */
@@ -63,28 +63,6 @@ const REFUSALS: Column<Refusal>[] = [
     ),
   },
 ];
-
-interface ListProps<T> {
-  title: string;
-  rows: T[];
-  columns: Column<T>[];
-  /** In place of an empty table. */
-  none?: ReactNode;
-}
-
-function List<T>({ title, rows, columns, none }: ListProps<T>): JSX.Element {
-  return (
-    <Card title={title}>
-      <Table
-        label={title}
-        columns={columns}
-        rows={rows}
-        rowKey={(_, place) => place}
-        empty={<p className="soft">{none ?? "None."}</p>}
-      />
-    </Card>
-  );
-}
 
 function Answer({ text }: { text: string }): JSX.Element {
   const name = text.startsWith("fw_") ? "refusal" : "address";

@@ -1,6 +1,6 @@
 // Small parts of several pages.
 import { Component, createContext, ReactNode, useContext } from "react";
-import { Badge, Button, formatCount, Link, Notice } from "../design";
+import { Badge, Button, Card, Column, formatCount, Link, Notice, Table } from "../design";
 import { named } from "./api";
 import { Change, ClusterNode, Identity, Replica } from "./types";
 import { REPLICA_STATES, State } from "./words";
@@ -31,6 +31,28 @@ export function ReplicaBadge({ replica }: { replica: Replica }): JSX.Element {
   const [tone, word] = REPLICA_STATES[replica.state];
   const lag = replica.lag ? `, ${formatCount(replica.lag)} behind` : "";
   return <Badge tone={tone}>{replica.node} {word}{lag}</Badge>;
+}
+
+interface ListProps<T> {
+  title: string;
+  rows: T[];
+  columns: Column<T>[];
+  /** In place of an empty table. */
+  none?: ReactNode;
+}
+
+export function List<T>({ title, rows, columns, none }: ListProps<T>): JSX.Element {
+  return (
+    <Card title={title}>
+      <Table
+        label={title}
+        columns={columns}
+        rows={rows}
+        rowKey={(_, place) => place}
+        empty={<p className="soft">{none ?? "None."}</p>}
+      />
+    </Card>
+  );
 }
 
 interface ChangeButtonProps {

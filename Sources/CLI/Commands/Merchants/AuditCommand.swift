@@ -2,7 +2,6 @@ import AdminPages
 import ArgumentParser
 import CommandKit
 import ConfigText
-import NodeTLS
 
 struct AuditCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -24,12 +23,7 @@ struct AuditCommand: ParsableCommand {
     @Flag(help: "Check the chain of the lines, and the operators' signatures.")
     var verify = false
 
-    @Option(help: "The authority's certificate. [default: of the operator's folder]")
-    var authority: String?
-
-    @Option(help: "The file for the last verified line. [default: in the operator's folder]")
-    var head: String?
-
+    @OptionGroup var audit: AuditOption
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
 
@@ -42,62 +36,14 @@ struct AuditCommand: ParsableCommand {
     }
 
     func run() throws {
-        var page: AuditPage = try node.page("audit?after=0")
-        var hasMore = page.hasMore
-        while hasMore == true, let last = page.lines.last {
-            let next: AuditPage = try node.page("audit?after=\(last.number)")
-            page.lines += next.lines
-            hasMore = next.hasMore
-        }
-        let fault = verify ? try check(page) : nil
+        let page = try audit.read(from: node)
+        let fault = verify ? try audit.check(page, of: node) : nil
         let verdict =
             verify ? "\n\n" + (fault ?? "\(page.lines.count) lines, and none is wrong") : ""
         output.tell(
             Report(lines: page.lines, fault: fault, isVerified: verify ? fault == nil : nil),
             Self.table(page) + verdict)
         if fault != nil { throw ExitCode(ExitStatus.failed.rawValue) }
-    }
-
-    /// The log's first fault. A log without one becomes the next check's measure.
-    private func check(_ page: AuditPage) throws(CommandFailure) -> String? {
-        let path = head ?? node.operatorFolderPath.map { $0 + "/audit-head.json" }
-        var known: AuditHead?
-        if let path, Files.exists(path) {
-            known = Files.read(path).flatMap { JSON.decode(AuditHead.self, $0) }
-            guard known != nil else {
-                throw CommandFailure(
-                    .badConfiguration, "this is not what an earlier check wrote", at: path,
-                    remedy: "put back a copy of it, or remove it to begin anew")
-            }
-        }
-        if let fault = AuditCheck.fault(in: page, authorities: try authorities(), since: known) {
-            return fault
-        }
-        guard let path, let last = AuditHead(of: page.lines) else { return nil }
-        do throws(CommandFailure) {
-            try Files.write(JSON.text(last) + "\n", to: path)
-        } catch {
-            // An operator's folder may be read-only.
-            guard head == nil else { throw error }
-            Console.complain(
-                "The last line is not kept for the next check: name a file with --head.")
-        }
-        return nil
-    }
-
-    private func authorities() throws(CommandFailure) -> [UInt8] {
-        guard let path = authority ?? node.operatorAuthority else {
-            throw CommandFailure(
-                .usage, "which authority are the operators' certificates of?",
-                remedy: "name its certificate: --authority FILE")
-        }
-        do throws(CredentialError) {
-            return try CredentialFiles.authorities(in: path)
-        } catch {
-            throw CommandFailure(
-                .usage, "the authority's certificate cannot be read", at: path,
-                remedy: "name the file authority.crt that sunny cluster init made")
-        }
     }
 
     private static func table(_ page: AuditPage) -> String {

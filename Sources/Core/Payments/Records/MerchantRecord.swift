@@ -15,12 +15,14 @@ public enum MerchantRecord: Hashable, Sendable {
     indirect case checkout(CheckoutRecord)
     indirect case teamMember(TeamMember)
     indirect case charts(ChartBook)
+    indirect case privacy(PrivacyJob)
     indirect case identityProvider(IdentityProvider)
     indirect case rules(RuleBook)
     indirect case valueList(ValueList)
     indirect case listItem(ListItem)
     indirect case credentials(CredentialBook)
     indirect case firewall(FirewallBook)
+    indirect case assessments(AssessmentBook)
     indirect case product(Product)
     indirect case price(Price)
     indirect case oauthClient(OAuthClient)
@@ -41,17 +43,20 @@ public enum MerchantRecord: Hashable, Sendable {
         case .money(.file(let record)): record.described
         case .money(.balance(let record)): record.described
         case .money(.branding(let record)): record.described
+        case .money(.sanctions(let record)): record.described
         case .money(.report(let record)): record.described
         case .checkout(.session(let record)): record.described
         case .checkout(.link(let record)): record.described
         case .teamMember(let record): record.described
         case .charts(let record): record.described
+        case .privacy(let record): record.described
         case .identityProvider(let record): record.described
         case .rules(let record): record.described
         case .valueList(let record): record.described
         case .listItem(let record): record.described
         case .credentials(let record): record.described
         case .firewall(let record): record.described
+        case .assessments(let record): record.described
         case .product(let record): record.described
         case .price(let record): record.described
         case .oauthClient(let record): record.described
@@ -67,12 +72,13 @@ public enum MerchantRecord: Hashable, Sendable {
         case .customer(let record): .customer(record.erased)
         case .method(let record): .method(record.erased)
         case .listItem(let record): .listItem(record.erased)
-        case .valueList: self
+        case .valueList, .privacy: self
         case .setupIntent(let record): .setupIntent(record.erased)
         case .checkout(.session(let record)): .checkout(.session(record.erased))
         case .money(.file(let record)): .money(.file(record.erased))
         case .money(.report(let record)): .money(.report(record.erased))
         case .account, .endpoint, .auditLine, .teamMember, .money, .checkout(.link), .rules,
+            .assessments,
             .identityProvider, .charts,
             .oauthClient, .oauthGrant, .product, .price, .lookupKey, .credentials,
             .methodConfiguration, .firewall:
@@ -95,12 +101,14 @@ extension MerchantRecord: BinaryCodable {
         case .checkout(let record): writer.fields(record)
         case .teamMember(let record): writer.fields(record)
         case .charts(let record): writer.fields(record)
+        case .privacy(let record): writer.fields(record)
         case .identityProvider(let record): writer.fields(record)
         case .rules(let record): writer.fields(record)
         case .valueList(let record): writer.fields(record)
         case .listItem(let record): writer.fields(record)
         case .credentials(let record): writer.fields(record)
         case .firewall(let record): writer.fields(record)
+        case .assessments(let record): writer.fields(record)
         case .product(let record): writer.fields(record)
         case .price(let record): writer.fields(record)
         case .oauthClient(let record): writer.fields(record)
@@ -119,17 +127,19 @@ extension MerchantRecord: BinaryCodable {
         case .endpoint: self = .endpoint(try reader.field())
         case .auditLine: self = .auditLine(try reader.field())
         case .setupIntent: self = .setupIntent(try reader.field())
-        case .payout, .plan, .file, .balance, .branding, .reportRun:
+        case .payout, .plan, .file, .balance, .branding, .reportRun, .sanctionsCase:
             self = .money(try reader.field())
         case .session, .paymentLink: self = .checkout(try reader.field())
         case .teamMember: self = .teamMember(try reader.field())
         case .chartBook: self = .charts(try reader.field())
+        case .privacyJob: self = .privacy(try reader.field())
         case .identityProvider: self = .identityProvider(try reader.field())
         case .ruleBook: self = .rules(try reader.field())
         case .valueList: self = .valueList(try reader.field())
         case .listItem: self = .listItem(try reader.field())
         case .credentialBook: self = .credentials(try reader.field())
         case .firewallBook: self = .firewall(try reader.field())
+        case .assessmentBook: self = .assessments(try reader.field())
         case .product: self = .product(try reader.field())
         case .price: self = .price(try reader.field())
         case .oauthClient: self = .oauthClient(try reader.field())
@@ -150,10 +160,12 @@ public enum RecordEdit: Sendable {
     case deleteEndpoint(EndpointID)
     indirect case setIdentityProvider(MerchantID, ProviderTerms?)
     indirect case saveChart(MerchantID, SavedChart)
+    indirect case privacy(PrivacyEdit)
     case switchMethods(MethodSwitches)
     /// Of an operator.
     case changeCredential(CredentialChange)
     case replaceFirewall(FirewallBook)
+    indirect case setAssessment(name: String, AssessmentEntry?)
 
     /// The record to change; without a stem for a creation, or where each owner has one.
     public var target: (kind: RecordKind, stem: IdentifierStem?) {
@@ -163,9 +175,11 @@ public enum RecordEdit: Sendable {
         case .setIdentityProvider(let merchant, _): (.identityProvider, merchant.stem)
         case .saveChart(let merchant, _): (.chartBook, merchant.stem)
         case .createEndpoint: (.endpoint, nil)
+        case .privacy(let edit): (.privacyJob, edit.stem)
         case .switchMethods: (.methodConfiguration, nil)
         case .updateEndpoint(let id, _), .deleteEndpoint(let id): (.endpoint, id.stem)
         case .replaceFirewall: (.firewallBook, FirewallBook.id.stem)
+        case .setAssessment: (.assessmentBook, AssessmentBook.id.stem)
         case .changeCredential: (.credentialBook, CredentialBook.id.stem)
         }
     }
@@ -179,11 +193,14 @@ public enum RecordEdit: Sendable {
         case .switchMethods(let switches): .methodConfiguration(switches.decide(in: context))
         case .setIdentityProvider(_, let terms): .identityProvider(.next(terms, in: context))
         case .saveChart(_, let chart): .charts(chart.decide(in: context))
+        case .privacy(let edit): .privacy(try edit.decide(in: context))
         case .createEndpoint(let new): .endpoint(new.endpoint(in: context))
         case .updateEndpoint(_, let update):
             .endpoint(try (context.record() as WebhookEndpoint).applying(update, at: context.now))
         case .deleteEndpoint: .endpoint(try (context.record() as WebhookEndpoint).deleted)
         case .replaceFirewall(let book): .firewall(book.decide(in: context))
+        case .setAssessment(let name, let entry):
+            .assessments(((try? context.record()) ?? AssessmentBook()).setting(name, to: entry))
         case .changeCredential(let change): .credentials(try change.decide(in: context))
         }
     }
@@ -197,9 +214,11 @@ public enum RecordEdit: Sendable {
         case .updateEndpoint(let id, let update): writer.fields(8, id, update)
         case .deleteEndpoint(let id): writer.fields(9, id)
         case .replaceFirewall(let book): writer.fields(220 as UInt8, book)
+        case .setAssessment(let name, let entry): writer.fields(246 as UInt8, name, entry)
         case .changeCredential(let change): writer.fields(65, change)
         case .switchMethods(let switches): writer.fields(115, switches)
         case .saveChart(let id, let chart): writer.fields(233 as UInt8, id, chart)
+        case .privacy(let edit): writer.fields(234 as UInt8, edit)
         case .setIdentityProvider(let id, let terms): writer.fields(210 as UInt8, id, terms)
         }
     }
@@ -217,6 +236,8 @@ public enum RecordEdit: Sendable {
         case 210: self = .setIdentityProvider(try reader.field(), try reader.field())
         case 220: self = .replaceFirewall(try reader.field())
         case 233: self = .saveChart(try reader.field(), try reader.field())
+        case 234: self = .privacy(try reader.field())
+        case 246: self = .setAssessment(name: try reader.field(), try reader.field())
         default: return nil
         }
     }

@@ -30,7 +30,10 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
     case valueList, listItem
     case firewallBook = 220
     case reportRun = 221
+    case sanctionsCase = 223
+    case assessmentBook = 246
     case chartBook = 233
+    case privacyJob = 234
     /// Has no row: only events keep it.
     case balance = 0
 
@@ -58,14 +61,21 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
         case .payout: RecordSchema(.init(record: 6, list: 6), needs: .settlement, isPersonal: false)
         case .plan, .balance: RecordSchema(.init(record: 6), needs: .settlement, isPersonal: false)
         case .branding: RecordSchema(.init(record: 6), needs: .branding, isPersonal: false)
+        case .sanctionsCase: RecordSchema(.init(record: 6), needs: .sanctions, isPersonal: false)
         case .reportRun:
             RecordSchema(
                 .init(record: 6, query: 221, list: 221), needs: .reports, isPersonal: false)
         case .paymentLink: RecordSchema(.init(record: 7), needs: .checkout, isPersonal: false)
         case .identityProvider:
             RecordSchema(.init(record: 210, query: 210), needs: .singleSignOn, isPersonal: false)
+        case .privacyJob:
+            RecordSchema(
+                .init(record: 234, query: 234, list: 234, missing: 234), needs: .privacy,
+                isPersonal: false)
         case .chartBook:
             RecordSchema(.init(record: 233, query: 233), needs: .lake, isPersonal: false)
+        case .assessmentBook:
+            RecordSchema(.init(record: 246, query: 246), needs: .assessments, isPersonal: false)
         case .teamMember:
             RecordSchema(.init(record: 40, list: 40), needs: .teams, isPersonal: false)
         case .ruleBook: RecordSchema(.init(record: 50, list: 50), needs: .radar, isPersonal: false)
@@ -122,6 +132,8 @@ public enum RowKind: UInt8, CaseIterable, Sendable {
     /// The last page of the log of changes for the lake, and the full ones.
     case changes = 227
     case changePage
+    /// Periods, legal holds, and the sums of removed payments.
+    case retention = 240
 
     /// Numbers that are taken for further rows of risk models: released nodes store them unread.
     public static let reservedForModels: ClosedRange<UInt8> = 57...59

@@ -30,6 +30,7 @@ extension Replica where Machine == GatewayMachine {
     func endpoint(_ id: EndpointID) async -> WebhookEndpoint? { await stored(id.stem) }
     func setupIntent(_ id: SetupIntentID) async -> SetupIntent? { await stored(id.stem) }
     package func firewallBook() async -> FirewallBook? { await stored(FirewallBook.id.stem) }
+    package func assessmentBook() async -> AssessmentBook? { await stored(AssessmentBook.id.stem) }
     package func credentialBook() async -> CredentialBook? { await stored(CredentialBook.id.stem) }
 
     func answer(_ id: RecordID, of owner: MerchantMode) async -> QueryReply {

@@ -125,6 +125,18 @@ package actor FrontDoor: LoopActor {
             ruleSetState: inspector?.state ?? "off")
     }
 
+    /// Tries the Core Rule Set, which loads only at its first use. Nil while it is busy.
+    package func findsSampleAttack() async -> Bool? {
+        guard let inspector else { return false }
+        let field = (name: "name", value: "<script>alert(1)</script>")
+        let sample = InspectedRequest(method: "POST", path: "/", headers: [], fields: [field])
+        return switch await inspector.inspect(sample) {
+        case .attack: true
+        case .clean, .unfinished: false
+        case .skipped: inspector.state.hasPrefix("unavailable") ? false : nil
+        }
+    }
+
     // MARK: Requests
 
     /// Nil while the firewall is off.

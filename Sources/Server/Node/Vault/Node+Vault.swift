@@ -55,7 +55,7 @@ extension Node {
     }
 
     /// The same without asking any peer.
-    func knownVaultStatus() async -> VaultStatus {
+    package func knownVaultStatus() async -> VaultStatus {
         VaultStatus(
             node: rotation.name, jurisdiction: rotation.jurisdiction, isHardware: vault.isHardware,
             custody: await rotation.custody, failure: await vault.failure,

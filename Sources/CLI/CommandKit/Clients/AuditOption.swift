@@ -1,0 +1,69 @@
+package import AdminPages
+import ArgumentParser
+package import ConfigText
+import NodeTLS
+
+/// Reads and verifies the audit log.
+package struct AuditOption: ParsableArguments {
+    @Option(help: "The authority's certificate. [default: of the operator's folder]")
+    var authority: String?
+
+    @Option(help: "The file for the last verified line. [default: in the operator's folder]")
+    var head: String?
+
+    package init() {}
+
+    package func read(from node: AdminOption) throws(CommandFailure) -> AuditPage {
+        var page: AuditPage = try node.page("audit?after=0")
+        var hasMore = page.hasMore
+        while hasMore == true, let last = page.lines.last {
+            let next: AuditPage = try node.page("audit?after=\(last.number)")
+            page.lines += next.lines
+            hasMore = next.hasMore
+        }
+        return page
+    }
+
+    /// The log's first fault. A log without one becomes the next check's measure.
+    package func check(_ page: AuditPage, of node: AdminOption) throws(CommandFailure) -> String? {
+        let path = head ?? node.operatorFolderPath.map { $0 + "/audit-head.json" }
+        var known: AuditHead?
+        if let path, Files.exists(path) {
+            known = Files.read(path).flatMap { JSON.decode(AuditHead.self, $0) }
+            guard known != nil else {
+                throw CommandFailure(
+                    .badConfiguration, "this is not what an earlier check wrote", at: path,
+                    remedy: "put back a copy of it, or remove it to begin anew")
+            }
+        }
+        if let fault = AuditCheck.fault(in: page, authorities: try authorities(node), since: known)
+        {
+            return fault
+        }
+        guard let path, let last = AuditHead(of: page.lines) else { return nil }
+        do throws(CommandFailure) {
+            try Files.write(JSON.text(last) + "\n", to: path)
+        } catch {
+            // An operator's folder may be read-only.
+            guard head == nil else { throw error }
+            Console.complain(
+                "The last line is not kept for the next check: name a file with --head.")
+        }
+        return nil
+    }
+
+    private func authorities(_ node: AdminOption) throws(CommandFailure) -> [UInt8] {
+        guard let path = authority ?? node.operatorAuthority else {
+            throw CommandFailure(
+                .usage, "which authority are the operators' certificates of?",
+                remedy: "name its certificate: --authority FILE")
+        }
+        do throws(CredentialError) {
+            return try CredentialFiles.authorities(in: path)
+        } catch {
+            throw CommandFailure(
+                .usage, "the authority's certificate cannot be read", at: path,
+                remedy: "name the file authority.crt that sunny cluster init made")
+        }
+    }
+}

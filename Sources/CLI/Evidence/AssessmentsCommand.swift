@@ -1,0 +1,95 @@
+import AdminPages
+package import ArgumentParser
+import CommandKit
+import ConfigText
+
+package struct AssessmentsCommand: ParsableCommand {
+    package static let configuration = CommandConfiguration(
+        commandName: "assessments",
+        abstract: "Track the dates of certifications, audits and penetration tests.",
+        discussion: """
+            EXAMPLE:
+              sunny compliance assessments record soc2 --done 2026-03-01 --by Acme --dir /tmp/shop
+              sunny compliance assessments --dir /tmp/shop
+            """,
+        subcommands: [List.self, Record.self, Remove.self], defaultSubcommand: List.self)
+
+    package init() {}
+}
+
+private struct List: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "List the latest of each kind and region.",
+        discussion: """
+            EXAMPLE:
+              sunny compliance assessments list --dir /tmp/shop
+            """)
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let entries = try (node.page("assessments") as AssessmentsPage).assessments
+        var table = TextTable("KIND", "REGION", "DONE", "DUE", "STATE", "BY", "REFERENCE")
+        for one in entries {
+            table.add(
+                one.kind, one.region, one.done, one.due, one.state.rawValue, one.assessor,
+                one.reference)
+        }
+        let none = "none is recorded: sunny compliance assessments record enters one"
+        output.tell(entries, entries.isEmpty ? none : table.text)
+    }
+}
+
+private struct Subject: ParsableArguments {
+    private static let kinds = AssessmentKind.allCases.map(\.rawValue)
+
+    @Argument(help: "One of \(kinds.joined(separator: ", ")).", completion: .list(kinds))
+    var kind: String
+    @Option(help: "The region that it covers.") var region = AssessmentsPage.everyRegion
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func change(_ name: String, _ terms: [(String, String?)] = []) throws {
+        let query = PercentCoding.query([("kind", kind), ("region", region)] + terms)
+        let line = try node.change(
+            "assessments", "\(name)?\(query)", remedy: "sunny compliance assessments \(name) --help"
+        ).line
+        output.tell(["kind": kind, "region": region, "result": line], line)
+    }
+}
+
+private struct Record: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "record", abstract: "Enter one that was passed, in place of the last one.",
+        discussion: """
+            EXAMPLE:
+              sunny compliance assessments record external-pentest --region eu \\
+                  --done 2026-03-01 --by Acme --reference PT-17 --dir /tmp/shop
+            """)
+
+    @OptionGroup var subject: Subject
+    @Option(help: "Its day, such as 2026-03-01.") var done: String
+    @Option(help: "The last day for the next one. [default: the latest that its kind allows]")
+    var due: String?
+    @Option(help: "The assessor.") var by: String
+    @Option(help: "Where its report is.") var reference: String?
+
+    func run() throws {
+        try subject.change(
+            "record", [("done", done), ("due", due), ("by", by), ("reference", reference)])
+    }
+}
+
+private struct Remove: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "remove", abstract: "Stop tracking one.",
+        discussion: """
+            EXAMPLE:
+              sunny compliance assessments remove external-pentest --region eu --dir /tmp/shop
+            """)
+
+    @OptionGroup var subject: Subject
+
+    func run() throws { try subject.change("remove") }
+}

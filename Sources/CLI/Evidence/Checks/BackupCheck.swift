@@ -1,0 +1,56 @@
+import AdminPages
+import Archive
+import CommandKit
+import ConfigText
+import Node
+import Primitives
+import Settings
+import Transport
+
+/// Decrypts every row and entry of a jurisdiction's last backup, as `sunny backup verify` does.
+struct BackupCheck {
+    let survey: Survey
+    let nodeFiles: [NodeFile]
+
+    /// The time that a large backup takes.
+    private static let graceHours = 2
+
+    func observations(in jurisdiction: String) -> [Fact] {
+        let pages = survey.pages.values.filter { $0.vault.jurisdiction == jurisdiction }
+        guard !pages.isEmpty else { return [.unknown("no node answers")] }
+        guard let last = pages.compactMap(\.backups).max(by: { $0.lastAt ?? 0 < $1.lastAt ?? 0 }),
+            let id = last.lastId, let time = last.lastAt
+        else { return [.failed("has no backup: sunny backup create")] }
+        let hours = max(0, survey.now.seconds &- time) / 3600
+        let limit = max(last.everyHours, 24) &+ Self.graceHours
+        let age = "the last backup is \(hours) hours old, of at most \(limit)"
+        return [.require(hours <= limit, age, else: age), read(id, in: jurisdiction)]
+    }
+
+    private func read(_ id: String, in jurisdiction: String) -> Fact {
+        let file = nodeFiles.first {
+            $0.configuration.jurisdiction == jurisdiction && $0.backup != nil
+                && $0.clusterName == survey.cluster.cluster
+        }
+        guard let file, let destination = file.backup else {
+            return .unknown("backup \(id) was not read: run this at a node, with --config")
+        }
+        var progress = ByteProgress()
+        do {
+            try hardenProcess()
+            let shelf = try BackupShelf(
+                destination.open(dataFolder: file.configuration.dataDirectory, isNode: false),
+                file.configuration, VaultFiles.open(file), random: SystemRandom(), now: survey.now)
+            let backup = try shelf.backup(id: id)
+            for group in backup.manifests.keys.sorted() {
+                try shelf.verify(backup, group) { progress.add($0, "reading backup \(id)") }
+            }
+            return .passed("all of backup \(id) decrypts: \(ByteProgress.text(progress.count))")
+        } catch let error as ArchiveError {
+            return .failed("\(error)")
+        } catch {
+            let reason = (error as? CommandFailure)?.what ?? "\(error)"
+            return .unknown("backup \(id) was not read: \(reason)")
+        }
+    }
+}

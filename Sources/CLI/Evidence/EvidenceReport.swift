@@ -1,0 +1,69 @@
+import AdminPages
+import CommandKit
+import Primitives
+import Settings
+
+/// The state of every control in one cluster, at one moment.
+struct EvidenceReport: Encodable {
+    struct Row: Encodable {
+        let control: Control
+        let state: Control.State
+        let results: [CheckResult]
+
+        func encode(to encoder: any Encoder) throws {
+            try control.encode(to: encoder)
+            var container = encoder.container(keyedBy: Key.self)
+            try container.encode(state, forKey: .state)
+        }
+
+        private enum Key: CodingKey { case state }
+    }
+
+    let notice = "This is material for an assessor, and no certification of Sunny or this cluster."
+    let cluster: String
+    /// Left out for the whole cluster.
+    let jurisdiction: String?
+    let nodes: [String]
+    /// As in RFC 3339.
+    let at: String
+    /// Of this program, whose sources have the named tests.
+    let release = VersionReport().version
+    let commit = VersionReport().commit
+    let checks: [CheckResult]
+    let controls: [Row]
+    let assessments: [AssessmentsPage.Entry]?
+
+    init(_ survey: Survey, _ examine: (Check) -> [Fact]) {
+        (cluster, jurisdiction) = (survey.cluster.cluster, survey.jurisdiction)
+        (nodes, assessments) = (survey.members.map(\.name), survey.assessments)
+        at = CivilText.text(survey.now).replacing(" UTC", with: "Z").replacing(" ", with: "T")
+        var seen: Set<Check> = []
+        let all = Control.all.flatMap(\.checks).filter { seen.insert($0).inserted }.map {
+            CheckResult($0, examine($0))
+        }
+        checks = all
+        controls = Control.all.map { control in
+            let results = all.filter { control.checks.contains($0.check) }
+            return Row(control: control, state: control.state(after: results), results: results)
+        }
+    }
+
+    var title: String { "Evidence of \(cluster)" + (jurisdiction.map { " in \($0)" } ?? "") }
+
+    func count(_ state: Control.State) -> Int { controls.count { $0.state == state } }
+
+    /// A line for each check, with all that has not passed.
+    var text: String {
+        var table = TextTable("CHECK", "RESULT", "CONTROLS", "FOUND")
+        for result in checks {
+            let ids = Control.all.filter { $0.checks.contains(result.check) }.map(\.id)
+            let lines = result.observations.filter { $0.verdict != .passed }.map(\.line)
+            table.add(
+                result.check.name, "\(result.verdict)", ids.joined(separator: " "),
+                lines.first ?? "-")
+            for line in lines.dropFirst() { table.add("", "", "", line) }
+        }
+        let counts = Control.State.allCases.map { "\($0.label) \(count($0))" }
+        return "\(table.text)\n\nControls: \(counts.joined(separator: ", "))\n\(notice)"
+    }
+}
