@@ -233,6 +233,7 @@ def needed(route: str) -> set[str]:
         "oauth",
         "firewall",
         "publishable_keys",
+        "privacy",
         "requests",
         "deliveries",
         "faults",

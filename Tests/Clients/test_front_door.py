@@ -21,6 +21,7 @@ from support.console_pages import stock
 from support.demo import Demo, address
 from support.hooks import hook_server
 from support.money import PDF, Merchant, operate
+from support.privacy import Privacy
 from support.site import THREE, Site, SiteCluster, must
 from support.waiting import eventually
 
@@ -106,6 +107,10 @@ class Shop(Merchant):
         runs, interval = v1.reporting.report_runs, {"interval_start": 0, "interval_end": 1}
         report = runs.create({"report_type": "balance.summary.1", "parameters": interval}).id
         eventually(lambda: runs.retrieve(report).result)
+        jobs = {
+            f"privacy/{kind}": Privacy(self).create(kind, customers=objects.customer)["id"]
+            for kind in ("redaction_jobs", "exports")
+        }
         listed = "refunds prices payment_links balance_transactions payment_method_configurations"
         warnings = eventually(lambda: v1.radar.early_fraud_warnings.list().data)
         return {name: getattr(v1, name).list().data[0].id for name in listed.split()} | {
@@ -117,6 +122,7 @@ class Shop(Merchant):
             "radar/value_lists": values,
             "radar/value_list_items": item.id,
             "reporting/report_runs": report,
+            **jobs,
             "radar/early_fraud_warnings": warnings[0].id,
             "customers": objects.customer,
             "payment_methods": v1.customers.payment_methods.list(objects.customer).data[0].id,

@@ -296,6 +296,7 @@ def test_every_route_answers_as_documented(call: Caller, hooks: HookServer) -> N
     use_checkout(call)
     use_radar(call)
     use_browser(call)
+    use_privacy(call)
     assert call.routes == documented_routes()
 
 
@@ -389,6 +390,29 @@ def use_money(call: Caller) -> None:
     eventually(lambda: call("GET /v1/reporting/report_runs/{id}", report)["result"])
     call("GET /v1/reporting/report_runs")
     call("GET /v1/events", type="reporting.report_run.succeeded")
+
+
+def use_privacy(call: Caller) -> None:
+    jobs, exports = "/v1/privacy/redaction_jobs", "/v1/privacy/exports"
+    objects = {"payment_intents": [call(PAY, **sale(capture_method="manual"))["id"]]}
+    export = call(f"POST {exports}", objects=objects)["id"]
+    job, other = (call(f"POST {jobs}", objects=objects)["id"] for _ in range(2))
+
+    def await_status(which: str, status: str) -> None:
+        eventually(lambda: call(f"GET {jobs}/{{id}}", which)["status"] == status)
+
+    await_status(other, "failed")
+    call(f"GET {exports}/{{id}}", export)
+    call(f"GET {exports}/{{id}}/items", export)
+    call(f"POST {jobs}/{{id}}/cancel", other)
+    assert call(f"GET {jobs}/{{id}}/validation_errors", job)["data"]
+    call(f"POST {jobs}/{{id}}", job, validation_behavior="fix")
+    call(f"POST {jobs}/{{id}}/validate", job)
+    await_status(job, "ready")
+    call(f"POST {jobs}/{{id}}/run", job)
+    await_status(job, "succeeded")
+    call(f"GET {jobs}")
+    call("GET /v1/events", type="privacy.*")
 
 
 def use_checkout(call: Caller) -> None:

@@ -52,6 +52,7 @@ import Testing
     func scope() throws {
         let all = try #require(OAuthScope("read_only"))
         let known = all.known(in: ClusterFeature.oauth.version)
-        #expect(all.grants.filter { !known.grants.contains($0) }.map(\.resource) == [.reportRuns])
+        let unknown = all.grants.filter { !known.grants.contains($0) }
+        #expect(unknown.map(\.resource) == [.reportRuns, .privacy])
     }
 }

@@ -128,6 +128,17 @@ struct RouteTests {
         GET /v1/reporting/report_runs/:id                     report_runs          export    15
         GET /v1/reporting/report_types                        report_runs          export    15
         GET /v1/reporting/report_types/:id                    report_runs          export    15
+        POST /v1/privacy/redaction_jobs                       privacy              privacy   16
+        GET /v1/privacy/redaction_jobs                        privacy              privacy   16
+        GET /v1/privacy/redaction_jobs/:id                    privacy              privacy   16
+        POST /v1/privacy/redaction_jobs/:id                   privacy              privacy   16
+        POST /v1/privacy/redaction_jobs/:id/validate          privacy              privacy   16
+        POST /v1/privacy/redaction_jobs/:id/run               privacy              privacy   16
+        POST /v1/privacy/redaction_jobs/:id/cancel            privacy              privacy   16
+        GET /v1/privacy/redaction_jobs/:id/validation_errors  privacy              privacy   16
+        POST /v1/privacy/exports                              privacy              privacy   16
+        GET /v1/privacy/exports/:id                           privacy              privacy   16
+        GET /v1/privacy/exports/:id/items                     privacy              privacy   16
         GET /v1/account                                       account              read      1
         GET /v1/accounts                                      account              read      1
         GET /v1/accounts/:id                                  account              read      1

@@ -10,7 +10,7 @@ package struct MerchantChange: Sendable {
     private enum Action {
         case create(jurisdiction: String?, SettingsChange)
         case update(SettingsChange)
-        case key(AccountCommand)
+        case plain(AccountCommand)
         case assign(IdentityChange)
     }
 
@@ -32,16 +32,18 @@ package struct MerchantChange: Sendable {
             action = .assign(change)
         case "add-key":
             guard let draft = Self.draft(parameters) else { return nil }
-            action = .key(.addKey(draft))
+            action = .plain(.addKey(draft))
         case "roll-key":
             guard let draft = Self.draft(parameters), let number = Self.number(parameters),
                 let seconds = parameters["keep_seconds"].flatMap({ Int64($0) }),
                 (0...Self.keepSecondsMax).contains(seconds)
             else { return nil }
-            action = .key(.rollKey(number: number, draft, keepsFor: seconds * 1000))
+            action = .plain(.rollKey(number: number, draft, keepsFor: seconds * 1000))
         case "revoke-key":
             guard let number = Self.number(parameters) else { return nil }
-            action = .key(.revokeKey(number: number))
+            action = .plain(.revokeKey(number: number))
+        case "close": action = .plain(.close(isForced: parameters["force"] == "true"))
+        case "reopen": action = .plain(.reopen)
         default: return nil
         }
     }
@@ -116,7 +118,7 @@ package struct MerchantChange: Sendable {
             let assignment = IdentityAssignment(link: change.link, identity: identity)
             return await Self.answer(
                 await node.change(.assign(assignment), of: merchant), found, node)
-        case .key(let command):
+        case .plain(let command):
             guard let merchant else { return (400, "which merchant?\n", nil) }
             guard case .success(let found) = await node.account(merchant) else {
                 return Self.unavailable
@@ -159,6 +161,14 @@ package struct MerchantChange: Sendable {
         case .tooManyKeys:
             (409, "a merchant has up to \(Account.keyCountMax) valid keys: revoke one first\n")
         case .keyIsTaken: (409, "the merchant has this key already\n")
+        case .closed: (409, "the merchant is closed: sunny merchants reopen opens it\n")
+        case .hasBalance: (409, "its live balance is not zero: pay it out, or use --force\n")
+        case .hasOpenPayments:
+            (409, "it has uncaptured or unfinished live payments: wait, or use --force\n")
+        case .hasOpenPayouts: (409, "a live payout is on its way: wait, or use --force\n")
+        case .hasOpenDisputes: (409, "it has open live disputes: wait, or use --force\n")
+        case .hasSanctionsHit:
+            (409, "a sanctions hit holds its payouts: clear the hit, or use --force\n")
         }
     }
 }
@@ -282,6 +292,7 @@ extension MerchantsPage.Merchant {
             if old != new { changes.append("\(name) \(old) -> \(new)") }
         }
         compare("name", before.name, name)
+        compare("closed", before.closed ?? "no", closed ?? "no")
         compare("basis points", "\(before.basisPoints)", "\(basisPoints)")
         compare("fixed fee", "\(before.fixedMinorUnits)", "\(fixedMinorUnits)")
         compare("dispute fee", "\(before.disputeMinorUnits)", "\(disputeMinorUnits)")

@@ -48,6 +48,8 @@ package struct MerchantsPage: Codable, Sendable {
         package let id: String
         package let name: String
         package let created: String
+        /// Left out while it is open.
+        package let closed: String?
         /// Counts the changes.
         package let version: UInt64
         /// Whether its settings are those of the nodes' files.
@@ -105,6 +107,7 @@ extension MerchantsPage.Merchant {
         id = "\(account.id)"
         name = account.settings.name
         created = CivilText.text(account.created)
+        closed = account.closed.map { CivilText.text($0) }
         version = account.version
         settlementCurrencies = account.settings.settlement?.currencies.map(\.code)
         conversionBasisPoints = account.settings.settlement?.feeBasisPoints

@@ -97,6 +97,8 @@ package enum VaultChange {
         case .unknown: return (404, "there is no \(subject)\n")
         case .attached(let customer):
             return (400, "\(subject) belongs to \(customer): erase that\n")
+        case .held:
+            return (400, "\(subject) is under a legal hold: see sunny compliance holds list\n")
         case .searching: break
         case .waiting(let open): (answer.state, answer.open) = (.waiting, open)
         case .erased(let cardCount, let rowCount, let links, let files):

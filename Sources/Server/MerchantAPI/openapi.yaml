@@ -28,12 +28,12 @@ paths:
       operationId: getOwnAccount
       responses:
         "200": &AccountAnswer {$ref: "#/components/responses/Account"}
-        "400": &badRequest {$ref: "#/components/responses/BadRequest"}
-        "401": &unauthorized {$ref: "#/components/responses/Unauthorized"}
-        "403": &forbidden {$ref: "#/components/responses/Forbidden"}
-        "429": &tooManyRequests {$ref: "#/components/responses/TooManyRequests"}
-        "503": &unavailable {$ref: "#/components/responses/Unavailable"}
-        4XX: &refused {$ref: "#/components/responses/Refused"}
+        "400": &e400 {$ref: "#/components/responses/BadRequest"}
+        "401": &e401 {$ref: "#/components/responses/Unauthorized"}
+        "403": &e403 {$ref: "#/components/responses/Forbidden"}
+        "429": &e429 {$ref: "#/components/responses/TooManyRequests"}
+        "503": &e503 {$ref: "#/components/responses/Unavailable"}
+        4XX: &e4XX {$ref: "#/components/responses/Refused"}
 
   /v1/accounts:
     parameters: *headers
@@ -41,14 +41,8 @@ paths:
       operationId: listConnectedAccounts
       parameters:
         - &limit {$ref: "#/components/parameters/limit"}
-      responses:
-        "200": &EmptyListAnswer {$ref: "#/components/responses/EmptyList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": &EmptyListAnswer {$ref: "#/components/responses/EmptyList"}, "400": *e400,
+        "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/accounts/{id}:
     parameters: *headers
@@ -58,13 +52,13 @@ paths:
         - {name: id, in: path, required: true, schema: &AccountId {$ref: "#/components/schemas/AccountId"}}
       responses:
         "200": *AccountAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": &notFound {$ref: "#/components/responses/NotFound"}
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+        "400": *e400
+        "401": *e401
+        "403": *e403
+        "404": &e404 {$ref: "#/components/responses/NotFound"}
+        "429": *e429
+        "503": *e503
+        4XX: *e4XX
     post:
       operationId: updateAccount
       description: Sets the logo of the key's own account, in the key's mode.
@@ -93,14 +87,14 @@ paths:
               settings: &deep {style: deepObject, explode: true}
       responses:
         "200": *AccountAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": &keyInUse {$ref: "#/components/responses/KeyInUse"}
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+        "400": *e400
+        "401": *e401
+        "403": *e403
+        "404": *e404
+        "409": &e409 {$ref: "#/components/responses/KeyInUse"}
+        "429": *e429
+        "503": *e503
+        4XX: *e4XX
 
   /v1/accounts/{id}/external_accounts:
     parameters: *headers
@@ -110,15 +104,8 @@ paths:
         - {name: id, in: path, required: true, schema: *AccountId}
         - *limit
         - {name: object, in: query, schema: {type: string, maxLength: 5000}}
-      responses: &foundEmptyList
-        "200": *EmptyListAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &foundEmptyList {"200": *EmptyListAnswer, "400": *e400, "401": *e401, "403": *e403,
+        "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/charges:
     parameters: *headers
@@ -136,14 +123,8 @@ paths:
           style: deepObject
           explode: true
           schema: {$ref: "#/components/schemas/ExpandChargeList"}
-      responses:
-        "200": {$ref: "#/components/responses/ChargeList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ChargeList"}, "400": *e400, "401": *e401,
+        "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createCharge
       description: >-
@@ -186,14 +167,14 @@ paths:
               expand: *deep
       responses:
         "200": &ChargeAnswer {$ref: "#/components/responses/Charge"}
-        "400": *badRequest
-        "401": *unauthorized
-        "402": &CardErrorAnswer {$ref: "#/components/responses/CardError"}
-        "403": *forbidden
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+        "400": *e400
+        "401": *e401
+        "402": &e402 {$ref: "#/components/responses/CardError"}
+        "403": *e403
+        "409": *e409
+        "429": *e429
+        "503": *e503
+        4XX: *e4XX
 
   /v1/charges/{id}:
     parameters: *headers
@@ -203,15 +184,8 @@ paths:
         - &pathOfChargeId
           {name: id, in: path, required: true, schema: *ChargeId}
         - {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandCharge}
-      responses:
-        "200": *ChargeAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *ChargeAnswer, "400": *e400, "401": *e401, "403": *e403, "404": *e404,
+        "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updateCharge
       description: Changes the charge's payment intent too.
@@ -242,16 +216,8 @@ paths:
               shipping: *deep
               metadata: *deep
               expand: *deep
-      responses: &changedCharge
-        "200": *ChargeAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &changedCharge {"200": *ChargeAnswer, "400": *e400, "401": *e401, "403": *e403,
+        "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/charges/{id}/capture:
     parameters: *headers
@@ -295,15 +261,8 @@ paths:
           style: deepObject
           explode: true
           schema: {$ref: "#/components/schemas/ExpandRefundList"}
-      responses: &foundRefundList
-        "200": {$ref: "#/components/responses/RefundList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &foundRefundList {"200": {$ref: "#/components/responses/RefundList"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createChargeRefund
       parameters:
@@ -326,16 +285,9 @@ paths:
             encoding:
               metadata: *deep
               expand: *deep
-      responses:
-        "200": &RefundAnswer {$ref: "#/components/responses/Refund"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": &RefundAnswer {$ref: "#/components/responses/Refund"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503,
+        4XX: *e4XX}
 
   /v1/charges/search:
     parameters: *headers
@@ -356,14 +308,8 @@ paths:
           style: deepObject
           explode: true
           schema: {$ref: "#/components/schemas/ExpandChargeList"}
-      responses:
-        "200": {$ref: "#/components/responses/ChargeSearchResult"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ChargeSearchResult"}, "400": *e400,
+        "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/checkout/sessions:
     parameters: *headers
@@ -388,14 +334,8 @@ paths:
           style: deepObject
           explode: true
           schema: &ExpandCheckout {$ref: "#/components/schemas/ExpandCheckout"}
-      responses:
-        "200": {$ref: "#/components/responses/SessionList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/SessionList"}, "400": *e400, "401": *e401,
+        "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createSession
       parameters:
@@ -420,15 +360,8 @@ paths:
               tax_id_collection: *deep
               payment_method_options: *deep
               expand: *deep
-      responses:
-        "200": &SessionAnswer {$ref: "#/components/responses/Session"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": &SessionAnswer {$ref: "#/components/responses/Session"}, "400": *e400,
+        "401": *e401, "403": *e403, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/checkout/sessions/{id}:
     parameters: *headers
@@ -439,15 +372,8 @@ paths:
           {name: id, in: path, required: true, schema: *SessionId}
         - &expandCheckout
           {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandCheckout}
-      responses:
-        "200": *SessionAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *SessionAnswer, "400": *e400, "401": *e401, "403": *e403, "404": *e404,
+        "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updateSession
       parameters:
@@ -462,16 +388,8 @@ paths:
               line_items: *deep
               metadata: *deep
               expand: *deep
-      responses: &changedSession
-        "200": *SessionAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &changedSession {"200": *SessionAnswer, "400": *e400, "401": *e401, "403": *e403,
+        "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/checkout/sessions/{id}/expire:
     parameters: *headers
@@ -494,15 +412,9 @@ paths:
         - {name: starting_after, in: query, schema: &LineItemId {$ref: "#/components/schemas/LineItemId"}}
         - {name: ending_before, in: query, schema: *LineItemId}
         - *expandCheckout
-      responses: &foundLineItemList
-        "200": {$ref: "#/components/responses/LineItemList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &foundLineItemList {"200": {$ref: "#/components/responses/LineItemList"},
+        "400": *e400, "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503,
+        4XX: *e4XX}
 
   /v1/products:
     parameters: *headers
@@ -527,14 +439,8 @@ paths:
           style: deepObject
           explode: true
           schema: &Expand {$ref: "#/components/schemas/Expand"}
-      responses:
-        "200": {$ref: "#/components/responses/ProductList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ProductList"}, "400": *e400, "401": *e401,
+        "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createProduct
       parameters:
@@ -551,15 +457,8 @@ paths:
               default_price_data: *deep
               metadata: *deep
               expand: *deep
-      responses:
-        "200": &ProductAnswer {$ref: "#/components/responses/Product"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": &ProductAnswer {$ref: "#/components/responses/Product"}, "400": *e400,
+        "401": *e401, "403": *e403, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/products/search:
     parameters: *headers
@@ -575,14 +474,8 @@ paths:
         - {name: page, in: query, schema: {type: string}}
         - &expand
           {name: expand, in: query, style: deepObject, explode: true, schema: *Expand}
-      responses:
-        "200": {$ref: "#/components/responses/ProductSearchResult"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ProductSearchResult"}, "400": *e400,
+        "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/products/{id}:
     parameters: *headers
@@ -592,15 +485,8 @@ paths:
         - &pathOfProductId
           {name: id, in: path, required: true, schema: *ProductId}
         - *expand
-      responses:
-        "200": *ProductAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *ProductAnswer, "400": *e400, "401": *e401, "403": *e403, "404": *e404,
+        "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updateProduct
       parameters:
@@ -616,32 +502,17 @@ paths:
               marketing_features: *deep
               metadata: *deep
               expand: *deep
-      responses:
-        "200": *ProductAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *ProductAnswer, "400": *e400, "401": *e401, "403": *e403, "404": *e404,
+        "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
     delete:
       operationId: deleteProduct
       description: Only of a product without prices.
       parameters:
         - *pathOfProductId
         - *key
-      responses:
-        "200": {$ref: "#/components/responses/DeletedProduct"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/DeletedProduct"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503,
+        4XX: *e4XX}
 
   /v1/prices:
     parameters: *headers
@@ -662,14 +533,8 @@ paths:
           explode: true
           schema: {type: array, maxItems: 10, items: {type: string}}
         - *expand
-      responses:
-        "200": {$ref: "#/components/responses/PriceList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/PriceList"}, "400": *e400, "401": *e401,
+        "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createPrice
       parameters:
@@ -684,15 +549,8 @@ paths:
               product_data: *deep
               metadata: *deep
               expand: *deep
-      responses:
-        "200": &PriceAnswer {$ref: "#/components/responses/Price"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": &PriceAnswer {$ref: "#/components/responses/Price"}, "400": *e400,
+        "401": *e401, "403": *e403, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/prices/search:
     parameters: *headers
@@ -707,14 +565,8 @@ paths:
         - *limit
         - {name: page, in: query, schema: {type: string}}
         - *expand
-      responses:
-        "200": {$ref: "#/components/responses/PriceSearchResult"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/PriceSearchResult"}, "400": *e400,
+        "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/prices/{id}:
     parameters: *headers
@@ -723,15 +575,8 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: *PriceId}
         - *expand
-      responses:
-        "200": *PriceAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *PriceAnswer, "400": *e400, "401": *e401, "403": *e403, "404": *e404,
+        "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updatePrice
       parameters:
@@ -745,16 +590,8 @@ paths:
             encoding:
               metadata: *deep
               expand: *deep
-      responses:
-        "200": *PriceAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *PriceAnswer, "400": *e400, "401": *e401, "403": *e403, "404": *e404,
+        "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/payment_links:
     parameters: *headers
@@ -766,14 +603,8 @@ paths:
         - {name: ending_before, in: query, schema: *PaymentLinkId}
         - {name: active, in: query, schema: {type: boolean}}
         - *expandCheckout
-      responses:
-        "200": {$ref: "#/components/responses/PaymentLinkList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/PaymentLinkList"}, "400": *e400,
+        "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createPaymentLink
       parameters:
@@ -797,15 +628,9 @@ paths:
               tax_id_collection: *deep
               payment_method_options: *deep
               expand: *deep
-      responses:
-        "200": &PaymentLinkAnswer {$ref: "#/components/responses/PaymentLink"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": &PaymentLinkAnswer {$ref: "#/components/responses/PaymentLink"},
+        "400": *e400, "401": *e401, "403": *e403, "409": *e409, "429": *e429, "503": *e503,
+        4XX: *e4XX}
 
   /v1/payment_links/{id}:
     parameters: *headers
@@ -815,15 +640,8 @@ paths:
         - &pathOfPaymentLinkId
           {name: id, in: path, required: true, schema: *PaymentLinkId}
         - *expandCheckout
-      responses:
-        "200": *PaymentLinkAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *PaymentLinkAnswer, "400": *e400, "401": *e401, "403": *e403, "404": *e404,
+        "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updatePaymentLink
       parameters:
@@ -841,16 +659,8 @@ paths:
               phone_number_collection: *deep
               metadata: *deep
               expand: *deep
-      responses:
-        "200": *PaymentLinkAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *PaymentLinkAnswer, "400": *e400, "401": *e401, "403": *e403, "404": *e404,
+        "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/payment_links/{id}/line_items:
     parameters: *headers
@@ -889,28 +699,16 @@ paths:
             encoding:
               components: *deep
               expand: *deep
-      responses:
-        "200": {$ref: "#/components/responses/CustomerSession"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/CustomerSession"}, "400": *e400,
+        "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/publishable_keys:
     parameters: *headers
     get:
       operationId: listPublishableKeys
       description: The valid ones of the key's mode, newest first. An extension of Sunny.
-      responses:
-        "200": {$ref: "#/components/responses/PublishableKeyList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/PublishableKeyList"}, "400": *e400,
+        "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/payment_method_configurations:
     parameters: *headers
@@ -920,14 +718,8 @@ paths:
       parameters:
         - *limit
         - {name: active, in: query, schema: {type: boolean}}
-      responses:
-        "200": {$ref: "#/components/responses/PaymentMethodConfigurationList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/PaymentMethodConfigurationList"},
+        "400": *e400, "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/payment_method_configurations/{id}:
     parameters: *headers
@@ -935,15 +727,8 @@ paths:
       operationId: getPaymentMethodConfiguration
       parameters:
         - &configurationId {name: id, in: path, required: true, schema: {type: string, pattern: '^pmc_[0-9A-Za-z]{17}$'}}
-      responses:
-        "200": {$ref: "#/components/responses/PaymentMethodConfiguration"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/PaymentMethodConfiguration"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updatePaymentMethodConfiguration
       description: Switches methods on and off. Cards are always on.
@@ -974,16 +759,9 @@ paths:
             encoding:
               {card: *deep, alipay: *deep, ideal: *deep, mobile_money: *deep, pix: *deep,
                 sepa_debit: *deep, upi: *deep, wechat_pay: *deep}
-      responses:
-        "200": {$ref: "#/components/responses/PaymentMethodConfiguration"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/PaymentMethodConfiguration"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503,
+        4XX: *e4XX}
 
   /v1/elements/sessions:
     parameters: *headers
@@ -995,14 +773,8 @@ paths:
         - {name: client_secret, in: query, schema: {type: string}}
         - {name: customer_session_client_secret, in: query, schema: {type: string}}
         - {name: deferred_intent, in: query, style: deepObject, explode: true, schema: {type: object}}
-      responses:
-        "200": {$ref: "#/components/responses/ElementsSession"}
-        "400": *badRequest
-        "401": *unauthorized
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ElementsSession"}, "400": *e400,
+        "401": *e401, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/payment_pages/{id}:
     parameters: *headers
@@ -1012,14 +784,8 @@ paths:
       security: [{publishable: []}]
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
-      responses:
-        "200": {$ref: "#/components/responses/PaymentPage"}
-        "400": *badRequest
-        "401": *unauthorized
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/PaymentPage"}, "400": *e400, "401": *e401,
+        "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/payment_intents/{id}/source_cancel:
     parameters: *headers
@@ -1038,14 +804,8 @@ paths:
               required: [client_secret]
               properties:
                 client_secret: {type: string}
-      responses: &foundPublicIntent
-        "200": {$ref: "#/components/responses/PublicIntent"}
-        "400": *badRequest
-        "401": *unauthorized
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &foundPublicIntent {"200": {$ref: "#/components/responses/PublicIntent"},
+        "400": *e400, "401": *e401, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/setup_intents/{id}/source_cancel:
     parameters: *headers
@@ -1084,14 +844,8 @@ paths:
           style: deepObject
           explode: true
           schema: {$ref: "#/components/schemas/ExpandCustomerList"}
-      responses:
-        "200": {$ref: "#/components/responses/CustomerList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/CustomerList"}, "400": *e400, "401": *e401,
+        "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createCustomer
       parameters:
@@ -1126,15 +880,8 @@ paths:
               shipping: *deep
               metadata: *deep
               invoice_settings: *deep
-      responses:
-        "200": {$ref: "#/components/responses/Customer"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/Customer"}, "400": *e400, "401": *e401,
+        "403": *e403, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/customers/{id}:
     parameters: *headers
@@ -1143,15 +890,8 @@ paths:
       parameters:
         - {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandCustomer}
         - &customerId {$ref: "#/components/parameters/customerId"}
-      responses:
-        "200": {$ref: "#/components/responses/CustomerOrDeleted"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/CustomerOrDeleted"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updateCustomer
       parameters:
@@ -1180,31 +920,16 @@ paths:
               shipping: *deep
               metadata: *deep
               invoice_settings: *deep
-      responses:
-        "200": {$ref: "#/components/responses/Customer"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/Customer"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
     delete:
       operationId: deleteCustomer
       parameters:
         - *customerId
         - *key
-      responses:
-        "200": {$ref: "#/components/responses/DeletedCustomer"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/DeletedCustomer"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503,
+        4XX: *e4XX}
 
   /v1/customers/{id}/sources:
     parameters: *headers
@@ -1250,15 +975,8 @@ paths:
           style: deepObject
           explode: true
           schema: {$ref: "#/components/schemas/ExpandPaymentMethodList"}
-      responses:
-        "200": {$ref: "#/components/responses/PaymentMethodList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/PaymentMethodList"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/customers/search:
     parameters: *headers
@@ -1279,14 +997,8 @@ paths:
           style: deepObject
           explode: true
           schema: {$ref: "#/components/schemas/ExpandCustomerList"}
-      responses:
-        "200": {$ref: "#/components/responses/CustomerSearchResult"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/CustomerSearchResult"}, "400": *e400,
+        "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/events:
     parameters: *headers
@@ -1306,14 +1018,8 @@ paths:
         - {name: starting_after, in: query, schema: &EventId {$ref: "#/components/schemas/EventId"}}
         - {name: ending_before, in: query, schema: *EventId}
         - *created
-      responses:
-        "200": {$ref: "#/components/responses/EventList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/EventList"}, "400": *e400, "401": *e401,
+        "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/events/{id}:
     parameters: *headers
@@ -1321,15 +1027,8 @@ paths:
       operationId: getEvent
       parameters:
         - $ref: "#/components/parameters/eventId"
-      responses: &foundEvent
-        "200": {$ref: "#/components/responses/Event"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &foundEvent {"200": {$ref: "#/components/responses/Event"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/events/{id}/retry:
     parameters: *headers
@@ -1366,14 +1065,8 @@ paths:
           style: deepObject
           explode: true
           schema: {$ref: "#/components/schemas/ExpandPaymentIntentList"}
-      responses:
-        "200": {$ref: "#/components/responses/PaymentIntentList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/PaymentIntentList"}, "400": *e400,
+        "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createPaymentIntent
       parameters:
@@ -1418,6 +1111,7 @@ paths:
                         request_incremental_authorization: &HoldOption {$ref: "#/components/schemas/HoldOption"}
                         request_multicapture: *HoldOption
                         request_overcapture: *HoldOption
+                        moto: {type: boolean}
                         request_three_d_secure: &ChallengeRequest {$ref: "#/components/schemas/ChallengeRequest"}
                         three_d_secure: &ThreeDSecureResult {$ref: "#/components/schemas/ThreeDSecureResult"}
                         mit_exemption: {$ref: "#/components/schemas/StoredElsewhere"}
@@ -1468,15 +1162,15 @@ paths:
               expand: *deep
       responses:
         "200": &PaymentIntentAnswer {$ref: "#/components/responses/PaymentIntent"}
-        "400": *badRequest
-        "401": *unauthorized
-        "402": *CardErrorAnswer
-        "403": *forbidden
-        "409": *keyInUse
-        "421": &MisdirectedAnswer {$ref: "#/components/responses/Misdirected"}
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+        "400": *e400
+        "401": *e401
+        "402": *e402
+        "403": *e403
+        "409": *e409
+        "421": &e421 {$ref: "#/components/responses/Misdirected"}
+        "429": *e429
+        "503": *e503
+        4XX: *e4XX
 
   /v1/payment_intents/{id}:
     parameters: *headers
@@ -1486,15 +1180,8 @@ paths:
         - *paymentIntentId
         - {name: client_secret, in: query, schema: {type: string, minLength: 1}}
         - {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandPaymentIntent}
-      responses:
-        "200": *PaymentIntentAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *PaymentIntentAnswer, "400": *e400, "401": *e401, "403": *e403,
+        "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updatePaymentIntent
       parameters:
@@ -1531,18 +1218,9 @@ paths:
               shipping: *deep
               metadata: *deep
               expand: *deep
-      responses: &cardToPaymentIntent
-        "200": *PaymentIntentAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "402": *CardErrorAnswer
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "421": *MisdirectedAnswer
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &cardToPaymentIntent {"200": *PaymentIntentAnswer, "400": *e400, "401": *e401,
+        "402": *e402, "403": *e403, "404": *e404, "409": *e409, "421": *e421, "429": *e429,
+        "503": *e503, 4XX: *e4XX}
 
   /v1/payment_intents/{id}/cancel:
     parameters: *headers
@@ -1565,16 +1243,8 @@ paths:
                 expand: *ExpandPaymentIntent
             encoding:
               expand: *deep
-      responses: &changedPaymentIntent
-        "200": *PaymentIntentAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &changedPaymentIntent {"200": *PaymentIntentAnswer, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/payment_intents/{id}/capture:
     parameters: *headers
@@ -1640,6 +1310,7 @@ paths:
                       type: object
                       additionalProperties: false
                       properties:
+                        moto: {type: boolean}
                         request_three_d_secure: *ChallengeRequest
                         three_d_secure: *ThreeDSecureResult
                         mit_exemption: {$ref: "#/components/schemas/StoredElsewhere"}
@@ -1674,17 +1345,8 @@ paths:
                 expand: *ExpandPaymentIntent
             encoding:
               expand: *deep
-      responses:
-        "200": *PaymentIntentAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "402": *CardErrorAnswer
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *PaymentIntentAnswer, "400": *e400, "401": *e401, "402": *e402,
+        "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/payment_intents/search:
     parameters: *headers
@@ -1705,14 +1367,8 @@ paths:
           style: deepObject
           explode: true
           schema: {$ref: "#/components/schemas/ExpandPaymentIntentList"}
-      responses:
-        "200": {$ref: "#/components/responses/PaymentIntentSearchResult"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/PaymentIntentSearchResult"}, "400": *e400,
+        "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/payment_methods:
     parameters: *headers
@@ -1730,14 +1386,8 @@ paths:
           style: deepObject
           explode: true
           schema: {$ref: "#/components/schemas/ExpandPaymentMethodList"}
-      responses:
-        "200": {$ref: "#/components/responses/PaymentMethodList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/PaymentMethodList"}, "400": *e400,
+        "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createPaymentMethod
       parameters:
@@ -1768,17 +1418,9 @@ paths:
               billing_details: *deep
               metadata: *deep
               expand: *deep
-      responses:
-        "200": &PaymentMethodAnswer {$ref: "#/components/responses/PaymentMethod"}
-        "400": *badRequest
-        "401": *unauthorized
-        "402": *CardErrorAnswer
-        "403": *forbidden
-        "409": *keyInUse
-        "421": *MisdirectedAnswer
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": &PaymentMethodAnswer {$ref: "#/components/responses/PaymentMethod"},
+        "400": *e400, "401": *e401, "402": *e402, "403": *e403, "409": *e409, "421": *e421,
+        "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/mandates/{id}:
     parameters: *headers
@@ -1787,15 +1429,8 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/MandateId"}}
         - *expand
-      responses:
-        "200": {$ref: "#/components/responses/Mandate"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/Mandate"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/payment_methods/{id}:
     parameters: *headers
@@ -1804,15 +1439,8 @@ paths:
       parameters:
         - &paymentMethodId {$ref: "#/components/parameters/paymentMethodId"}
         - {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandPaymentMethod}
-      responses:
-        "200": *PaymentMethodAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *PaymentMethodAnswer, "400": *e400, "401": *e401, "403": *e403,
+        "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updatePaymentMethod
       parameters:
@@ -1844,17 +1472,8 @@ paths:
               billing_details: *deep
               metadata: *deep
               expand: *deep
-      responses:
-        "200": *PaymentMethodAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "402": *CardErrorAnswer
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *PaymentMethodAnswer, "400": *e400, "401": *e401, "402": *e402,
+        "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/payment_methods/{id}/attach:
     parameters: *headers
@@ -1877,16 +1496,8 @@ paths:
                 expand: *ExpandPaymentMethod
             encoding:
               expand: *deep
-      responses: &changedPaymentMethod
-        "200": *PaymentMethodAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &changedPaymentMethod {"200": *PaymentMethodAnswer, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/payment_methods/{id}/detach:
     parameters: *headers
@@ -1947,16 +1558,8 @@ paths:
             encoding:
               metadata: *deep
               expand: *deep
-      responses: &changedRefund
-        "200": *RefundAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &changedRefund {"200": *RefundAnswer, "400": *e400, "401": *e401, "403": *e403,
+        "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/refunds/{id}:
     parameters: *headers
@@ -1965,15 +1568,8 @@ paths:
       parameters:
         - &refundId {$ref: "#/components/parameters/refundId"}
         - {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandRefund}
-      responses:
-        "200": *RefundAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *RefundAnswer, "400": *e400, "401": *e401, "403": *e403, "404": *e404,
+        "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updateRefund
       parameters:
@@ -2020,14 +1616,8 @@ paths:
           style: deepObject
           explode: true
           schema: {$ref: "#/components/schemas/ExpandSetupIntentList"}
-      responses:
-        "200": {$ref: "#/components/responses/SetupIntentList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/SetupIntentList"}, "400": *e400,
+        "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createSetupIntent
       parameters:
@@ -2073,17 +1663,9 @@ paths:
               payment_method_data: *deep
               payment_method_types: *deep
               metadata: *deep
-      responses:
-        "200": &SetupIntentAnswer {$ref: "#/components/responses/SetupIntent"}
-        "400": *badRequest
-        "401": *unauthorized
-        "402": *CardErrorAnswer
-        "403": *forbidden
-        "409": *keyInUse
-        "421": *MisdirectedAnswer
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": &SetupIntentAnswer {$ref: "#/components/responses/SetupIntent"},
+        "400": *e400, "401": *e401, "402": *e402, "403": *e403, "409": *e409, "421": *e421,
+        "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/setup_intents/{id}:
     parameters: *headers
@@ -2093,15 +1675,8 @@ paths:
         - *setupIntentId
         - {name: client_secret, in: query, schema: {type: string, minLength: 1}}
         - {name: expand, in: query, style: deepObject, explode: true, schema: *ExpandSetupIntent}
-      responses:
-        "200": *SetupIntentAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *SetupIntentAnswer, "400": *e400, "401": *e401, "403": *e403, "404": *e404,
+        "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updateSetupIntent
       parameters:
@@ -2134,18 +1709,9 @@ paths:
               payment_method_data: *deep
               payment_method_types: *deep
               metadata: *deep
-      responses: &cardToSetupIntent
-        "200": *SetupIntentAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "402": *CardErrorAnswer
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "421": *MisdirectedAnswer
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &cardToSetupIntent {"200": *SetupIntentAnswer, "400": *e400, "401": *e401,
+        "402": *e402, "403": *e403, "404": *e404, "409": *e409, "421": *e421, "429": *e429,
+        "503": *e503, 4XX: *e4XX}
 
   /v1/setup_intents/{id}/cancel:
     parameters: *headers
@@ -2168,16 +1734,8 @@ paths:
                 expand: *ExpandSetupIntent
             encoding:
               expand: *deep
-      responses:
-        "200": *SetupIntentAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *SetupIntentAnswer, "400": *e400, "401": *e401, "403": *e403, "404": *e404,
+        "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/setup_intents/{id}/confirm:
     parameters: *headers
@@ -2231,17 +1789,9 @@ paths:
                 card: {$ref: "#/components/schemas/TokenCardParameter"}
             encoding:
               card: *deep
-      responses:
-        "200": {$ref: "#/components/responses/Token"}
-        "400": *badRequest
-        "401": *unauthorized
-        "402": *CardErrorAnswer
-        "403": *forbidden
-        "409": *keyInUse
-        "421": *MisdirectedAnswer
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/Token"}, "400": *e400, "401": *e401,
+        "402": *e402, "403": *e403, "409": *e409, "421": *e421, "429": *e429, "503": *e503,
+        4XX: *e4XX}
 
   /v1/tokens/{id}:
     parameters: *headers
@@ -2249,15 +1799,8 @@ paths:
       operationId: getToken
       parameters:
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/TokenId"}}
-      responses:
-        "200": {$ref: "#/components/responses/Token"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/Token"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/webhook_endpoints:
     parameters: *headers
@@ -2268,14 +1811,8 @@ paths:
         - {name: starting_after, in: query, schema: *WebhookEndpointId}
         - {name: ending_before, in: query, schema: *WebhookEndpointId}
         - *created
-      responses:
-        "200": {$ref: "#/components/responses/WebhookEndpointList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/WebhookEndpointList"}, "400": *e400,
+        "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createWebhookEndpoint
       parameters:
@@ -2298,15 +1835,9 @@ paths:
             encoding:
               enabled_events: *deep
               metadata: *deep
-      responses:
-        "200": &WebhookEndpointAnswer {$ref: "#/components/responses/WebhookEndpoint"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": &WebhookEndpointAnswer {$ref: "#/components/responses/WebhookEndpoint"},
+        "400": *e400, "401": *e401, "403": *e403, "409": *e409, "429": *e429, "503": *e503,
+        4XX: *e4XX}
 
   /v1/webhook_endpoints/{id}:
     parameters: *headers
@@ -2314,15 +1845,8 @@ paths:
       operationId: getWebhookEndpoint
       parameters:
         - &webhookEndpointId {$ref: "#/components/parameters/webhookEndpointId"}
-      responses:
-        "200": *WebhookEndpointAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *WebhookEndpointAnswer, "400": *e400, "401": *e401, "403": *e403,
+        "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updateWebhookEndpoint
       parameters:
@@ -2344,31 +1868,16 @@ paths:
             encoding:
               enabled_events: *deep
               metadata: *deep
-      responses: &changedWebhookEndpoint
-        "200": *WebhookEndpointAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &changedWebhookEndpoint {"200": *WebhookEndpointAnswer, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
     delete:
       operationId: deleteWebhookEndpoint
       parameters:
         - *webhookEndpointId
         - *key
-      responses:
-        "200": {$ref: "#/components/responses/DeletedWebhookEndpoint"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/DeletedWebhookEndpoint"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503,
+        4XX: *e4XX}
 
   /v1/webhook_endpoints/{id}/roll_secret:
     parameters: *headers
@@ -2397,15 +1906,8 @@ paths:
     parameters: *headers
     get:
       operationId: getBalance
-      responses:
-        "200": {$ref: "#/components/responses/Balance"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/Balance"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/balance_transactions:
     parameters: *headers
@@ -2425,15 +1927,8 @@ paths:
         - {name: ending_before, in: query, schema: *BalanceTransactionId}
         - *createdQuery
         - *expand
-      responses:
-        "200": {$ref: "#/components/responses/BalanceTransactionList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/BalanceTransactionList"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/balance_transactions/{id}:
     parameters: *headers
@@ -2442,15 +1937,8 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: *BalanceTransactionId}
         - *expand
-      responses:
-        "200": {$ref: "#/components/responses/BalanceTransaction"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/BalanceTransaction"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/disputes:
     parameters: *headers
@@ -2466,15 +1954,8 @@ paths:
         - {name: ending_before, in: query, schema: *DisputeId}
         - *createdQuery
         - *expand
-      responses:
-        "200": {$ref: "#/components/responses/DisputeList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/DisputeList"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/disputes/{id}:
     parameters: *headers
@@ -2484,15 +1965,8 @@ paths:
         - &pathOfDisputeId
           {name: id, in: path, required: true, schema: *DisputeId}
         - *expand
-      responses:
-        "200": &DisputeAnswer {$ref: "#/components/responses/Dispute"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": &DisputeAnswer {$ref: "#/components/responses/Dispute"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updateDispute
       parameters:
@@ -2513,16 +1987,8 @@ paths:
               evidence: *deep
               metadata: *deep
               expand: *deep
-      responses: &changedDispute
-        "200": *DisputeAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &changedDispute {"200": *DisputeAnswer, "400": *e400, "401": *e401, "403": *e403,
+        "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/disputes/{id}/close:
     parameters: *headers
@@ -2555,15 +2021,8 @@ paths:
         - {name: starting_after, in: query, schema: *FileId}
         - {name: ending_before, in: query, schema: *FileId}
         - *createdQuery
-      responses:
-        "200": {$ref: "#/components/responses/FileList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/FileList"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createFile
       parameters:
@@ -2584,17 +2043,9 @@ paths:
                     and 4,096 pixels on each side.
                   type: string
                   format: binary
-      responses:
-        "200": {$ref: "#/components/responses/File"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "421": *MisdirectedAnswer
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/File"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "409": *e409, "421": *e421, "429": *e429, "503": *e503,
+        4XX: *e4XX}
 
   /v1/files/{id}:
     parameters: *headers
@@ -2602,15 +2053,8 @@ paths:
       operationId: getFile
       parameters:
         - {name: id, in: path, required: true, schema: *FileId}
-      responses:
-        "200": {$ref: "#/components/responses/File"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/File"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/files/{id}/contents:
     parameters: *headers
@@ -2622,13 +2066,138 @@ paths:
         "200":
           description: The bytes of the file.
           content: {application/octet-stream: {}, text/csv: {}}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+        "400": *e400
+        "401": *e401
+        "403": *e403
+        "404": *e404
+        "429": *e429
+        "503": *e503
+        4XX: *e4XX
+
+  /v1/privacy/redaction_jobs:
+    parameters: *headers
+    get:
+      operationId: listRedactionJobs
+      parameters:
+        - *limit
+        - &anyAfter {name: starting_after, in: query, schema: {type: string}}
+        - &anyBefore {name: ending_before, in: query, schema: {type: string}}
+        - *createdQuery
+        - name: status
+          in: query
+          schema: &RedactionStatus
+            type: string
+            enum: [canceled, canceling, created, failed, ready, redacting, succeeded, validating]
+      responses: {"200": {$ref: "#/components/responses/RedactionJobList"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503,
+        4XX: *e4XX}
+    post:
+      operationId: createRedactionJob
+      parameters: [*key]
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            encoding: {objects: *deep}
+            schema:
+              type: object
+              additionalProperties: false
+              required: [objects]
+              properties:
+                objects: &Persons {$ref: "#/components/schemas/Persons"}
+                validation_behavior: &Behavior {type: string, enum: [error, fix]}
+      responses: &changedJob {"200": {$ref: "#/components/responses/RedactionJob"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503,
+        4XX: *e4XX}
+
+  /v1/privacy/redaction_jobs/{id}:
+    parameters: *headers
+    get:
+      operationId: getRedactionJob
+      parameters: [&jobId {name: id, in: path, required: true, schema: {type: string}}]
+      responses: {"200": {$ref: "#/components/responses/RedactionJob"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503,
+        4XX: *e4XX}
+    post:
+      operationId: updateRedactionJob
+      parameters: [*jobId, *key]
+      requestBody:
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                validation_behavior: *Behavior
+      responses: *changedJob
+
+  /v1/privacy/redaction_jobs/{id}/validate:
+    parameters: *headers
+    post:
+      operationId: validateRedactionJob
+      parameters: [*jobId, *key]
+      responses: *changedJob
+
+  /v1/privacy/redaction_jobs/{id}/run:
+    parameters: *headers
+    post:
+      operationId: runRedactionJob
+      parameters: [*jobId, *key]
+      responses: *changedJob
+
+  /v1/privacy/redaction_jobs/{id}/cancel:
+    parameters: *headers
+    post:
+      operationId: cancelRedactionJob
+      parameters: [*jobId, *key]
+      responses: *changedJob
+
+  /v1/privacy/redaction_jobs/{id}/validation_errors:
+    parameters: *headers
+    get:
+      operationId: listRedactionErrors
+      parameters: [*jobId, *limit, *anyAfter, *anyBefore]
+      responses: {"200": {$ref: "#/components/responses/RedactionErrorList"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503,
+        4XX: *e4XX}
+
+  /v1/privacy/exports:
+    parameters: *headers
+    post:
+      operationId: createExport
+      parameters: [*key]
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            encoding: {objects: *deep}
+            schema:
+              type: object
+              additionalProperties: false
+              required: [objects]
+              properties:
+                objects: *Persons
+      responses: {"200": {$ref: "#/components/responses/PersonExport"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503,
+        4XX: *e4XX}
+
+  /v1/privacy/exports/{id}:
+    parameters: *headers
+    get:
+      operationId: getExport
+      parameters: [*jobId]
+      responses: {"200": {$ref: "#/components/responses/PersonExport"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503,
+        4XX: *e4XX}
+
+  /v1/privacy/exports/{id}/items:
+    parameters: *headers
+    get:
+      operationId: listExportItems
+      parameters: [*jobId, *limit, *anyAfter, *anyBefore]
+      responses: {"200": {$ref: "#/components/responses/ExportItemList"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503,
+        4XX: *e4XX}
 
   /v1/reporting/report_runs:
     parameters: *headers
@@ -2639,15 +2208,8 @@ paths:
         - {name: starting_after, in: query, schema: {type: string}}
         - {name: ending_before, in: query, schema: {type: string}}
         - *createdQuery
-      responses:
-        "200": {$ref: "#/components/responses/ReportRunList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ReportRunList"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createReportRun
       parameters:
@@ -2665,15 +2227,8 @@ paths:
               properties:
                 report_type: {type: string}
                 parameters: &ReportParameters {$ref: "#/components/schemas/ReportParameters"}
-      responses:
-        "200": {$ref: "#/components/responses/ReportRun"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ReportRun"}, "400": *e400, "401": *e401,
+        "403": *e403, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/reporting/report_runs/{id}:
     parameters: *headers
@@ -2681,29 +2236,15 @@ paths:
       operationId: getReportRun
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
-      responses:
-        "200": {$ref: "#/components/responses/ReportRun"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ReportRun"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/reporting/report_types:
     parameters: *headers
     get:
       operationId: listReportTypes
-      responses:
-        "200": {$ref: "#/components/responses/ReportTypeList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ReportTypeList"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/reporting/report_types/{id}:
     parameters: *headers
@@ -2711,15 +2252,8 @@ paths:
       operationId: getReportType
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
-      responses:
-        "200": {$ref: "#/components/responses/ReportType"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ReportType"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/payouts:
     parameters: *headers
@@ -2736,15 +2270,8 @@ paths:
         - {name: ending_before, in: query, schema: *PayoutId}
         - *createdQuery
         - *expand
-      responses:
-        "200": {$ref: "#/components/responses/PayoutList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/PayoutList"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createPayout
       parameters:
@@ -2768,16 +2295,9 @@ paths:
             encoding:
               metadata: *deep
               expand: *deep
-      responses:
-        "200": &PayoutAnswer {$ref: "#/components/responses/Payout"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": &PayoutAnswer {$ref: "#/components/responses/Payout"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503,
+        4XX: *e4XX}
 
   /v1/payouts/{id}:
     parameters: *headers
@@ -2787,15 +2307,8 @@ paths:
         - &pathOfPayoutId
           {name: id, in: path, required: true, schema: *PayoutId}
         - *expand
-      responses:
-        "200": *PayoutAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": *PayoutAnswer, "400": *e400, "401": *e401, "403": *e403, "404": *e404,
+        "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updatePayout
       parameters:
@@ -2813,16 +2326,8 @@ paths:
             encoding:
               metadata: *deep
               expand: *deep
-      responses: &changedPayout
-        "200": *PayoutAnswer
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: &changedPayout {"200": *PayoutAnswer, "400": *e400, "401": *e401, "403": *e403,
+        "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/payouts/{id}/cancel:
     parameters: *headers
@@ -2857,15 +2362,8 @@ paths:
         - {name: ending_before, in: query, schema: *FraudWarningId}
         - *createdQuery
         - *expand
-      responses:
-        "200": {$ref: "#/components/responses/FraudWarningList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/FraudWarningList"}, "400": *e400,
+        "401": *e401, "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/radar/early_fraud_warnings/{id}:
     parameters: *headers
@@ -2874,15 +2372,8 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: *FraudWarningId}
         - *expand
-      responses:
-        "200": {$ref: "#/components/responses/FraudWarning"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/FraudWarning"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/reviews:
     parameters: *headers
@@ -2899,14 +2390,8 @@ paths:
           style: deepObject
           explode: true
           schema: {type: array, items: {type: string, enum: [data.charge, data.payment_intent]}}
-      responses:
-        "200": {$ref: "#/components/responses/ReviewList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ReviewList"}, "400": *e400, "401": *e401,
+        "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/reviews/{id}:
     parameters: *headers
@@ -2919,15 +2404,8 @@ paths:
           style: deepObject
           explode: true
           schema: {type: array, items: {type: string, enum: [charge, payment_intent]}}
-      responses:
-        "200": {$ref: "#/components/responses/Review"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/Review"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/reviews/{id}/approve:
     parameters: *headers
@@ -2948,16 +2426,8 @@ paths:
                 expand: *Expand
             encoding:
               expand: *deep
-      responses:
-        "200": {$ref: "#/components/responses/Review"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/Review"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/radar/value_lists:
     parameters: *headers
@@ -2972,14 +2442,8 @@ paths:
         - *created
         - {name: alias, in: query, schema: {type: string, minLength: 1, maxLength: 100}}
         - {name: contains, in: query, schema: {type: string, minLength: 1, maxLength: 800}}
-      responses:
-        "200": {$ref: "#/components/responses/ValueLists"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ValueLists"}, "400": *e400, "401": *e401,
+        "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createValueList
       parameters:
@@ -3000,15 +2464,8 @@ paths:
                 metadata: *MetadataParameter
             encoding:
               metadata: *deep
-      responses:
-        "200": {$ref: "#/components/responses/ValueList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ValueList"}, "400": *e400, "401": *e401,
+        "403": *e403, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/radar/value_lists/{id}:
     parameters: *headers
@@ -3016,15 +2473,8 @@ paths:
       operationId: getValueList
       parameters:
         - {name: id, in: path, required: true, schema: *valueListId}
-      responses:
-        "200": {$ref: "#/components/responses/ValueList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ValueList"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: updateValueList
       parameters:
@@ -3043,30 +2493,14 @@ paths:
                 metadata: *MetadataParameter
             encoding:
               metadata: *deep
-      responses:
-        "200": {$ref: "#/components/responses/ValueList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ValueList"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
     delete:
       operationId: deleteValueList
       parameters:
         - {name: id, in: path, required: true, schema: *valueListId}
-      responses:
-        "200": {$ref: "#/components/responses/DeletedValue"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/DeletedValue"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/radar/value_list_items:
     parameters: *headers
@@ -3081,14 +2515,8 @@ paths:
         - *created
         - {name: value_list, in: query, required: true, schema: *valueListId}
         - {name: value, in: query, schema: {type: string, minLength: 1, maxLength: 800}}
-      responses:
-        "200": {$ref: "#/components/responses/ValueListItems"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ValueListItems"}, "400": *e400,
+        "401": *e401, "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createValueListItem
       parameters:
@@ -3105,15 +2533,8 @@ paths:
               properties:
                 value: {type: string, minLength: 1, maxLength: 256}
                 value_list: *valueListId
-      responses:
-        "200": {$ref: "#/components/responses/ValueListItem"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ValueListItem"}, "400": *e400, "401": *e401,
+        "403": *e403, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/radar/value_list_items/{id}:
     parameters: *headers
@@ -3121,42 +2542,21 @@ paths:
       operationId: getValueListItem
       parameters:
         - {name: id, in: path, required: true, schema: *listItemId}
-      responses:
-        "200": {$ref: "#/components/responses/ValueListItem"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/ValueListItem"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
     delete:
       operationId: deleteValueListItem
       parameters:
         - {name: id, in: path, required: true, schema: *listItemId}
-      responses:
-        "200": {$ref: "#/components/responses/DeletedValue"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/DeletedValue"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/radar/rules:
     parameters: *headers
     get:
       operationId: listRules
-      responses:
-        "200": {$ref: "#/components/responses/RuleList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/RuleList"}, "400": *e400, "401": *e401,
+        "403": *e403, "429": *e429, "503": *e503, 4XX: *e4XX}
     post:
       operationId: createRule
       parameters:
@@ -3172,15 +2572,8 @@ paths:
               required: [rule]
               properties:
                 rule: &RuleText {$ref: "#/components/schemas/RuleText"}
-      responses:
-        "200": {$ref: "#/components/responses/Rule"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/Rule"}, "400": *e400, "401": *e401,
+        "403": *e403, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/radar/rules/replace:
     parameters: *headers
@@ -3202,15 +2595,8 @@ paths:
                 rules: {type: array, maxItems: 200, items: *RuleText}
             encoding:
               rules: *deep
-      responses:
-        "200": {$ref: "#/components/responses/RuleList"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/RuleList"}, "400": *e400, "401": *e401,
+        "403": *e403, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/radar/rules/test:
     parameters: *headers
@@ -3228,15 +2614,8 @@ paths:
               properties:
                 rule: *RuleText
                 starting_after: *PaymentIntentId
-      responses:
-        "200": {$ref: "#/components/responses/RuleTest"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/RuleTest"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "429": *e429, "503": *e503, 4XX: *e4XX}
 
   /v1/radar/rules/{id}:
     parameters: *headers
@@ -3244,16 +2623,8 @@ paths:
       operationId: deleteRule
       parameters:
         - {name: id, in: path, required: true, schema: &RuleId {$ref: "#/components/schemas/RuleId"}}
-      responses:
-        "200": {$ref: "#/components/responses/DeletedRule"}
-        "400": *badRequest
-        "401": *unauthorized
-        "403": *forbidden
-        "404": *notFound
-        "409": *keyInUse
-        "429": *tooManyRequests
-        "503": *unavailable
-        4XX: *refused
+      responses: {"200": {$ref: "#/components/responses/DeletedRule"}, "400": *e400, "401": *e401,
+        "403": *e403, "404": *e404, "409": *e409, "429": *e429, "503": *e503, 4XX: *e4XX}
 
 components:
   securitySchemes:
@@ -3711,6 +3082,26 @@ components:
       description: Report type list.
       headers: *answerHeaders
       content: {application/json: {schema: {$ref: "#/components/schemas/ReportTypeList"}}}
+    RedactionJob:
+      description: Redaction job.
+      headers: *answerHeaders
+      content: {application/json: {schema: &Job {$ref: "#/components/schemas/RedactionJob"}}}
+    RedactionJobList:
+      description: Redaction jobs.
+      headers: *answerHeaders
+      content: {application/json: {schema: {$ref: "#/components/schemas/RedactionJobList"}}}
+    RedactionErrorList:
+      description: Validation errors.
+      headers: *answerHeaders
+      content: {application/json: {schema: {$ref: "#/components/schemas/RedactionErrorList"}}}
+    PersonExport:
+      description: Export.
+      headers: *answerHeaders
+      content: {application/json: {schema: {$ref: "#/components/schemas/PersonExport"}}}
+    ExportItemList:
+      description: Items of an export.
+      headers: *answerHeaders
+      content: {application/json: {schema: {$ref: "#/components/schemas/ExportItemList"}}}
     BadRequest:
       description: Invalid parameters, or the object's state does not allow the request.
       headers: *answerHeaders
@@ -4156,6 +3547,7 @@ components:
           additionalProperties: false
           properties:
             request_three_d_secure: {type: string, enum: [automatic]}
+            moto: {type: boolean}
             three_d_secure: *ThreeDSecureResult
     ChallengeRequest: {type: string, enum: [automatic, any, challenge]}
     ThreeDSecureResult:
@@ -4556,6 +3948,18 @@ components:
             risk_level: {type: string, enum: [not_assessed, unknown, normal, elevated, highest]}
             risk_score: {type: integer, minimum: 0, maximum: 100}
             anomaly_score: {type: integer, minimum: 0, maximum: 100}
+            regulations:
+              type: array
+              items:
+                type: object
+                additionalProperties: false
+                required: [effect, exemption, pack, rule, version]
+                properties:
+                  effect: {type: string, enum: [authenticate, exempt, refuse, refuse_storing, route]}
+                  exemption: {type: [string, "null"]}
+                  pack: {type: string}
+                  rule: {type: string}
+                  version: {type: integer}
             rule:
               anyOf:
                 - *RuleId
@@ -4675,6 +4079,7 @@ components:
             maximum_amount_capturable: *Amount
             status: {type: string, enum: [available, unavailable]}
         regulated_status: {type: "null"}
+        moto: {type: boolean}
         three_d_secure:
           description: Set after a challenge, and with an imported result.
           type: [object, "null"]
@@ -4813,6 +4218,7 @@ components:
                 - *FraudWarning
                 - *Review
                 - *File
+                - *Job
                 - *ReportRun
                 - *Session
                 - *PaymentLink
@@ -4852,6 +4258,9 @@ components:
               checkout.session.async_payment_failed, checkout.session.async_payment_succeeded,
               checkout.session.expired, payment_link.created, payment_link.updated, review.opened,
               price.created, price.updated, product.created, product.deleted, product.updated,
+              privacy.redaction_job.canceled, privacy.redaction_job.created,
+              privacy.redaction_job.ready, privacy.redaction_job.succeeded,
+              privacy.redaction_job.validation_error,
               reporting.report_run.failed, reporting.report_run.succeeded,
               review.closed, payout.reconciliation_completed
             ]
@@ -5819,6 +5228,102 @@ components:
         name: {type: string}
         updated: *Time
         version: {type: integer}
+
+    Persons:
+      type: object
+      additionalProperties: false
+      properties:
+        charges: &personIds {type: array, maxItems: 10, items: {type: string}}
+        checkout_sessions: *personIds
+        customers: *personIds
+        payment_intents: *personIds
+        payment_methods: *personIds
+        radar_value_list_items: *personIds
+        setup_intents: *personIds
+        identity_verification_sessions: {type: "null"}
+        invoices: {type: "null"}
+        issuing_cardholders: {type: "null"}
+        issuing_cards: {type: "null"}
+
+    RedactionJob:
+      type: object
+      additionalProperties: false
+      required: [id, object, created, livemode, objects, status, validation_behavior, validation_errors]
+      properties:
+        id: {type: string}
+        object: {type: string, enum: [privacy.redaction_job]}
+        created: *Time
+        livemode: {type: boolean}
+        objects: *Persons
+        status: *RedactionStatus
+        validation_behavior: *Behavior
+        validation_errors: {$ref: "#/components/schemas/RedactionErrorList"}
+
+    RedactionJobList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: {$ref: "#/components/schemas/RedactionJob"}}
+        has_more: {type: boolean}
+        url: {type: string}
+
+    RedactionError:
+      type: object
+      additionalProperties: false
+      required: [id, object, code, message, erroring_object]
+      properties:
+        id: {type: string}
+        object: {type: string, enum: [privacy.redaction_job_validation_error]}
+        code: {type: string, enum: [invalid_cascading_source, invalid_state]}
+        message: {type: string}
+        erroring_object:
+          type: [object, "null"]
+          required: [id, object_type]
+          properties: {id: {type: string}, object_type: {type: string}}
+
+    RedactionErrorList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: {$ref: "#/components/schemas/RedactionError"}}
+        has_more: {type: boolean}
+        url: {type: string}
+
+    PersonExport:
+      type: object
+      additionalProperties: false
+      required: [id, object, created, livemode, objects, status, error]
+      properties:
+        id: {type: string}
+        object: {type: string, enum: [privacy.export]}
+        created: *Time
+        livemode: {type: boolean}
+        objects: *Persons
+        status: {type: string, enum: [pending, succeeded, failed]}
+        error: {type: [string, "null"]}
+
+    ExportItem:
+      type: object
+      additionalProperties: false
+      required: [id, object, objects]
+      properties:
+        id: {type: string}
+        object: {type: string, enum: [privacy.export_item]}
+        objects: {type: array, items: {type: object}}
+
+    ExportItemList:
+      type: object
+      additionalProperties: false
+      required: [object, data, has_more, url]
+      properties:
+        object: {type: string, enum: [list]}
+        data: {type: array, items: {$ref: "#/components/schemas/ExportItem"}}
+        has_more: {type: boolean}
+        url: {type: string}
 
     ReportRunList:
       type: object

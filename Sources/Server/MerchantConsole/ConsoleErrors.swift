@@ -73,7 +73,9 @@ extension APIError {
             case .tooManyKeys:
                 .invalid("An account has up to \(Account.keyCountMax) keys. Revoke one first.")
             case .keyHasEnded: .invalid("This key has ended already.")
-            case .exists, .missing, .noSuchKey, .keyIsTaken: .consoleUnavailable
+            case .exists, .missing, .noSuchKey, .keyIsTaken, .closed, .hasBalance,
+                .hasOpenPayments, .hasOpenPayouts, .hasOpenDisputes, .hasSanctionsHit:
+                .consoleUnavailable
             }
     }
 }

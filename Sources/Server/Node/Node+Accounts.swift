@@ -78,6 +78,10 @@ extension Node {
             guard cluster.version.supports(.acquirerIdentities) else {
                 return .tooOld(heldBackBy: cluster.obstacle(to: .acquirerIdentities))
             }
+        case .close, .reopen:
+            guard cluster.version.supports(.privacy) else {
+                return .tooOld(heldBackBy: cluster.obstacle(to: .privacy))
+            }
         case .revokeKey: break
         }
         switch await perform(.account(command), of: merchant) {

@@ -12,6 +12,7 @@ import { ProductOfPrice, ProductPage } from "./catalog/ProductPage";
 import { Products } from "./catalog/Products";
 import { CustomerPage } from "./customers/CustomerPage";
 import { Customers } from "./customers/Customers";
+import { Privacy } from "./customers/Privacy";
 import { EventPage, Events } from "./developers/Events";
 import { Faults } from "./developers/Faults";
 import { Firewall } from "./developers/Firewall";
@@ -75,6 +76,7 @@ export const ROUTES: Route[] = [
   { path: "faults", view: Faults, needs: "develop", listed: ["Developers", "Faults", "f"] },
   { path: "methods", view: Methods, listed: ["Account", "Payment methods", "m"] },
   { path: "branding", view: Branding, needs: "develop", listed: ["Account", "Branding", "n"] },
+  { path: "privacy", view: Privacy, needs: "privacy", listed: ["Account", "Privacy", "j"] },
   { path: "team", view: Team, needs: "team", listed: ["Account", "Team", "t"] },
   { path: "audit", view: AuditLog, needs: "audit", listed: ["Account", "Audit log", "a"] },
   { path: "security", view: Security, listed: ["Account", "Your security", "s"] },

@@ -22,6 +22,8 @@ LISTS = (stripe.ListObject, stripe.SearchResultObject)
 # Stripe has no such objects and events.
 OWN_OBJECTS = {"publishable_key", "radar.rule", "radar.rule_test"}
 OWN_EVENTS = {"webhook_endpoint.disabled"}
+# The stable SDK lacks the preview of redaction jobs, and exports are Sunny's own.
+PREVIEW = "privacy."
 
 
 def class_of(kind: str) -> type:
@@ -81,10 +83,11 @@ def any_faults(value: dict[str, Any], place: str) -> Iterator[str]:
         for item in value["data"]:
             yield from any_faults(item, f"{place}.data")
     elif kind == "event":
-        known = {**value, "type": "charge.updated"} if value["type"] in OWN_EVENTS else value
+        is_unknown = value["type"] in OWN_EVENTS or value["type"].startswith(PREVIEW)
+        known = {**value, "type": "charge.updated"} if is_unknown else value
         yield from object_faults(known, stripe.Event, place)
         yield from any_faults(value["data"]["object"], value["type"])
-    elif kind not in OWN_OBJECTS:
+    elif kind not in OWN_OBJECTS and not kind.startswith(PREVIEW):
         yield from object_faults(value, class_of(kind), place)
 
 

@@ -6,7 +6,7 @@ import MerchantAPI
 
 struct MerchantsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "merchants", abstract: "Create, list and change merchants.",
+        commandName: "merchants", abstract: "Create, list, change and close merchants.",
         discussion: """
             EXAMPLE:
               sunny merchants create --name "Corner Shop" --dir /tmp/shop
@@ -19,6 +19,7 @@ struct MerchantsCommand: ParsableCommand {
         subcommands: [
             MerchantsCreateCommand.self, MerchantsListCommand.self, MerchantsShowCommand.self,
             MerchantsUpdateCommand.self, MerchantsAssignCommand.self,
+            MerchantsCloseCommand.self, MerchantsReopenCommand.self,
         ])
 }
 
@@ -213,7 +214,7 @@ enum MerchantText {
         for merchant in merchants {
             table.add(
                 merchant.id, merchant.name, fee(merchant),
-                "\(merchant.keys.count(where: \.isValid))",
+                merchant.closed == nil ? "\(merchant.keys.count(where: \.isValid))" : "closed",
                 merchant.followsFiles ? "of the files" : "own", merchant.created)
         }
         return table.text
@@ -242,6 +243,7 @@ enum MerchantText {
         let place = [merchant.address?.text, merchant.country].compactMap { $0 }
         return (place.isEmpty ? "" : "\n" + place.joined(separator: ", "))
             + (merchant.taxId.map { "\ntax id \($0)" } ?? "")
+            + (merchant.closed.map { "\nclosed since \($0)" } ?? "")
     }
 
     private static func identities(_ identities: [MerchantsPage.Identity]) -> String {

@@ -9,6 +9,7 @@ public enum APIResource: UInt8, CaseIterable, Sendable {
     case checkoutSessions, paymentLinks
     case products, prices
     case reportRuns
+    case privacy
 
     public var name: String { row.name }
     /// The version of the cluster from which it can be granted.
@@ -37,6 +38,7 @@ public enum APIResource: UInt8, CaseIterable, Sendable {
         case .products: ("products", .catalog)
         case .prices: ("prices", .catalog)
         case .reportRuns: ("report_runs", .reports)
+        case .privacy: ("privacy", .privacy)
         }
     }
 }

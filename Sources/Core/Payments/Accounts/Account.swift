@@ -11,6 +11,8 @@ public import Primitives
 //   rollKey   a valid key       a successor; the old one ends after the given time
 //   revokeKey a valid key       it ends now
 //   assign    the account       another identity at one link, or none
+//   close     the account       a closed one: its keys end now, and it takes no new ones
+//   reopen    the account       an open one
 //   adopt     no account        an account that follows the nodes' files
 //   adopt     one that follows  the files' settings, and their keys in place of those before
 //
@@ -62,6 +64,10 @@ public enum AccountCommand: Hashable, Sendable {
     case adopt(AccountSettings, keys: [APIKeyDraft])
     /// An empty identity removes the link's. From version 11 of the cluster on.
     case assign(IdentityAssignment)
+    /// Unless forced, the shard refuses while live money is open. This and the next case need
+    /// version 16.
+    case close(isForced: Bool)
+    case reopen
 }
 
 /// Reasons to reject an operator's command.
@@ -73,6 +79,9 @@ public enum AccountRefusal: UInt8, Error, Hashable, Sendable {
     case tooManyKeys
     /// Another key has this digest.
     case keyIsTaken
+    /// This and later cases need version 16.
+    case closed
+    case hasBalance, hasOpenPayments, hasOpenPayouts, hasOpenDisputes, hasSanctionsHit
 }
 
 /// A merchant as its shard stores it.
@@ -88,6 +97,8 @@ public struct Account: Hashable, Sendable {
     public private(set) var followsFiles: Bool
     /// The identities that operators have assigned, by the name of the link.
     public private(set) var identities: [IdentityAssignment] = []
+    /// Nil while it is open.
+    public private(set) var closed: Timestamp?
 
     /// Keys that work at a time: one for each of a large shop's services.
     public static let keyCountMax = 200
@@ -114,7 +125,8 @@ public struct Account: Hashable, Sendable {
             switch command {
             case .create(let given, let drafts): (settings, keys, follows) = (given, drafts, false)
             case .adopt(let given, let drafts): (settings, keys, follows) = (given, drafts, true)
-            case .update, .addKey, .rollKey, .revokeKey, .assign: return .failure(.missing)
+            case .update, .addKey, .rollKey, .revokeKey, .assign, .close, .reopen:
+                return .failure(.missing)
             }
             var created = Account(id: id, created: now, settings: settings, followsFiles: follows)
             for key in keys {
@@ -135,6 +147,7 @@ public struct Account: Hashable, Sendable {
             next.settings = settings
             next.followsFiles = false
         case .adopt(let settings, let drafts):
+            guard account.closed == nil else { return .success(account) }
             if next.followsFiles { next.settings = settings }
             if let refusal = next.follow(drafts, now) { return .failure(refusal) }
             guard next.settings != account.settings || next.keys != account.keys else {
@@ -153,6 +166,13 @@ public struct Account: Hashable, Sendable {
             next.identities.removeAll { $0.link == given.link }
             if !given.identity.isEmpty { next.identities.append(given) }
             next.identities.sort { $0.link < $1.link }
+        case .close:
+            guard account.closed == nil else { return .success(account) }
+            next.closed = now
+            for key in account.keys { _ = next.end(key.number, now, now) }
+        case .reopen:
+            guard account.closed != nil else { return .success(account) }
+            next.closed = nil
         }
         return .success(next)
     }
@@ -170,6 +190,7 @@ public struct Account: Hashable, Sendable {
     }
 
     private mutating func add(_ draft: APIKeyDraft, _ now: Timestamp) -> AccountRefusal? {
+        guard closed == nil else { return .closed }
         guard key(digest: draft.digest) == nil else { return .keyIsTaken }
         guard keys.count(where: { $0.isValid(at: now) }) < Self.keyCountMax else {
             return .tooManyKeys
@@ -275,6 +296,8 @@ extension AccountCommand: BinaryCodable {
         case .revokeKey(let number): writer.fields(4, UInt64(number))
         case .adopt(let settings, let keys): writer.fields(5, settings, keys)
         case .assign(let assignment): writer.fields(6, assignment)
+        case .close(let isForced): writer.fields(7, isForced)
+        case .reopen: writer.fields(8)
         }
     }
 
@@ -291,6 +314,8 @@ extension AccountCommand: BinaryCodable {
         case 4: self = .revokeKey(number: try reader.field())
         case 5: self = .adopt(try reader.field(), keys: try reader.field())
         case 6: self = .assign(try reader.field())
+        case 7: self = .close(isForced: try reader.field())
+        case 8: self = .reopen
         default: throw .invalid(what: "account command", offset: start)
         }
     }
@@ -299,10 +324,12 @@ extension AccountCommand: BinaryCodable {
 extension Account: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(id, created, version, settings)
-        // Bit 1 says that the identities follow.
-        let flags: UInt8 = (followsFiles ? 1 : 0) | (identities.isEmpty ? 0 : 2)
+        // Bit 1 says that the identities follow, and bit 2 the time of its closing.
+        var flags: UInt8 = (followsFiles ? 1 : 0) | (identities.isEmpty ? 0 : 2)
+        if closed != nil { flags |= 4 }
         writer.fields(keys, UInt64(lastKeyNumber), flags)
         if !identities.isEmpty { writer.fields(identities) }
+        if let closed { writer.fields(closed) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -314,9 +341,10 @@ extension Account: BinaryCodable {
         lastKeyNumber = try reader.field()
         let start = reader.offset
         let flags = try reader.readByte()
-        guard flags < 4 else { throw .invalid(what: "account", offset: start) }
+        guard flags < 8 else { throw .invalid(what: "account", offset: start) }
         followsFiles = flags & 1 != 0
         if flags & 2 != 0 { identities = try reader.field() }
+        if flags & 4 != 0 { closed = try reader.field(Timestamp.self) }
         guard identities.isEmpty == (flags & 2 == 0) else {
             throw .invalid(what: "account", offset: start)
         }

@@ -44,6 +44,8 @@ public enum EventType: UInt8, CaseIterable, Sendable {
     case productUpdated, productDeleted, priceCreated, priceUpdated
     case reportSucceeded = 221
     case reportFailed
+    case redactionCreated = 234
+    case redactionReady, redactionFailed, redactionSucceeded, redactionCanceled
 
     /// The object that the event shows.
     public enum Subject: Sendable {
@@ -123,6 +125,11 @@ public enum EventType: UInt8, CaseIterable, Sendable {
         case .priceUpdated: ("price.updated", .record, .change)
         case .reportSucceeded: ("reporting.report_run.succeeded", .record, .state)
         case .reportFailed: ("reporting.report_run.failed", .record, .state)
+        case .redactionCreated: ("privacy.redaction_job.created", .record, .state)
+        case .redactionReady: ("privacy.redaction_job.ready", .record, .state)
+        case .redactionFailed: ("privacy.redaction_job.validation_error", .record, .state)
+        case .redactionSucceeded: ("privacy.redaction_job.succeeded", .record, .state)
+        case .redactionCanceled: ("privacy.redaction_job.canceled", .record, .state)
         }
     }
 }

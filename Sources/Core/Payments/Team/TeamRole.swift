@@ -9,6 +9,8 @@ public enum TeamPermission: String, CaseIterable, Sendable {
     /// Keys, webhooks, the request log, and new payments.
     case develop
     case team, audit
+    /// To export and to erase persons.
+    case privacy
 }
 
 /// The role of a team member.
@@ -28,7 +30,8 @@ public enum TeamRole: String, CaseIterable, Sendable, BinaryField {
         switch self {
         case .owner, .admin: TeamPermission.allCases
         // A key that a developer makes can do all of this.
-        case .developer: [.read, .refund, .disputes, .customers, .payouts, .export, .develop]
+        case .developer:
+            [.read, .refund, .disputes, .customers, .payouts, .export, .develop, .privacy]
         case .support: [.read, .refund, .disputes, .customers]
         case .viewer: [.read, .export]
         }

@@ -88,6 +88,7 @@ extension Replica where Machine == GatewayMachine {
             view.knownEmail = view.knownEmail ?? details?.contact.email
             if details == nil { view.takesCards = false }
         }
+        if await account(record.owner.merchant)?.closed != nil { view.takesCards = false }
         return view
     }
 

@@ -5,7 +5,10 @@ import StateStore
 
 extension Replica where Machine == GatewayMachine {
     func answer(_ query: ConsoleQuery, by asker: MerchantAsker) async -> QueryReply {
-        func reply(_ member: TeamMember?) -> QueryReply { .object(member.map { .teamMember($0) }) }
+        let isClosed = await account(asker.merchant)?.closed != nil
+        func reply(_ member: TeamMember?) -> QueryReply {
+            .object(isClosed ? nil : member.map { .teamMember($0) })
+        }
         switch query {
         case .member(let id):
             let member = await team(of: asker.merchant, only: id).first

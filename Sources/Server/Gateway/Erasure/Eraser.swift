@@ -8,6 +8,7 @@ import StateStore
 // index lists by person, so the shard is searched.
 //
 //   search ─┬─ more objects of the person ──▶ search
+//           ├─ a legal hold ────────────────▶ held
 //           ├─ some need their card ────────▶ waiting
 //           ├─ files of their disputes ─────▶ remove those that no open dispute has ──▶ search
 //           ├─ rows with personal data ─────▶ commit their erasure ──▶ search
@@ -18,6 +19,8 @@ actor Eraser: LoopActor {
 
     private let shard: ShardGateway
     private var replica: Replica<GatewayMachine> { shard.replica }
+    /// Whether a search leaves two thirds of the reading thread to requests.
+    private let isPaced: Bool
     /// Erasures that run, and those whose result was not fetched yet.
     private var erasures: [ErasureSubject: ErasureState] = [:]
 
@@ -29,7 +32,8 @@ actor Eraser: LoopActor {
     private static let erasedCountMax = 256
     private static let shownCountMax = 20
 
-    init(_ shard: ShardGateway) {
+    init(_ shard: ShardGateway, isPaced: Bool = false) {
+        self.isPaced = isPaced
         self.shard = shard
         loop = shard.loop
     }
@@ -58,45 +62,42 @@ actor Eraser: LoopActor {
         switch subject {
         case .customer(let id):
             guard let customer = await replica.customer(id) else { return .unknown }
-            return await erase(ErasureScope(customer: id, objects: []), of: customer.header.owner)
+            return await erase(
+                ErasureScope(customers: [id], objects: []), of: customer.header.owner)
         case .method(let id):
             guard let method = await replica.method(id) else { return .unknown }
             if let customer = method.customer { return .attached(customer) }
             return await erase(
-                ErasureScope(customer: nil, objects: [id.stem]), of: method.header.owner)
+                ErasureScope(customers: [], objects: [id.stem]), of: method.header.owner)
         case .session(let id, let isLive):
             guard let session = await replica.session(id), session.owner.isLive == isLive else {
                 return .unknown
             }
             if let customer = session.terms.customer { return .attached(customer) }
             return await erase(
-                ErasureScope(customer: nil, objects: [id.stem]), of: session.owner)
+                ErasureScope(customers: [], objects: [id.stem]), of: session.owner)
         }
     }
 
-    private func erase(_ first: ErasureScope, of owner: MerchantMode) async -> ErasureState? {
+    /// Nil when the term ends before.
+    func erase(_ first: ErasureScope, of owner: MerchantMode) async -> ErasureState? {
         var scope = first
         var erased: Set<AggregateKey> = []
         var shared: Set<FileID> = []
-        while let findings = await search(scope) {
-            guard findings.objects.isSubset(of: scope.objects) else {
-                scope.objects.formUnion(findings.objects)
-                continue
-            }
+        while let findings = await survey(&scope) {
+            let stems = findings.stems
+            if await replica.isHeld(stems, of: owner.merchant) { return .held }
             guard findings.open.isEmpty else {
-                return .waiting(Array(findings.open.prefix(Self.shownCountMax)))
+                let shown = findings.open.prefix(Self.shownCountMax)
+                return .waiting(shown.compactMap { $0.object?.description })
             }
             let files = findings.files.subtracting(scope.files).subtracting(shared)
             if !files.isEmpty, shard.host.clusterVersion.supports(.evidenceErasure) {
                 for id in files.sorted() {
+                    if await replica.isHeld(stems, of: owner.merchant) { return .held }
                     guard let isRemoved = await shard.treasury?.erase(id) else { return nil }
                     if isRemoved { scope.files.insert(id) } else { shared.insert(id) }
                 }
-                continue
-            }
-            let items = await shard.lists.items(naming: findings.rows)
-            guard items.isSubset(of: scope.objects) else {
-                scope.objects.formUnion(items)
                 continue
             }
             // Only the person's other rows lead to items of value lists, so those go first.
@@ -110,8 +111,21 @@ actor Eraser: LoopActor {
                     rowCount: erased.count + scope.files.count, links: findings.links.sorted(),
                     sharedFiles: shared.sorted().map { "\($0)" })
             }
-            guard await commitErasure(of: rows, owner.merchant) else { return nil }
+            guard let isDone = await commitErasure(of: rows, owner.merchant, unlessHeld: stems)
+            else { return nil }
+            guard isDone else { return .held }
             erased.formUnion(rows)
+        }
+        return nil
+    }
+
+    /// Searches, and widens the scope until it has all objects of its persons. Nil when the term
+    /// ends before.
+    func survey(_ scope: inout ErasureScope) async -> ErasureScope.Findings? {
+        while let findings = await search(scope) {
+            let found = findings.objects.union(await shard.lists.items(naming: findings.rows))
+            if found.isSubset(of: scope.objects) { return findings }
+            scope.objects.formUnion(found)
         }
         return nil
     }
@@ -120,24 +134,50 @@ actor Eraser: LoopActor {
         var findings = ErasureScope.Findings()
         for kind in ErasureScope.kinds {
             var portions = replica.keyedPortions(kind) { scope.search($0, $1) }
-            while !shard.hasEnded, let found = await portions.next() { findings.add(found) }
+            while !shard.hasEnded, case let begun = loop.now, let found = await portions.next() {
+                findings.add(found)
+                // Bounded, as the reading may have waited for a repair.
+                if isPaced { await loop.sleep(for: min((loop.now - begun) * 2, .seconds(1))) }
+            }
         }
         return shard.hasEnded ? nil : findings
     }
 
     /// In the lane of the merchant's objects: a change that was decided before would bring the
-    /// whole object back.
-    private func commitErasure(of rows: [AggregateKey], _ id: MerchantID) async -> Bool {
+    /// whole object back. Legal holds are placed there too: false when one has come, and nil when
+    /// the term ends before.
+    private func commitErasure(
+        of rows: [AggregateKey], _ id: MerchantID, unlessHeld stems: [IdentifierStem]
+    ) async -> Bool? {
         for start in stride(from: 0, to: rows.count, by: Self.erasedCountMax) {
             let merchant = await shard.merchant(id)
             await merchant.enterObjectsCertainly()
             let names = rows[start...].prefix(Self.erasedCountMax).map { RowName($0) }
-            let facts = await shard.screener.forgetting(names) + [.erased(names)]
-            let isCommitted = await shard.proposeCertainly(facts)
+            var isDone: Bool? = false
+            if await !replica.isHeld(stems, of: id) {
+                let facts = await shard.screener.forgetting(names) + [.erased(names)]
+                isDone = await shard.proposeCertainly(facts) ? true : nil
+            }
             await merchant.leaveObjects()
             await shard.passivate(merchant)
-            guard isCommitted else { return false }
+            guard isDone == true else { return isDone }
         }
         return true
+    }
+}
+
+extension Replica where Machine == GatewayMachine {
+    /// Whether a legal hold covers one of the objects. That of a payment also covers its cards and
+    /// its customer.
+    func isHeld(_ stems: [IdentifierStem], of merchant: MerchantID) async -> Bool {
+        let holds = await holds(of: merchant)
+        if holds.covers(stems) { return true }
+        var used: Set<IdentifierStem> = []
+        for id in holds.all.compactMap({ PaymentID($0.subject.id) }) {
+            guard let person = await payment(id)?.person else { continue }
+            used.formUnion(person.objects)
+            if let customer = person.customer { used.insert(customer.stem) }
+        }
+        return stems.contains(where: used.contains)
     }
 }

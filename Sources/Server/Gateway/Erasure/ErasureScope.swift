@@ -3,8 +3,8 @@ import Payments
 import Primitives
 import StateStore
 
-/// The rows of one person: objects of the customer, and objects of no customer with one of the
-/// person's cards, and the files of their disputes. Objects of other customers stay.
+/// The rows of some persons: objects of the customers, and objects of no customer with one of the
+/// persons' cards, and the files of their disputes. Objects of other customers stay.
 struct ErasureScope: Sendable {
     /// The result of a search.
     struct Findings: Sendable {
@@ -17,9 +17,15 @@ struct ErasureScope: Sendable {
         /// The same for copies of files. Only payments lead to them, so that they go first.
         var fileRows: [AggregateKey] = []
         /// Objects that need their card.
-        var open: [String] = []
+        var open: [PrivacyObstacle] = []
+        /// All objects in the scope, erased ones too, and the events with copies of them.
+        var members: [PersonalObject] = []
+        var events: [UInt64] = []
         /// The links of payments that could be refunded.
         var links: Set<String> = []
+
+        /// A legal hold on any of these forbids the erasure.
+        var stems: [IdentifierStem] { members.map(\.stem) }
 
         mutating func add(_ other: Findings) {
             objects.formUnion(other.objects)
@@ -27,6 +33,8 @@ struct ErasureScope: Sendable {
             rows += other.rows
             fileRows += other.fileRows
             open += other.open
+            members += other.members
+            events += other.events
             links.formUnion(other.links)
         }
     }
@@ -36,7 +44,7 @@ struct ErasureScope: Sendable {
         RecordKind.allCases.filter(\.schema.isPersonal).map { AggregateKind($0) }
         + [.payment, .eventCopy, .idempotency, .mintedIdempotency]
 
-    let customer: CustomerID?
+    let customers: Set<CustomerID>
     /// Earlier copies of these may not name the customer yet.
     var objects: Set<IdentifierStem>
     /// The files that this erasure has removed.
@@ -53,22 +61,27 @@ struct ErasureScope: Sendable {
             }
             guard let person = aggregate.person else { continue }
             let (owner, ids) = (person.customer, person.objects)
-            guard owner == nil ? ids.contains(where: objects.contains) : owner == customer else {
+            guard owner.map(customers.contains) ?? ids.contains(where: objects.contains) else {
                 continue
             }
             // All cards of a session are one person's.
             if owner != nil || key.kind == .session { findings.objects.formUnion(ids) }
             if aggregate.erased != aggregate { findings.rows.append(key) }
+            let object = aggregate.personalObject
+            if let object { findings.members.append(object) }
             switch aggregate {
             case .payment(let recorded):
                 let payment = recorded.payment
                 findings.files.formUnion(recorded.evidenceFiles)
-                if payment.needsCard { findings.open.append("\(payment.id)") }
+                if let need = payment.need { findings.open.append(PrivacyObstacle(need, object)) }
                 if payment.amountRefundable > 0, let link = payment.attempts.last?.trace.link {
                     findings.links.insert(link)
                 }
             case .record(.setupIntent(let intent)):
-                if case .processing = intent.status { findings.open.append("\(intent.facts.id)") }
+                guard case .processing = intent.status else { break }
+                findings.open.append(PrivacyObstacle(.unfinished, object))
+            case .eventCopy:
+                findings.events += key.id.split(separator: ":").suffix(1).compactMap { UInt64($0) }
             default: break
             }
         }
@@ -77,12 +90,13 @@ struct ErasureScope: Sendable {
 }
 
 extension Payment {
-    /// An open dispute needs its evidence.
-    fileprivate var needsCard: Bool {
-        hasUnfinishedWork || openHold != nil || disputes.contains { $0.status.isOpen }
+    /// The reason why it needs its card, or its evidence.
+    fileprivate var need: PrivacyObstacle.Reason? {
+        if disputes.contains(where: \.status.isOpen) { return .disputed }
+        return hasUnfinishedWork ? .unfinished : openHold == nil ? nil : .uncaptured
     }
 
-    fileprivate var person: DataSubject {
+    var person: DataSubject {
         var cards = attempts.map(\.method.id) + [method?.id, facts.method?.id].compactMap { $0 }
         if case .requiresPaymentMethod(.authentication(let failed)?) = status {
             cards.append(failed.id)
@@ -115,6 +129,18 @@ extension Outcome {
 }
 
 extension GatewayAggregate {
+    /// Nil for a copy.
+    fileprivate var personalObject: PersonalObject? {
+        if case .payment(let recorded) = self {
+            let payment = recorded.payment
+            return PersonalObject(.payment, payment.id.stem, isLive: payment.isLive)
+        }
+        guard let record, let stem = record.stem else { return nil }
+        return PersonalObject.Kind.allCases.first { $0.record == record.kind }.map {
+            PersonalObject($0, stem, isLive: record.isLive)
+        }
+    }
+
     /// A file, or its copy in an event or a stored answer.
     fileprivate var file: EvidenceFile? {
         var record: MerchantRecord?
@@ -128,7 +154,7 @@ extension GatewayAggregate {
         return if case .money(.file(let file))? = record { file } else { nil }
     }
 
-    fileprivate var person: DataSubject? {
+    var person: DataSubject? {
         switch self {
         case .payment(let recorded): recorded.payment.person
         case .method(let method): method.header.person
@@ -142,7 +168,7 @@ extension GatewayAggregate {
         }
     }
 
-    fileprivate var erased: GatewayAggregate {
+    var erased: GatewayAggregate {
         switch self {
         case .payment(let recorded): return .payment(recorded.erased)
         case .method(let method): return .method(method.erased)

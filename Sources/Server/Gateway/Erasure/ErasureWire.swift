@@ -45,6 +45,8 @@ public enum ErasureState: Hashable, Sendable {
     case attached(CustomerID)
     /// These objects need the card: some of them, by id.
     case waiting([String])
+    /// A legal hold covers some of the objects. From version 16 on.
+    case held
     /// - Parameters:
     ///   - links: those of payments that could still be refunded.
     ///   - sharedFiles: evidence that stays, as an open dispute of another person has it too. From
@@ -59,6 +61,7 @@ extension ErasureState: BinaryCodable {
         case .unknown: writer.fields(1)
         case .attached(let customer): writer.fields(2, customer)
         case .waiting(let ids): writer.fields(3, ids)
+        case .held: writer.fields(6)
         case .erased(let cardCount, let rowCount, let links, let files):
             writer.fields(files.isEmpty ? 4 : 5, UInt64(cardCount), UInt64(rowCount), links)
             if !files.isEmpty { writer.fields(files) }
@@ -80,6 +83,7 @@ extension ErasureState: BinaryCodable {
                 cardCount: try reader.readInteger(Int.self),
                 rowCount: try reader.readInteger(Int.self), links: try reader.readArray(text),
                 sharedFiles: tag == 4 ? [] : try reader.readArray(text))
+        case 6: self = .held
         default: throw .invalid(what: "state of an erasure", offset: 0)
         }
     }

@@ -53,7 +53,8 @@ extension Replica where Machine == GatewayMachine {
         _ bytes: [UInt8], of merchant: MerchantID
     ) async -> (isLive: Bool, access: KeyAccess)? {
         guard let handle = TokenHandle(bytes: bytes), let source = await record(handle.source),
-            source.merchant == merchant, let scope = handle.scope(under: source)
+            source.merchant == merchant, let scope = handle.scope(under: source),
+            await account(merchant)?.closed == nil
         else { return nil }
         return (source.isLive, scope.access)
     }

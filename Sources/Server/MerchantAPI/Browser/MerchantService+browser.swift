@@ -40,7 +40,9 @@ extension MerchantService {
             .account, by: MerchantAsker(merchant: entry.merchant, isLive: entry.isLive),
             deadline: request.receivedAt + limits.deadline)
         guard case .object(let record) = reply else { throw .unavailable }
-        let settings = record.flatMap(Account.init(record:))?.settings
+        let account = record.flatMap(Account.init(record:))
+        guard account?.closed == nil else { throw .endedKey(key.shown) }
+        let settings = account?.settings
         var caller = Caller(
             merchant: entry.merchant, isLive: entry.isLive,
             jurisdiction: guide?.jurisdiction(of: entry.merchant) ?? entry.jurisdiction,

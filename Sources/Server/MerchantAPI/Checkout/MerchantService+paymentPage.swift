@@ -357,6 +357,8 @@ extension CommandReply {
         case .failure(.cardBlocked): throw .tooMany
         // A restore has lost a payment that looks like this one.
         case .failure(.adopted): throw isCard ? .declined : .failed
+        // The merchant is closed.
+        case .failure(.keyEnded): return nil
         case .failure: throw .busy
         case .outcome(.refused(.object(.checkout), _), _),
             .outcome(.refused(.unexpectedStatus, _), _):

@@ -2,7 +2,7 @@ import { createContext, useContext } from "react";
 
 export type Permission =
   | "read" | "refund" | "disputes" | "customers" | "payouts"
-  | "export" | "develop" | "team" | "audit";
+  | "export" | "develop" | "team" | "audit" | "privacy";
 
 export interface Account {
   id: string;

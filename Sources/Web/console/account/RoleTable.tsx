@@ -14,6 +14,7 @@ const MEANINGS: Record<Permission, string> = {
   payouts: "Pay out",
   export: "Export",
   develop: "Keys, apps, webhooks, rules, payment methods and test payments",
+  privacy: "Export and erase a person's data",
   team: "Manage the team",
   audit: "Read the audit log",
 };

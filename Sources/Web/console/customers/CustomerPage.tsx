@@ -12,6 +12,7 @@ import { MetadataCard, addressText, cardExpiry, recipientText } from "../parts/v
 import { PaymentRow, PaymentTable, WITH_CHARGES } from "../payments/PaymentTable";
 import { CustomerForm, changesOf } from "./CustomerForm";
 import { nameOf } from "./Customers";
+import { PersonActions } from "./Privacy";
 
 function Actions({ customer, onDone }: { customer: Customer; onDone: () => void }): JSX.Element {
   const path = `/v1/customers/${customer.id}`;
@@ -97,6 +98,7 @@ function About({ customer }: { customer: Customer }): JSX.Element {
 export function CustomerPage({ id }: { id: string }): JSX.Element {
   const found = useGet<Customer>(`/v1/customers/${id}`);
   const canChange = useCan("customers");
+  const canErase = useCan("privacy");
   return (
     <Detail noun="Customer" from={found}>
       {(customer, back) => (
@@ -112,6 +114,9 @@ export function CustomerPage({ id }: { id: string }): JSX.Element {
             ? <Notice tone="neutral">This customer was deleted.</Notice>
             : <About customer={customer} />}
           <PaymentsOf id={id} />
+          {canErase && (
+            <Card title="Personal data"><div className="row"><PersonActions id={id} /></div></Card>
+          )}
         </Page>
       )}
     </Detail>
