@@ -13,4 +13,11 @@ import Testing
         }
         #expect(snapshotCount > 0)
     }
+
+    @Test("no change of rule packs is lost, and a node that cannot know them says so")
+    func rulePacks() throws {
+        for seed in 1...2 as ClosedRange<UInt64> {
+            #expect(try RulePackScenario.run(seed: seed) == [], "seed \(seed)")
+        }
+    }
 }

@@ -28,7 +28,7 @@ extension RootCommand {
             JournalCommand.self, RoutingCommand.self, RulesCommand.self, RiskCommand.self,
             LakeCommand.self,
             RangesCommand.self, RatesCommand.self, PacksCommand.self, OAuthCommand.self,
-            FirewallCommand.self, TotalsCommand.self,
+            FirewallCommand.self, TotalsCommand.self, ComplianceCommand.self,
         ]
         return CommandConfiguration(
             commandName: "sunny",

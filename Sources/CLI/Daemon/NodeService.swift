@@ -33,6 +33,7 @@ final class NodeService: Sendable {
         let monitoring = try Self.monitoringListener(process)
         if monitoring != nil { names.insert("monitoring") }
         try process.startExport()
+        try PackFeed.startAll(process)
         process.firewallParts.followCrowdSec(
             for: process.node, on: process.loop, metrics: process.metrics)
         let addresses = BoundAddresses(names: names) { bound in

@@ -1,5 +1,7 @@
+public import Law
 public import Payments
 public import Primitives
+public import Sanctions
 
 // Data that changes without a release, as it travels from an operator to every node.
 //
@@ -13,12 +15,20 @@ public import Primitives
 public enum PackKind: UInt8, Sendable, CaseIterable {
     case cardRanges = 0
     case rates
+    /// An operator's file has one rule pack, and the cluster's pack the book of all.
+    case rules
+    case sanctions
+
+    /// Whether a node must not decide without it, once the cluster has one.
+    public var isBinding: Bool { self == .rules || self == .sanctions }
 
     /// The word in commands and paths.
     public var name: String {
         switch self {
         case .cardRanges: "card-ranges"
         case .rates: "rates"
+        case .rules: "rules"
+        case .sanctions: "sanctions"
         }
     }
 
@@ -26,6 +36,8 @@ public enum PackKind: UInt8, Sendable, CaseIterable {
         switch self {
         case .cardRanges: .cardRanges
         case .rates: .conversion
+        case .rules: .rulePacks
+        case .sanctions: .sanctions
         }
     }
 
@@ -39,6 +51,14 @@ public enum PackKind: UInt8, Sendable, CaseIterable {
 public enum PackContent: Sendable {
     case cardRanges(RangeTable)
     case rates(RateTable)
+    case rules(LawBook)
+    case sanctions(SanctionsList)
+
+    public var ruleBook: LawBook? { if case .rules(let book) = self { book } else { nil } }
+
+    public var sanctions: SanctionsList? {
+        if case .sanctions(let list) = self { list } else { nil }
+    }
 
     public var rates: RateTable? { if case .rates(let table) = self { table } else { nil } }
 
@@ -51,6 +71,12 @@ public enum PackContent: Sendable {
                 throw .damaged
             }
             self = .rates(table)
+        case .rules:
+            guard let book = try? LawBook(encoded: Array(pieces.joined())) else { throw .damaged }
+            self = .rules(book)
+        case .sanctions:
+            guard let list = try? SanctionsList(pieces: pieces) else { throw .damaged }
+            self = .sanctions(list)
         }
     }
 }
@@ -174,6 +200,14 @@ public struct PackFile: Sendable {
         stride(from: content.startIndex, to: content.endIndex, by: PackHead.pieceByteCount).map {
             Array(content[$0...].prefix(PackHead.pieceByteCount))
         }
+    }
+
+    /// The content of an operator's file of rules.
+    public func rulePack(sha256: ([UInt8]) -> [UInt8]) throws(LawError) -> RulePack {
+        guard head.kind == .rules, pieces.count == 1,
+            let text = try? RulePackText(encoded: pieces[0])
+        else { throw LawError("this is not a rule pack that this release can read") }
+        return try RulePack(text, id: head.id(sha256: sha256))
     }
 
     public var bytes: [UInt8] {

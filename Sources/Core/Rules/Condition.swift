@@ -70,6 +70,8 @@ public struct Condition: Hashable, Sendable {
         root.uses.compactMap { if case .attribute(let found) = $0.field { found } else { nil } }
     }
 
+    public var readsMetadata: Bool { root.uses.contains { $0.field.kind == nil } }
+
     public var readsCustomerMetadata: Bool {
         root.uses.contains { if case .customerMetadata = $0.field { true } else { false } }
     }
@@ -271,6 +273,11 @@ extension RuleValue {
         var value = parts.joined().reduce(Int64(0)) { $0 * 10 + Int64($1 - 0x30) }
         for _ in (parts.count == 2 ? parts[1].count : 0)..<3 { value *= 10 }
         self = .number(thousandths: isNegative ? -value : value)
+    }
+
+    /// Nil for a text that is no number of a rule.
+    public static func thousandths(in text: String) -> Int64? {
+        if case .number(let thousandths)? = RuleValue(decimal: text) { thousandths } else { nil }
     }
 
     var isNumber: Bool { if case .number = self { true } else { false } }

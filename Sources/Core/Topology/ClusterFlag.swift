@@ -17,6 +17,8 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
     case healing = 5
     /// Whether shards split by size and load.
     case splitting = 6
+    /// Whether a node that starts waits for rule packs and sanctions lists. The first one sets it.
+    case requirePacks = 7
 
     /// As operators write it.
     public var name: String {
@@ -27,6 +29,7 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
         case .chaos: "chaos"
         case .healing: "healing"
         case .splitting: "splitting"
+        case .requirePacks: "require_packs"
         }
     }
 
@@ -45,11 +48,13 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
             "The replicas of a node that is down for cluster.replace_after are rebuilt elsewhere."
         case .splitting:
             "Shards split by size and load. sunny cluster split works without it too."
+        case .requirePacks:
+            "A node that starts waits for rule packs and sanctions lists. The first one sets it."
         }
     }
 
     /// The default.
-    public var defaultValue: Bool { self != .chaos }
+    public var defaultValue: Bool { self != .chaos && self != .requirePacks }
 
     /// The first version whose nodes can read it.
     public var firstVersion: ClusterVersion {
@@ -58,6 +63,7 @@ public enum ClusterFlag: UInt8, Hashable, Sendable, CaseIterable {
         case .chaos: ClusterFeature.chaosFlag.version
         case .healing: ClusterFeature.healing.version
         case .splitting: ClusterFeature.splits.version
+        case .requirePacks: ClusterFeature.rulePacks.version
         }
     }
 

@@ -25,6 +25,9 @@ package struct PackDesk: Sendable {
         guard let kind = parameters["kind"].flatMap(PackKind.init(name:)),
             let id = parameters["pack"].flatMap({ PackID($0) }), let body = Base64.decoded(body)
         else { return (400, "name the kind and the pack, and send the body in Base64\n", nil) }
+        guard kind != .rules else {
+            return (400, "rule packs are changed by sunny compliance packs\n", nil)
+        }
         do throws(PackFailure) {
             switch (name, parameters["number"].flatMap { UInt16($0) }) {
             case ("stage", nil):
@@ -43,16 +46,33 @@ package struct PackDesk: Sendable {
                 return (200, "\(kind.name) pack \(id) rolled back: \(next) is in use\n", nil)
             default: return (400, "no such change, or a parameter is missing\n", nil)
             }
-        } catch {
-            return switch error {
-            case .tooOld(let name): (409, OperatorDesk.tooOld(name), nil)
-            case .unavailable: (503, "the shard that stores packs does not answer now\n", nil)
-            case .doubted(let doubt): (400, "\(doubt); --force installs it all the same\n", nil)
-            case .notStaged: (409, "this is not the staged pack, nor a piece of it\n", nil)
-            case .unsound(.missing(let piece)): (409, "no node has piece \(piece)\n", nil)
-            case .unsound(.refused(let refusal)): (400, "\(refusal)\n", nil)
-            }
+        } catch { return Self.answer(to: error) }
+    }
+
+    static func answer(to failure: PackFailure) -> MerchantChange.Result {
+        switch failure {
+        case .refused(let reason): (400, reason + "\n", nil)
+        case .tooOld(let name): (409, OperatorDesk.tooOld(name), nil)
+        case .unavailable: (503, "the shard that stores packs does not answer now\n", nil)
+        case .doubted(let doubt): (400, "\(doubt); --force installs it all the same\n", nil)
+        case .notStaged: (409, "this is not the staged pack, nor a piece of it\n", nil)
+        case .unsound(.missing(let piece)): (409, "no node has piece \(piece)\n", nil)
+        case .unsound(.refused(let refusal)): (400, "\(refusal)\n", nil)
         }
+    }
+
+    /// The operator who signed a head, whose date has come.
+    func signer(of head: PackHead, _ signature: PackSignature?) async throws(PackFailure) -> String
+    {
+        let signer: String
+        do {
+            signer = try await signers.signer(of: head.signedText, signature, in: "the pack")
+        } catch { throw .refused(error.text) }
+        // East of Greenwich it is tomorrow already.
+        guard head.date <= CivilDay(await node.now).advanced(by: 1) else {
+            throw .refused("the pack's date, \(head.date), is in the future")
+        }
+        return signer
     }
 
     private func stage(
@@ -62,16 +82,8 @@ package struct PackDesk: Sendable {
         guard let head = try? reader.field(PackHead.self), head.kind == kind,
             head.id(sha256: sha256Digest) == id
         else { return (400, "the body is not the head of pack \(id)\n", nil) }
-        let signer: String
-        do {
-            signer = try await signers.signer(
-                of: head.signedText, try? reader.field(PackSignature?.self), in: "the pack")
-        } catch { return (400, error.text + "\n", nil) }
+        let signer = try await signer(of: head, try? reader.field(PackSignature?.self))
         let now = await node.now
-        // East of Greenwich it is tomorrow already.
-        guard head.date <= CivilDay(now).advanced(by: 1) else {
-            return (400, "the pack's date, \(head.date), is in the future\n", nil)
-        }
         if !isForced, let doubt = try await node.packShelf(kind).doubt(about: head) {
             throw .doubted(doubt)
         }

@@ -32,26 +32,29 @@ package struct PacksPage: Codable, Sendable {
         package let silentNodes: [String]
     }
 
-    /// Without those that the cluster's version lacks.
+    /// Without those that the cluster's version lacks. Rules have a page of their own.
     package var kinds: [Kind] = []
 
     /// Nil when the operators' shard does not answer.
     package init?(_ node: Node) async {
-        for kind in PackKind.allCases {
-            let shelf: PackShelf
-            do { shelf = try await node.packShelf(kind) } catch {
+        for kind in PackKind.allCases where kind != .rules {
+            do { kinds.append(try await Self.kind(kind, at: node)) } catch {
                 if case .tooOld = error { continue }
                 return nil
             }
-            let uses = await node.packsInUse(kind).sorted { $0.node < $1.node }
-            kinds.append(
-                Kind(
-                    kind: kind.name, current: shelf.current.map(Pack.init),
-                    previous: shelf.previous.map(Pack.init), staged: shelf.staged.map(Pack.init),
-                    nodesBehind: uses.filter { $0.pack.map { $0 != shelf.current?.id } ?? false }
-                        .map(\.node),
-                    silentNodes: uses.filter { $0.pack == .none }.map(\.node)))
         }
+    }
+
+    static func kind(_ kind: PackKind, at node: Node) async throws(PackFailure) -> Kind {
+        let shelf = try await node.packShelf(kind)
+        let isUnused = kind.isBinding && shelf.version == 0
+        let uses = isUnused ? [] : await node.packsInUse(kind).sorted { $0.node < $1.node }
+        return Kind(
+            kind: kind.name, current: shelf.current.map(Pack.init),
+            previous: shelf.previous.map(Pack.init), staged: shelf.staged.map(Pack.init),
+            nodesBehind: uses.filter { $0.pack.map { $0 != shelf.current?.id } ?? false }
+                .map(\.node),
+            silentNodes: uses.filter { $0.pack == .none }.map(\.node))
     }
 }
 

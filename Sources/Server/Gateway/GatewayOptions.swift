@@ -40,6 +40,8 @@ public struct GatewayOptions: Sendable {
     public var cardHistoryCount = CardTable.usualCountMax
     /// Set by the node.
     public var rates: (any RateSource)?
+    public var law: (any LawSource)?
+    public var sanctions: (any SanctionsSource)?
     /// Finds the time zone of a report by its name.
     public var timeZone: @Sendable (String) -> ZoneOffsets? = { _ in nil }
     public var atlas: (any AddressAtlas)?

@@ -144,7 +144,7 @@ public actor Node: LoopActor {
         vault = try VaultKeeper(cluster, environment)
         guide = NodeGuide(configuration, cluster)
         digests = RequestDigests(keys, cluster, guide)
-        packs = PackCopy(cluster, replicas, in: environment)
+        packs = PackCopy(cluster, replicas, keeper, jurisdiction: jurisdiction, in: environment)
         let cards = NodeCards(
             keys: keys, cluster: cluster, digests: digests, jurisdiction: jurisdiction,
             packs: packs)
@@ -152,6 +152,8 @@ public actor Node: LoopActor {
         credentials = CredentialCopy(cluster, replicas)
         var options = configuration.gateway
         options.rates = packs
+        options.law = packs
+        options.sanctions = NodeSanctions(packs: packs, worker: environment.readWorker)
         options.timeZone = TimeZones.named
         options.atlas = environment.atlas
         router = GatewayRouter(

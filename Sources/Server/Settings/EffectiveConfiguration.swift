@@ -150,6 +150,7 @@ extension NodeFile {
         for case (let key, let tree?) in [
             ("backup", backup?.tree), ("monitoring", monitoring?.tree), ("traces", traces?.tree),
             ("lake", lake?.tree),
+            ("pack_feeds", packFeeds.isEmpty ? nil : .list(packFeeds.map(\.tree))),
             ("firewall", firewall.tree),
             ("routing", node.gateway.routing.map(RoutingPart.tree)),
             ("oauth", OAuthPart.tree(node.api.oauthOrigins)),

@@ -91,6 +91,7 @@ public struct NodeFile: Sendable {
     public let vault: VaultSetting
     package let backup: BackupPart?
     package let lake: LakePart?
+    package let packFeeds: [PackFeedPart]
     package let monitoring: MonitoringPart?
     package let traces: TracePart?
     package let firewall: FirewallPart
@@ -105,6 +106,7 @@ public struct NodeFile: Sendable {
         "cluster", "environment", "node", "listen", "insecure_listen", "vault", "links",
         "merchants", "fees", "test_mode", "webhooks", "operators", "banks", "backup", "oauth",
         "monitoring", "traces", "console", "routing", "trusted_proxies", "firewall", "lake",
+        "pack_feeds",
     ]
 
     enum Mode: String, CaseIterable {
@@ -194,6 +196,7 @@ public struct NodeFile: Sendable {
             root, folder: folder, cluster: cluster.name, backupDays: vault.policy.backupDays)
         configuration.backup = backup?.options ?? BackupOptions()
         lake = try LakePart(root, folder: folder)
+        packFeeds = try PackFeedPart.all(root, folder: folder)
         monitoring = try MonitoringPart(
             root, folder: folder,
             besides: [

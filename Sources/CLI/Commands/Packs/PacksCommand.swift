@@ -11,7 +11,7 @@ import WebWire
 
 struct PacksCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "packs", abstract: "Install signed data: card ranges and exchange rates.",
+        commandName: "packs", abstract: "Install signed data: card ranges, rates, sanctions lists.",
         discussion: """
             EXAMPLE:
               sunny ranges pack bins.csv --to ranges.pack --dir /tmp/shop
@@ -84,6 +84,7 @@ struct PacksInstallCommand: ParsableCommand {
                 remedy: "sign it: sunny packs sign \(file)")
         }
         let (kind, id) = (pack.head.kind, pack.id)
+        guard kind != .rules else { return try node.install(rules: pack, force: force, output) }
         guard try node.packs(of: kind).current?.id != "\(id)" else {
             return try node.tellPacks(kind, "\(kind.name) pack \(id) is installed already", output)
         }
@@ -150,7 +151,7 @@ struct PacksRollbackCommand: ParsableCommand {
                 found == nil
                     ? "\(pack) is neither a kind nor a pack in use"
                     : "no \(pack) pack is installed",
-                remedy: "sunny packs list shows them")
+                remedy: "sunny packs list shows them; for rules: sunny compliance packs rollback")
         }
         let answer = try node.change(
             "packs", "rollback?kind=\(kind.name)&pack=\(id)",

@@ -8,6 +8,8 @@ public import Primitives
 ///     13 April 2026, 1.1684, 186.75,     2026-04-13,1.1684,N/A,
 public struct RateFile: Sendable {
     public private(set) var rates: [EuroRate] = []
+    /// Those of the rows before, as far as they were asked for.
+    public private(set) var earlier: [EuroRate] = []
     /// The headings above a rate that name no currency of today.
     public private(set) var unknownHeadings: [String] = []
     /// The first rate that is far from that of the day before.
@@ -22,7 +24,9 @@ public struct RateFile: Sendable {
     private static let layout = "write a header such as Date,KES and rows such as 2026-12-01,151.2"
 
     /// Reads the newest row that is not later than `day`.
-    public init(_ bytes: [UInt8], through day: CivilDay) throws(CSVFault) {
+    public init(_ bytes: [UInt8], through day: CivilDay, earlierRowCount: Int = 0)
+        throws(CSVFault)
+    {
         var records = try Self.records(of: bytes)
         let headings = try Self.nextFields(&records) ?? []
         guard let datePlace = headings.firstIndex(where: { $0.lowercased() == "date" }) else {
@@ -30,9 +34,16 @@ public struct RateFile: Sendable {
                 line: nil, what: "the file has no column Date beside a currency",
                 remedy: Self.layout)
         }
-        let rows = try Self.newestRows(&records, headings.count, datePlace, through: day)
+        let rows = try Self.newestRows(
+            &records, headings.count, datePlace, through: day, count: 2 + earlierRowCount)
         for (place, heading) in headings.enumerated() where place != datePlace {
             try take(place, heading, of: rows)
+            guard let currency = Currency(code: heading) else { continue }
+            for row in rows.dropFirst().prefix(earlierRowCount)
+            where !["", "n/a"].contains(row.fields[place].lowercased()) {
+                earlier.append(
+                    try Self.rate(of: currency, row.fields[place], on: row.day, line: row.line))
+            }
         }
         guard !rates.isEmpty else {
             throw CSVFault(
@@ -93,9 +104,10 @@ public struct RateFile: Sendable {
         return nil
     }
 
-    /// Up to two, the newer first.
+    /// The newest first.
     private static func newestRows(
-        _ records: inout CSVRecords, _ width: Int, _ datePlace: Int, through last: CivilDay
+        _ records: inout CSVRecords, _ width: Int, _ datePlace: Int, through last: CivilDay,
+        count: Int
     ) throws(CSVFault) -> [Row] {
         var rows: [Row] = []
         while let fields = try nextFields(&records) {
@@ -117,7 +129,7 @@ public struct RateFile: Sendable {
                 throw fault("line \(same.line) has other rates of \(day)", "remove one")
             }
             rows.append(Row(line: records.line, day: day, fields: fields))
-            rows = Array(rows.sorted { $0.day > $1.day }.prefix(2))
+            rows = Array(rows.sorted { $0.day > $1.day }.prefix(count))
         }
         return rows
     }

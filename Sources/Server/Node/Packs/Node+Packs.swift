@@ -16,6 +16,8 @@ package enum PackFailure: Error, Sendable {
     case unsound(PackCopy.Failure)
     /// Its content looks mistaken, for this reason.
     case doubted(String)
+    /// For a reason that no flag overrules.
+    case refused(String)
 }
 
 extension Node {
@@ -60,6 +62,7 @@ extension Node {
         let change = PackChange.install(id, checked: shelf.version, at: now)
         guard try await packShelf(kind, after: change).current?.id == id else { throw .notStaged }
         await packs.use(loaded, kind)
+        await packs.announce(kind)
     }
 
     /// The pack in each node's memory; nil outside for a node that does not answer.
@@ -81,6 +84,7 @@ extension Node {
         found.report(
             "sunny_pack_date_seconds", "The date of an installed pack.", by: "kind",
             Dictionary(uniqueKeysWithValues: dates))
+        reportRulePacks(found)
     }
 
     private func ask(_ ask: PackAsk, _ kind: PackKind) async throws(PackFailure) -> PackAnswer {

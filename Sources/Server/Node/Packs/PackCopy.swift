@@ -1,9 +1,11 @@
 package import Cluster
 package import Environment
 package import Gateway
+package import Law
 package import Packs
 import Payments
 package import Primitives
+import Topology
 import Vault
 
 // A node's copy of the current packs, in memory, for all its shards. Shelves and pieces come from
@@ -13,6 +15,10 @@ import Vault
 //
 // A pack replaces the one before only when it is whole. Pieces are checked and the content is read
 // on workers.
+//
+// Rules and sanctions are binding: the first such pack sets the flag `require_packs`, which every
+// node stores. Under it a node that starts decides nothing before it has them, however long that
+// takes. Until it is set, no node asks for them.
 
 /// Keeps the current packs at hand.
 package actor PackCopy: LoopActor {
@@ -36,7 +42,8 @@ package actor PackCopy: LoopActor {
 
     private nonisolated let cluster: ClusterNode
     private let replica: Replica<GatewayMachine>
-    private let reader: any BlockingWorker
+    private let keeper: TopologyKeeper
+    nonisolated let reader: any BlockingWorker
     /// For work that takes longer than a read.
     private let worker: any BlockingWorker
     private var shelves: [PackKind: PackShelf] = [:]
@@ -45,6 +52,11 @@ package actor PackCopy: LoopActor {
     private var isInformed = false
     private var isStarting = true
     private var isStopped = false
+    /// The kinds about which the leader, or a peer that follows, has answered.
+    private var heard: Set<PackKind> = []
+    /// The binding kinds whose pack, if any, this node has had at some time since its start.
+    private var settled: [PackKind] = []
+    private var law: LocalLaw
 
     private static let interval = Duration.seconds(1)
     /// A round trip to another region.
@@ -55,8 +67,12 @@ package actor PackCopy: LoopActor {
     private static let cardPatience = Duration.seconds(5)
 
     /// - Parameter replicas: of all merchants' shards.
-    init(_ cluster: ClusterNode, _ replicas: [Replica<GatewayMachine>], in parts: NodeEnvironment) {
-        self.cluster = cluster
+    init(
+        _ cluster: ClusterNode, _ replicas: [Replica<GatewayMachine>], _ keeper: TopologyKeeper,
+        jurisdiction: String, in parts: NodeEnvironment
+    ) {
+        (self.cluster, self.keeper) = (cluster, keeper)
+        law = LocalLaw(jurisdiction: jurisdiction)
         replica = replicas[MerchantID.operators.stem.slot.shard(of: replicas.count)]
         (reader, worker) = (parts.readWorker, parts.snapshotWorker)
         loop = cluster.loop
@@ -78,8 +94,34 @@ package actor PackCopy: LoopActor {
         return loaded[kind]
     }
 
-    /// The kinds whose current pack is not the one in memory.
-    var lagCount: Int { PackKind.allCases.count { shelves[$0]?.current?.id != loaded[$0]?.id } }
+    /// False where `bindingPack` would answer nil at once.
+    package nonisolated func mayHave(_ kind: PackKind) -> Bool {
+        onLoop { $0.loaded[kind] != nil || $0.mustWait(for: kind) }
+    }
+
+    /// A binding pack; nil where the cluster has none. Fails while this node cannot know it.
+    package func bindingPack(_ kind: PackKind) async throws(Failure) -> Loaded? {
+        let end = loop.now + Self.cardPatience
+        while mustWait(for: kind) {
+            guard loop.now < end, !isStopped else { throw .missing(piece: 0) }
+            await loop.sleep(for: .milliseconds(20))
+        }
+        return loaded[kind]
+    }
+
+    /// Payments go by the old rules while new ones load. Payouts can wait for a new list.
+    private func mustWait(for kind: PackKind) -> Bool {
+        let isSettled = settled.contains(kind)
+        if isSettled, kind == .rules || !lags(kind) { return false }
+        return requirement ?? lags(kind)
+    }
+
+    private var requirement: Bool? { cluster.topology.setting(of: .requirePacks) }
+
+    private func lags(_ kind: PackKind) -> Bool { shelves[kind]?.current?.id != loaded[kind]?.id }
+
+    /// The kinds whose current pack is not the one in memory, or may not be.
+    var lagCount: Int { PackKind.allCases.count { lags($0) || $0.isBinding && mustWait(for: $0) } }
 
     /// The date of each current pack.
     var dates: [PackKind: CivilDay] { shelves.compactMapValues { $0.current?.head.date } }
@@ -87,6 +129,7 @@ package actor PackCopy: LoopActor {
     func start(_ router: GatewayRouter) async {
         await cluster.answer(for: ClusterNode.packGroup, by: self)
         _ = Task { await self.follow(router) }
+        _ = Task { await self.followBinding(router) }
     }
 
     func stop() { isStopped = true }
@@ -97,31 +140,79 @@ package actor PackCopy: LoopActor {
         let patienceEnd = loop.now + Self.startPatience
         var turn = 0
         while !isStopped {
-            let kinds = PackKind.allCases.filter { cluster.version.supports($0.feature) }
+            let kinds = PackKind.allCases.filter {
+                !$0.isBinding && cluster.version.supports($0.feature)
+            }
             var areAnswered = !kinds.isEmpty
             for kind in kinds {
-                let isAnswered = await findShelf(kind, router, turn: turn)
+                let isAnswered = await findShelf(kind, router, turn: turn, isKnown: isInformed)
                 areAnswered = areAnswered && isAnswered
                 await loadCurrent(kind)
             }
             isInformed = isInformed || areAnswered || loop.now >= patienceEnd
-            if isInformed, lagCount == 0 { isStarting = false }
+            if isInformed, !kinds.contains(where: lags) { isStarting = false }
             turn += 1
             await loop.sleep(for: isInformed ? Self.interval : .milliseconds(100))
         }
     }
 
+    /// Apart from the others, so that payments do not wait for a large table of ranges.
+    private func followBinding(_ router: GatewayRouter) async {
+        let kinds = PackKind.allCases.filter(\.isBinding)
+        var turn = 0
+        while !isStopped {
+            for kind in kinds {
+                let isUsed = requirement != nil
+                if isUsed {
+                    let isKnown = heard.contains(kind)
+                    if await findShelf(kind, router, turn: turn, isKnown: isKnown) {
+                        heard.insert(kind)
+                    }
+                } else if cluster.version.supports(kind.feature) {
+                    await readReplica(kind)
+                }
+                await loadCurrent(kind)
+                if !settled.contains(kind), !lags(kind), knows(kind) || isInformed && !isUsed {
+                    settled.append(kind)
+                }
+                await announce(kind)
+            }
+            turn += 1
+            await loop.sleep(
+                for: kinds.contains(where: mustWait) && isStarting
+                    ? .milliseconds(100) : Self.interval)
+        }
+    }
+
+    /// Without an answer, only a stored shelf tells of a binding kind.
+    private func knows(_ kind: PackKind) -> Bool {
+        heard.contains(kind) || isInformed && (!kind.isBinding || shelves[kind] != nil)
+    }
+
+    /// Sets `require_packs` for a binding pack, also in a cluster that was restored with one.
+    func announce(_ kind: PackKind) async {
+        guard kind.isBinding, requirement == nil, shelves[kind]?.current != nil else { return }
+        // A node that is behind must not undo an operator's setting.
+        guard
+            case .done(let latest) = await keeper.perform(.read, deadline: loop.now + Self.timeout),
+            latest.setting(of: .requirePacks) == nil
+        else { return }
+        _ = await keeper.perform(.set(.requirePacks, true), deadline: loop.now + Self.timeout)
+    }
+
     /// True when the leader, or a peer that follows, has answered.
-    private func findShelf(_ kind: PackKind, _ router: GatewayRouter, turn: Int) async -> Bool {
+    private func findShelf(
+        _ kind: PackKind, _ router: GatewayRouter, turn: Int, isKnown: Bool
+    ) async -> Bool {
         await readReplica(kind)
-        if !isInformed,
+        if !isKnown,
             case .shelf(let shelf)? = await router.ask(
                 .shelf(kind, after: nil), within: Self.interval)
         {
             take(shelf, of: kind)
             return true
         }
-        guard !isInformed || !replica.host.isReplica else { return false }
+        guard !isKnown || !replica.host.isReplica else { return false }
         let peers = await cluster.connectedPeers.sorted()
         guard !peers.isEmpty else { return false }
         return await report(of: peers[turn % peers.count], kind)?.isInformed == true
@@ -136,7 +227,7 @@ package actor PackCopy: LoopActor {
         if let shelf, shelf.version > shelves[kind]?.version ?? 0 { shelves[kind] = shelf }
     }
 
-    private func loadCurrent(_ kind: PackKind) async {
+    func loadCurrent(_ kind: PackKind) async {
         let current = shelves[kind]?.current
         guard current?.id != loaded[kind]?.id else { return }
         guard let current else { return use(nil, kind) }
@@ -148,6 +239,7 @@ package actor PackCopy: LoopActor {
         guard pack?.id == shelves[kind]?.current?.id else { return }
         let old = loaded[kind]
         loaded[kind] = pack
+        if kind == .rules { law.follow(pack?.content.ruleBook) }
         // Freed memory is wiped, which takes milliseconds.
         if let old { worker.submit({ withExtendedLifetime(old) {} }, then: { _ in }) }
     }
@@ -177,7 +269,8 @@ package actor PackCopy: LoopActor {
                 }
             }
         }
-        let content = await worker.run(on: loop) { [pieces] in
+        // Payments may wait for rules, which must not wait for a snapshot.
+        let content = await (pack.head.kind == .rules ? reader : worker).run(on: loop) { [pieces] in
             Result { () throws(PackFile.Refusal) in try PackContent(pack.head.kind, pieces: pieces)
             }
         }
@@ -196,7 +289,7 @@ package actor PackCopy: LoopActor {
     }
 
     /// Empty without an answer.
-    private func bytes(for ask: PeerPackAsk, from member: MemberID?) async -> [UInt8] {
+    func bytes(for ask: PeerPackAsk, from member: MemberID?) async -> [UInt8] {
         guard let member, member != cluster.members.own else { return await answer(ask) }
         let outcome = await cluster.ask(
             member, of: ClusterNode.packGroup, ask.encoded, deadline: loop.now + Self.timeout)
@@ -208,7 +301,9 @@ package actor PackCopy: LoopActor {
         case .report(let kind, let known):
             await readReplica(kind)
             let newer = shelves[kind].flatMap { $0.version > known ? $0 : nil }
-            return PackReport(isInformed: isInformed, inUse: loaded[kind]?.id, shelf: newer).encoded
+            return PackReport(isInformed: knows(kind), inUse: loaded[kind]?.id, shelf: newer)
+                .encoded
+        case .shadow: return law.tally.encoded
         case .piece(let kind, let id, let slot, let number):
             if let pack = loaded[kind], pack.id == id, pack.pieces.indices.contains(number) {
                 return pack.pieces[number]
@@ -227,6 +322,34 @@ extension PackCopy: RateSource {
             }
             return .pack(pack.id, table)
         } catch { return .loading }
+    }
+}
+
+extension PackCopy: LawSource {
+    package nonisolated var mayHaveLaw: Bool {
+        onLoop { $0.law.statutes != nil || $0.mustWait(for: .rules) }
+    }
+
+    package func installedLaw() async -> InstalledLaw {
+        if mustWait(for: .rules) {
+            do { _ = try await bindingPack(.rules) } catch { return .loading }
+        }
+        return law.statutes.map(InstalledLaw.packs) ?? .noPack
+    }
+
+    func law(in jurisdiction: String) async -> InstalledLaw {
+        if case .loading = await installedLaw() { return .loading }
+        let book = loaded[.rules]?.content.ruleBook
+        return book?.statutes(in: jurisdiction).map(InstalledLaw.packs) ?? .noPack
+    }
+
+    package nonisolated func compareShadow(
+        _ facts: LawFacts, at time: Timestamp, with ruling: Ruling,
+        of subject: @autoclosure () -> String
+    ) {
+        guard let shadow = onLoop({ $0.law.shadow })?.ruling(on: facts, at: time) else { return }
+        let difference = ShadowTally.Difference(ruling, shadow, of: subject)
+        onLoop { $0.law.tally.count(difference) }
     }
 }
 

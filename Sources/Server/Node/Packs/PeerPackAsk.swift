@@ -7,6 +7,8 @@ enum PeerPackAsk: Sendable {
     case report(PackKind, knownVersion: UInt64)
     /// Answered by bytes, which the asker checks.
     case piece(PackKind, PackID, slot: Int, number: Int)
+    /// Answered by a `ShadowTally`. Needs version 16.
+    case shadow
 }
 
 struct PackReport: Sendable {
@@ -24,6 +26,7 @@ extension PeerPackAsk: BinaryCodable {
         case .piece(let kind, let id, let slot, let number):
             writer.fields(1, kind, id)
             writer.fields(slot, number)
+        case .shadow: writer.fields(2)
         }
     }
 
@@ -34,6 +37,7 @@ extension PeerPackAsk: BinaryCodable {
             self = .piece(
                 try reader.field(), try reader.field(), slot: try reader.field(),
                 number: try reader.field())
+        case 2: self = .shadow
         default: throw .invalid(what: "ask about packs", offset: 0)
         }
     }

@@ -104,7 +104,7 @@ private final class Attempted: @unchecked Sendable {
 
 extension GatewayWorld {
     /// Repeats work at a node until it succeeds, as an operator or a client would.
-    fileprivate func persist(
+    func persist(
         at place: Int, _ work: @escaping @Sendable (isolated Node) async -> Bool
     ) throws {
         let limit = world.elapsed + .seconds(90)
