@@ -58,8 +58,8 @@ extension SanctionsList {
     }
 
     @Test("knows the scripts that it cannot compare") func scripts() {
-        #expect(["Café Ærø ☕", "Пекарня", "Φούρνος"].allSatisfy(SanctionsList.canCompare))
-        #expect(!["面包店", "مخبز Ltd", "𝐕ortan"].contains(where: SanctionsList.canCompare))
+        #expect(["Café Ærø ☕", "Пекарня", "Φούρνος"].allSatisfy { SanctionsList.canCompare($0) })
+        #expect(!["面包店", "مخبز Ltd", "𝐕ortan"].contains { SanctionsList.canCompare($0) })
     }
 
     @Test("refuses content that is empty, cut, or unsafe to print") func content() {
