@@ -23,6 +23,9 @@ package final class Spool {
     /// Acquirers that payments name, and that have no journal here.
     package private(set) var missingJournals: Set<String> = []
 
+    /// As of a moment after the last reading of our side.
+    package var removed: RemovedPage?
+
     private static let rangeCount = 2000
 
     package static func run<Value>(readThrough: [String: Int], _ body: (Spool) throws -> Value)
@@ -146,6 +149,7 @@ package final class Spool {
                 CREATE INDEX theirs_by_reference ON theirs (rrn);
                 CREATE INDEX issued_by_reference ON issued (source, reference);
                 """)
+        try removed.map(RemovedRows.init)?.leaveOut(of: database, acquirers: acquirers, &report)
         let next = """
             SELECT reference FROM attempts WHERE reference >= ?1
             UNION SELECT rrn FROM theirs WHERE rrn >= ?1
@@ -209,7 +213,14 @@ package final class Spool {
             """
         try rows(sql, [bank]).forEach { row in
             let payout = (row[2] as Data?).flatMap { JSON.decode(PayoutRecord.self, Array($0)) }
-            report.check(payout, hasMoved: row[1], try issued(by: bank, row[0]), bank: bank)
+            let theirs = try issued(by: bank, row[0])
+            if payout == nil,
+                removed.map(RemovedRows.init)?.covers(payout: theirs.lines, at: bank) == true
+            {
+                guard let last = theirs.lines.last, last.kind == .payoutPaid else { return }
+                return report.add(last.amount, last.currency, to: \.paidOutByBank)
+            }
+            report.check(payout, hasMoved: row[1], theirs, bank: bank)
         }
     }
 

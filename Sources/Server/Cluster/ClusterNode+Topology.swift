@@ -297,7 +297,7 @@ extension ClusterNode {
         return nil
     }
 
-    private nonisolated func jurisdiction(of member: MemberID) -> String? {
+    nonisolated func jurisdiction(of member: MemberID) -> String? {
         let record = topology[member] ?? seat.nodes.first { $0.id == member }
         return record?.jurisdiction
     }

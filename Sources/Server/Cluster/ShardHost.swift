@@ -18,6 +18,10 @@ public actor ShardHost: LoopActor {
     public nonisolated let group: GroupID
     /// The version that entries must be readable in. Loop only.
     public nonisolated var clusterVersion: ClusterVersion { node.version }
+    /// That of the shard's rule, or else of this node. Loop only.
+    public nonisolated var jurisdiction: String? {
+        node.topology.rule(of: group)?.jurisdiction ?? node.jurisdiction(of: node.seat.member)
+    }
     /// Notes that committed data of the shard uses a feature. Loop only.
     public nonisolated func noteInUse(_ feature: ClusterFeature) {
         node.onLoop { $0.noteInUse(feature) }

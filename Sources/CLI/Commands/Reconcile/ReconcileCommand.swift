@@ -224,17 +224,23 @@ struct ReconcileCommand: ParsableCommand {
         }
     }
 
-    /// Nil where the nodes run a release without settlement, or none answers.
     private func settlement(_ sides: Sides) throws(CommandFailure) -> SettlementPage? {
+        try read("settlement?breaks=all", sides)
+    }
+
+    /// Nil where the nodes run a release without the page, or none answers.
+    private func read<Page: Decodable>(_ page: String, _ sides: Sides) throws(CommandFailure)
+        -> Page?
+    {
         for (name, address) in sides.nodes {
-            guard let answer = try reader.get("/admin/settlement?breaks=all", from: address)
+            guard let answer = try reader.get("/admin/" + page, from: address)
             else { continue }
             guard answer.status != 503 else {
                 throw CommandFailure(
                     .tryAgain, "a shard does not answer \(name)",
                     remedy: "does a majority of the nodes run? sunny cluster status")
             }
-            return JSON.decode(SettlementPage.self, answer.body)
+            return JSON.decode(Page.self, answer.body)
         }
         return nil
     }
@@ -271,6 +277,7 @@ struct ReconcileCommand: ParsableCommand {
             try forEach(PaymentRecord.self, in: "payments", of: sides, spool.add)
             if hasPayouts { try forEach(PayoutRecord.self, in: "payouts", of: sides, spool.add) }
         }
+        if settlement != nil { spool.removed = try read("retention?removed=true", sides) }
         guard let missing = spool.missingJournals.min() else { return }
         throw CommandFailure(
             .usage, "payments went to the acquirer \(missing), and no journal is its",

@@ -20,9 +20,13 @@ extension Adopter {
         await readMerchants()
         var (count, conflicts) = (0, [String]())
         var (facts, changed) = ([ShardEvent](), Set<PaymentID>())
+        let removed = await replica.sweepRecord().movements
         for given in records {
             let record = given.record
             let known = await payment(of: given)
+            if known == nil, removed.covers(attempt: given.ownReference, at: record.link) {
+                continue
+            }
             // A payment with two attempts has two records.
             if facts.count >= Self.factCountMax || known.map({ changed.contains($0) }) == true {
                 try await shard.commit(facts)
@@ -125,6 +129,8 @@ extension Adopter {
             throw ClearingError("there is no such link")
         }
         let id = await payment(of: record.reference.attempt, at: link.name)
+        let removed = await replica.sweepRecord().movements
+        if id == nil, removed.covers(attempt: record.reference.attempt, at: link.name) { return [] }
         let known: Payment? = if let id { await replica.payment(id) } else { nil }
         guard let merchant = known?.merchant ?? merchants.first(where: { $0 == record.merchant })
         else { throw ClearingError("its merchant is unknown") }
@@ -297,6 +303,9 @@ extension Adopter {
         if let known = await replica.payout(id) {
             payout = known
         } else {
+            // A bank's journal still has those that retention has removed.
+            let removed = await replica.sweepRecord().movements
+            if removed.covers(payoutAt: order.bank, due: order.line.due) { return false }
             payout = try Payout.create(
                 id, try await terms(of: order, id),
                 metadata: [MetadataEntry(key: "sunny_adopted", value: order.bank)], payable: .max

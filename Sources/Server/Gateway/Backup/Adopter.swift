@@ -241,6 +241,9 @@ actor Adopter: LoopActor {
         if case .recordChanged(let record, _) = event {
             return shard.holds(record.merchant.stem.slot)
         }
+        if case .radar(let rows) = event {
+            return rows.compactMap { RetentionRows.fate(of: $0).slot }.allSatisfy(shard.holds)
+        }
         guard case .erased(let rows) = event, log.group != replica.group else { return true }
         for row in rows where await replica.fetch(row.key(in: replica.group)) != nil { return true }
         return false
@@ -309,6 +312,7 @@ extension ShardEvent {
     var outlivesRestore: Bool {
         switch self {
         case .erased: true
+        case .radar(let rows): rows.contains(where: RetentionRows.outlivesRestore)
         case .recordChanged(let record, _): record.header.outlivesRestore || record.isDeleted
         default: false
         }

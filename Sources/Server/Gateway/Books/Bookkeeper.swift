@@ -270,6 +270,8 @@ struct Bookkeeper {
     func take(_ notice: ProcessorNotice, at place: PaymentIndexEntry) async -> Bool {
         await treasury.enterLane()
         defer { treasury.onLoop { $0.leaveLane() } }
+        // Retention may have removed it during the wait for the lane.
+        guard await replica.payment(place.payment) != nil else { return false }
         var (actor, clearing) = await treasury.hold(place.payment)
         var (part, rows, isTaken) = ("capture-0", [MoneyRow](), true)
         do throws(LineFault) {

@@ -37,9 +37,10 @@ actor ChangeKeeper: LoopActor {
     }
 
     func begin() async {
-        // One read serves both: the gateway needs the other row next.
+        // One read serves all: the gateway needs the other rows next.
         await replica.prefetch([
             ChangeLog.head(in: replica.group), .backup("restoration", in: replica.group),
+            AggregateKey(group: replica.group, kind: .retention, id: RetentionRows.policyID),
         ])
         isKept = await head() != nil
     }
@@ -164,7 +165,10 @@ actor ChangeKeeper: LoopActor {
         guard !lines.isEmpty else { return [] }
         let keys = lines.map { $0.object.key(in: replica.group) }
         let made = await replica.read(keys) { found in
-            zip(lines, keys).compactMap { ChangeRows.encoded($0, of: found[$1]) }
+            // Retention may have removed an object, which then adds no rows.
+            zip(lines, keys).compactMap {
+                found[$1] == nil ? [] : ChangeRows.encoded($0, of: found[$1])
+            }
         }
         guard let made else { throw .unavailable }
         guard made.count == lines.count else { throw .expired }

@@ -14,7 +14,7 @@ public struct RadarRow: Hashable, Sendable {
 
     static func holds(_ kind: AggregateKind) -> Bool {
         kind == .profile || kind == .models || kind == .pack || kind == .cardHistory
-            || RowKind.reservedForModels.contains(kind.rawValue)
+            || kind == .retention || RowKind.reservedForModels.contains(kind.rawValue)
     }
 
     func key(in group: GroupID) -> AggregateKey { AggregateKey(group: group, kind: kind, id: id) }

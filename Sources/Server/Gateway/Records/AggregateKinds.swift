@@ -43,6 +43,7 @@ extension AggregateKind {
     static let reviewPlace = Self(row: .reviewPlace)
     static let models = Self(row: .models)
     static let pack = Self(row: .pack)
+    static let retention = Self(row: .retention)
 
     // The records whose rows a feature searches by itself.
     static let customer = Self(RecordKind.customer)

@@ -19,9 +19,15 @@ struct ReportWalk: Sendable {
     /// Payments wait for the same thread.
     private static let pageCount = 256
 
-    init(_ run: ReportRun, zone: ZoneOffsets, in replica: Replica<GatewayMachine>) {
+    init(
+        _ run: ReportRun, zone: ZoneOffsets, after carried: CurrencySums,
+        in replica: Replica<GatewayMachine>
+    ) {
         (self.run, self.replica) = (run, replica)
         sheet = ReportSheet(run.terms, zone: zone)
+        for (currency, net) in zip(carried.currencies, carried.amounts) {
+            sheet.carry(net, currency)
+        }
         let end = ListPosition(created: run.terms.end?.milliseconds ?? 0, id: "")
         let start = ListPosition(created: run.terms.start?.milliseconds ?? 0, id: "")
         switch run.terms.type.scope {

@@ -41,6 +41,11 @@ actor Reporter: LoopActor {
         guard terms.end ?? now <= now.advanced(byMilliseconds: Self.clockSlack) else {
             throw .money(.reportEndsLater)
         }
+        if let start = terms.start, let removed = await replica.carried(of: owner).removedThrough,
+            start <= removed
+        {
+            throw .money(.reportStartsEarlier)
+        }
         guard await zone(of: terms) != nil else { throw .money(.unknownZone) }
         if let id = terms.payout {
             guard let payout = await replica.payout(id)?.terms, payout.owner == owner,
@@ -141,7 +146,8 @@ actor Reporter: LoopActor {
         guard let zone = await zone(of: run.terms) else {
             return await commit(run.with(.failed(.unknownZone)), over: &run)
         }
-        draft = Draft(walk: ReportWalk(run, zone: zone, in: replica))
+        let carried = await replica.carried(of: run.owner).nets
+        draft = Draft(walk: ReportWalk(run, zone: zone, after: carried, in: replica))
         return await commit(run.started, over: &run)
     }
 

@@ -86,7 +86,7 @@ actor SearchKeeper: LoopActor {
                 }
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
                 .delivered, .cardsResealed, .testClock, .stored, .balanceAvailable, .backup,
-                .idRangesSkipped, .changesKept,
+                .idRangesSkipped, .changesKept, .removed,
                 .countsInTotals, .auditPlaced, .radar, .allChangesTold, .answersByVersion, .split:
                 continue
             }

@@ -76,6 +76,8 @@ public enum GatewayMachine: ShardMachine {
                 keys.known.append(.record(record, in: group))
             case .split(let event):
                 keys.known += SplitRules.keys(of: event, in: group)
+            case .removed(let rows):
+                keys.known += RetentionRows.aliases(among: rows, in: group)
             case .changesKept:
                 keys.known.append(ChangeLog.head(in: group))
             case .clockCorrected, .eventsKept, .testClock, .stored, .backup, .idRangesSkipped,
@@ -194,7 +196,7 @@ public enum GatewayMachine: ShardMachine {
             .answersByVersion, .balanceAvailable, .backup, .recordCarried, .idRangesSkipped,
             .countsInTotals,
             .auditPlaced, .radar,
-            .allChangesTold, .changesKept, .split:
+            .allChangesTold, .changesKept, .split, .removed:
             return nil
         }
     }
@@ -244,6 +246,8 @@ public enum GatewayMachine: ShardMachine {
             for card in cards { reseal(card, group, &table) }
         case .erased(let rows):
             for row in rows { erase(row.key(in: group), context, &table) }
+        case .removed(let rows):
+            RetentionRows.remove(rows, group, &table)
         case .testClock(let lead):
             facts.testLead = lead
         case .stored(let rows):

@@ -372,7 +372,7 @@ extension GatewayAggregate: ShardAggregate {
         case .changes, .changePage: self = .changes(try reader.field())
         case .totals: self = .totals(try reader.field())
         case .auditPlace: self = .auditPlace(try reader.field())
-        case .profile, .cardHistory, .models, .pack: self = .radar(try reader.field())
+        case .profile, .cardHistory, .models, .pack, .retention: self = .radar(try reader.field())
         case nil where RadarRow.holds(row.key.kind): self = .radar(try reader.field())
         case nil:
             switch RecordKind(rawValue: row.key.kind.rawValue) {

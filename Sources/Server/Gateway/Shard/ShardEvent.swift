@@ -88,6 +88,8 @@ public enum ShardEvent: Hashable, Sendable {
     indirect case split(SplitEvent)
     /// The entry adds to the `ChangeLog`: last in an entry. From version 15 on.
     case changesKept
+    /// These rows have outlived their period. From version 16 on.
+    case removed([RowName])
 }
 
 /// A row within its shard.
@@ -155,7 +157,7 @@ public struct ShardEntry: Hashable, Sendable {
             switch event {
             case .keyClaimed(let facts, _), .keyCompleted(let facts, _, _): return facts.requestID
             case .payment, .methodCreated, .answersByVersion, .clockCorrected, .eventsKept,
-                .recordChanged, .changesKept,
+                .recordChanged, .changesKept, .removed,
                 .delivered, .cardsResealed, .erased, .testClock, .stored, .balanceAvailable,
                 .backup,
                 .recordCarried, .idRangesSkipped, .countsInTotals, .auditPlaced, .radar,
@@ -280,6 +282,7 @@ extension ShardEvent: BinaryCodable {
         case .idRangesSkipped(let eras, let traces): writer.fields(15, eras, traces)
         case .countsInTotals: writer.fields(40)
         case .changesKept: writer.fields(227 as UInt8)
+        case .removed(let rows): writer.fields(240 as UInt8, rows)
         case .allChangesTold: writer.fields(56)
         case .answersByVersion: writer.fields(185 as UInt8)
         case .auditPlaced(let place): writer.fields(41, place)
@@ -313,6 +316,7 @@ extension ShardEvent: BinaryCodable {
         case 15: self = .idRangesSkipped(eras: try reader.field(), traces: try reader.field())
         case 40: self = .countsInTotals
         case 227: self = .changesKept
+        case 240: self = .removed(try reader.field())
         case 56: self = .allChangesTold
         case 185: self = .answersByVersion
         case 41: self = .auditPlaced(try reader.field())

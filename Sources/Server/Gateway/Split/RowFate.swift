@@ -89,6 +89,8 @@ package enum RowFate: Hashable, Sendable {
     private init(_ row: RadarRow) {
         if row.kind == .profile {
             self = row.merchantDigest.map { .followsOwner($0) } ?? .stays
+        } else if row.kind == .retention {
+            self = RetentionRows.fate(of: row)
         } else if row.kind == .cardHistory {
             // It is no merchant's, and reaches the child's nodes only within its jurisdiction.
             self = .stays

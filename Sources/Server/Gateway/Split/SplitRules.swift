@@ -91,7 +91,7 @@ enum SplitRules {
         case .cardsResealed(let cards): return cards.allSatisfy { serves($0.method.stem.slot) }
         case .balanceAvailable(let balance): return serves(balance.owner.merchant.stem.slot)
         case .stored(let rows): return slots != nil && rows.allSatisfy { serves(RowFate($0).slot) }
-        case .erased, .radar, .auditPlaced: return slots != nil
+        case .erased, .removed, .radar, .auditPlaced: return slots != nil
         case .clockCorrected, .eventsKept, .testClock, .backup, .idRangesSkipped, .countsInTotals,
             .allChangesTold, .answersByVersion, .changesKept, .split:
             return true

@@ -163,7 +163,7 @@ actor WebhookDeliveries: LoopActor {
             case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
                 .recordChanged, .delivered, .cardsResealed, .erased, .testClock, .stored, .backup,
                 .recordCarried, .idRangesSkipped, .countsInTotals, .auditPlaced, .radar,
-                .allChangesTold, .answersByVersion, .changesKept, .split:
+                .allChangesTold, .answersByVersion, .changesKept, .split, .removed:
                 continue
             }
         }

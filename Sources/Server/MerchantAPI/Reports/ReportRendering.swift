@@ -71,11 +71,12 @@ extension JSONWriter {
     }
 
     /// The members of a `reporting.report_type`. The ledger has everything up to the present.
-    mutating func reportType(_ type: ReportType, isLive: Bool, at now: Timestamp) {
+    mutating func reportType(_ type: ReportType, isLive: Bool, from start: Int64, at now: Timestamp)
+    {
         member("id", type.rawValue)
         member("object", "reporting.report_type")
         member("data_available_end", now.seconds)
-        member("data_available_start", 0)
+        member("data_available_start", start)
         array("default_columns") { for name in type.defaultColumns { $0.element(name) } }
         member("livemode", isLive)
         member("name", type.name)

@@ -107,10 +107,10 @@ enum ReportRoutes {
 
     private static func types(_ call: inout APICall) async throws(APIError) -> Answer {
         try call.parameters.finish()
-        let (now, isLive) = (try await now(call.reader), call.caller.isLive)
+        let (span, isLive) = (try await span(call.reader), call.caller.isLive)
         return Answer(list: ReportType.allCases, url: "/v1/reporting/report_types", hasMore: false)
         {
-            $0.reportType($1, isLive: isLive, at: now)
+            $0.reportType($1, isLive: isLive, from: span.start, at: span.now)
         }
     }
 
@@ -119,16 +119,18 @@ enum ReportRoutes {
         guard let type = ReportType(rawValue: call.id) else {
             throw .noSuch("report type", call.id, param: "id", status: 404)
         }
-        let (now, isLive) = (try await now(call.reader), call.caller.isLive)
-        return Answer { $0.reportType(type, isLive: isLive, at: now) }
+        let (span, isLive) = (try await span(call.reader), call.caller.isLive)
+        return Answer { $0.reportType(type, isLive: isLive, from: span.start, at: span.now) }
     }
 
-    /// Only the shard knows the test clock.
-    private static func now(_ reader: MerchantReader) async throws(APIError) -> Timestamp {
-        guard case .report(.time(let now)) = try await reader.ask(.money(.time)) else {
+    /// Only the shard knows the test clock, and the first second that retention has left whole.
+    private static func span(_ reader: MerchantReader) async throws(APIError) -> (
+        start: Int64, now: Timestamp
+    ) {
+        guard case .report(.time(let now, let removed)) = try await reader.ask(.money(.time)) else {
             throw .unavailable
         }
-        return now
+        return (removed.map { $0.seconds + 1 } ?? 0, now)
     }
 }
 

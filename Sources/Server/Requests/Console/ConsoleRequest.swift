@@ -27,7 +27,7 @@ public enum ConsoleReport: Hashable, Sendable {
     case delivery(DeliveryProgress, feedEnd: UInt64, waiting: [String?])
     case changes([AuditedChange], hasMore: Bool)
     /// The answer to `MoneyQuery.time`.
-    case time(Timestamp)
+    case time(Timestamp, removedThrough: Timestamp? = nil)
     case payouts([PayoutMention?])
     case rings([RingGraph])
 }
@@ -85,7 +85,8 @@ extension ConsoleReport: BinaryCodable {
         case .totals(let hours): writer.fields(0, hours)
         case .delivery(let progress, let end, let ids): writer.fields(1, progress, end, ids)
         case .changes(let changes, let hasMore): writer.fields(2, changes, hasMore)
-        case .time(let now): writer.fields(221 as UInt8, now)
+        case .time(let now, nil): writer.fields(221 as UInt8, now)
+        case .time(let now, let removed?): writer.fields(240 as UInt8, now, removed)
         case .payouts(let payouts): writer.fields(92, payouts)
         case .rings(let graphs): writer.fields(200 as UInt8, graphs)
         }
@@ -100,6 +101,7 @@ extension ConsoleReport: BinaryCodable {
                 try reader.field(), feedEnd: try reader.field(), waiting: try reader.field())
         case 2: self = .changes(try reader.field(), hasMore: try reader.field())
         case 221: self = .time(try reader.field())
+        case 240: self = try .time(reader.field(), removedThrough: reader.field(Timestamp.self))
         case 92: self = .payouts(try reader.field())
         case 200: self = .rings(try reader.field())
         default: throw .invalid(what: "report for the console", offset: start)

@@ -32,6 +32,12 @@ package struct ReportSheet: Sendable {
         if let currency = terms.currency { sums[currency] = [:] }
     }
 
+    /// Begins the starting balance with the sum of transactions that retention has removed.
+    package mutating func carry(_ net: Int64, _ currency: Currency) {
+        guard terms.type == .balance, terms.currency ?? currency == currency else { return }
+        sums[currency] = ["before": Sum(net: net)]
+    }
+
     package mutating func add(_ item: ReportItem) {
         guard terms.currency ?? item.currency == item.currency,
             terms.category ?? item.category == item.category

@@ -1,0 +1,74 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import ConfigText
+import Primitives
+import Settings
+
+struct HoldsCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "holds",
+        abstract: "Keep data from retention and erasure, for a legal matter.",
+        discussion: "EXAMPLE:\n  sunny compliance holds list --dir /tmp/shop",
+        subcommands: [ListHolds.self, PlaceHold.self, ReleaseHold.self])
+}
+
+private struct HoldOptions: ParsableArguments {
+    @Argument(help: "A merchant (acct_), a customer (cus_) or a payment (pi_).")
+    var id: String
+
+    @Option(help: "The name of the case: letters, digits, - and _.")
+    var matter: String
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func send(_ change: String) throws(CommandFailure) {
+        let answer = try node.change(
+            "retention", "\(change)?" + PercentCoding.query([("id", id), ("matter", matter)]),
+            remedy: "sunny compliance holds list shows the holds")
+        output.tell(["result": answer.line], answer.line, warning: answer.warning)
+    }
+}
+
+private struct ListHolds: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "List the legal holds.",
+        discussion: "EXAMPLE:\n  sunny compliance holds list --dir /tmp/shop")
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let holds = try (node.page("retention") as RetentionPage).holds
+        var table = TextTable("SUBJECT", "MERCHANT", "MATTER", "BY", "SINCE")
+        for hold in holds {
+            table.add(
+                hold.subject, hold.merchant, hold.matter, hold.placedBy,
+                CivilText.text(Timestamp(milliseconds: hold.placedAt)))
+        }
+        output.tell(["holds": holds], holds.isEmpty ? "no legal holds" : table.text)
+    }
+}
+
+private struct PlaceHold: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "place", abstract: "Place a legal hold.",
+        discussion:
+            "EXAMPLE:\n  sunny compliance holds place cus_… --matter case-17 --dir /tmp/shop")
+
+    @OptionGroup var hold: HoldOptions
+
+    func run() throws { try hold.send("hold") }
+}
+
+private struct ReleaseHold: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "release", abstract: "Release a hold. Data beyond its period goes at once.",
+        discussion:
+            "EXAMPLE:\n  sunny compliance holds release cus_… --matter case-17 --dir /tmp/shop")
+
+    @OptionGroup var hold: HoldOptions
+
+    func run() throws { try hold.send("release") }
+}

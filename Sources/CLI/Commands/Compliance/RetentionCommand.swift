@@ -1,0 +1,142 @@
+import AdminPages
+import ArgumentParser
+import CommandKit
+import ConfigText
+import Glibc
+import Primitives
+import Settings
+
+struct RetentionCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "retention",
+        abstract: "Set how long each kind of data is kept.",
+        discussion: """
+            EXAMPLE:
+              sunny compliance retention preview payments 3650 --dir /tmp/shop
+              sunny compliance retention set payments 3650 --dir /tmp/shop
+
+            Nothing is removed until a period is set. Unfinished objects stay, and so do those \
+            under a legal hold.
+            """,
+        subcommands: [ShowPeriods.self, PreviewPeriod.self, SetPeriod.self, UnsetPeriod.self])
+}
+
+private struct PeriodOptions: ParsableArguments {
+    @Argument(help: "payments, personal_data, customers or guest_cards.")
+    var kind: String
+
+    @Option(help: "The jurisdiction, in a cluster with several.")
+    var jurisdiction: String?
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    private static let remedy = "sunny compliance retention show has the periods and their limits"
+
+    private func query(days: Int?) -> String {
+        let all = [("kind", kind), ("jurisdiction", jurisdiction), ("days", days?.description)]
+        return PercentCoding.query(all.compactMap { name, value in value.map { (name, $0) } })
+    }
+
+    func preview(days: Int) throws(CommandFailure) -> RetentionPage.Counts {
+        let page = "retention?preview=\(UInt64.random(in: 0 ... .max))&\(query(days: days))"
+        var pause: UInt32 = 20_000
+        while true {
+            let preview: RetentionPreview = try node.page(page)
+            if let text = preview.refusal {
+                throw CommandFailure(.usage, text, remedy: Self.remedy)
+            }
+            if let counts = preview.counts { return counts }
+            Console.progress("counting the objects beyond the period")
+            usleep(pause)
+            pause = min(2 * pause, 900_000)
+        }
+    }
+
+    func set(days: Int?) throws(CommandFailure) {
+        let answer = try node.change(
+            "retention", "\(days == nil ? "unset" : "set")?\(query(days: days))",
+            remedy: Self.remedy)
+        output.tell(["result": answer.line], answer.line, warning: answer.warning)
+    }
+}
+
+private struct ShowPeriods: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "show", abstract: "Show the periods, their limits, and the last pass.",
+        discussion: "EXAMPLE:\n  sunny compliance retention show --dir /tmp/shop")
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let page: RetentionPage = try node.page("retention")
+        var table = TextTable("JURISDICTION", "KIND", "DAYS", "MIN", "MAX", "PROBLEM")
+        var lines: [String] = []
+        for place in page.jurisdictions {
+            for one in place.periods {
+                table.add(
+                    place.name, one.kind, one.days?.description ?? "-", "\(one.minDays)",
+                    one.maxDays?.description ?? "-", one.problem ?? "-")
+            }
+            if let time = place.sweptAt.map({ CivilText.text(Timestamp(milliseconds: $0)) }) {
+                lines.append("\(place.name): last pass at \(time): \(place.lastPass.text)")
+            }
+            if place.isSweeping {
+                lines.append("\(place.name): a pass is \(place.isBehind ? "OVERDUE" : "running")")
+            }
+        }
+        output.tell(page, ([table.text] + lines).joined(separator: "\n"))
+    }
+}
+
+private struct PreviewPeriod: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "preview", abstract: "Count what a period would remove now.",
+        discussion: "EXAMPLE:\n  sunny compliance retention preview payments 3650 --dir /tmp/shop")
+
+    @OptionGroup var period: PeriodOptions
+    @Argument(help: "The days from an object's last use.") var days: Int
+
+    func run() throws {
+        let counts = try period.preview(days: days)
+        period.output.tell(counts, "with this period: \(counts.text)")
+    }
+}
+
+private struct SetPeriod: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "set", abstract: "Set a period. Removals cannot be undone.",
+        discussion: "EXAMPLE:\n  sunny compliance retention set payments 3650 --dir /tmp/shop")
+
+    @OptionGroup var period: PeriodOptions
+    @Argument(help: "The days from an object's last use.") var days: Int
+    @Flag(help: "Set it also if data would go at once.") var yes = false
+
+    func run() throws {
+        if !yes, case let counts = try period.preview(days: days),
+            counts.removed + counts.erased > 0
+        {
+            throw CommandFailure(
+                .usage, "the period is not set, as data would go at once: \(counts.text)",
+                remedy: "place legal holds first, then add --yes")
+        }
+        try period.set(days: days)
+    }
+}
+
+private struct UnsetPeriod: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "unset", abstract: "End a period, and keep that data from now on.",
+        discussion: "EXAMPLE:\n  sunny compliance retention unset payments --dir /tmp/shop")
+
+    @OptionGroup var period: PeriodOptions
+
+    func run() throws { try period.set(days: nil) }
+}
+
+extension RetentionPage.Counts {
+    fileprivate var text: String {
+        "\(removed) objects removed, \(erased) erased; \(open) kept as unfinished, \(held) as held"
+    }
+}

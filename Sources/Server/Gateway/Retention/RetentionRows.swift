@@ -1,0 +1,107 @@
+import Cluster
+import Payments
+import Primitives
+import StateStore
+
+// The rows of retention, which the leader writes whole. From version 16 of the cluster on.
+//
+//   id              contents          in a split            in a restore
+//   --------------  ----------------  --------------------  ---------------------
+//   policy          RetentionPolicy   both shards have it   the newest is carried
+//   sweep           SweepRecord       both shards have it
+//   MERCHANT:holds  LegalHolds        follows the merchant  the newest is carried
+//   MERCHANT:MODE   CarriedSums       follows the merchant
+enum RetentionRows {
+    static let policyID = "policy"
+    fileprivate static let sweepID = "sweep"
+    /// The end of their ids, and the owner column of those that are not empty.
+    fileprivate static let holds = ":holds"
+
+    static func row(_ policy: RetentionPolicy) -> RadarRow { row(policyID, policy) }
+    static func row(_ record: SweepRecord) -> RadarRow { row(sweepID, record) }
+    static func row(_ sums: CarriedSums, of owner: MerchantMode) -> RadarRow {
+        row(owner.text, sums)
+    }
+
+    static func row(_ all: LegalHolds, of merchant: MerchantID) -> RadarRow {
+        var made = row(merchant.stem.text + holds, all)
+        if !all.isEmpty { made.owner = holds }
+        return made
+    }
+
+    private static func row(_ id: String, _ value: some BinaryCodable) -> RadarRow {
+        RadarRow(kind: .retention, id: id, created: 0, bytes: value.encoded)
+    }
+
+    /// A hold that is taken for none would let its data go.
+    fileprivate static func value<Value: BinaryCodable>(of row: RadarRow) -> Value {
+        do { return try Value(encoded: row.bytes) } catch {
+            preconditionFailure("the retention row \(row.id) cannot be read: \(error)")
+        }
+    }
+
+    static func fate(of row: RadarRow) -> RowFate {
+        if let stem = IdentifierStem(beginning: row.id) { return .follows(stem.slot) }
+        guard row.id == sweepID else { return .shared(.radar(row)) }
+        var record: SweepRecord = value(of: row)
+        (record.movements, record.counts) = (record.movements.inherited, SweepCounts())
+        return .shared(.radar(Self.row(record)))
+    }
+
+    /// Such a row is alone in its fact.
+    static func outlivesRestore(_ row: RadarRow) -> Bool {
+        row.kind == .retention && (row.id == policyID || row.id.hasSuffix(holds))
+    }
+
+    /// The rows that `remove` reads: a STAN or a host's reference may name a later payment by now.
+    static func aliases(among rows: [RowName], in group: GroupID) -> [AggregateKey] {
+        rows.map { $0.key(in: group) }.filter { $0.kind == .attempt && $0.id.hasPrefix("~") }
+    }
+
+    static func remove(_ rows: [RowName], _ group: GroupID, _ table: inout GatewayMachine.Table) {
+        let keys = rows.map { $0.key(in: group) }
+        var removed = Set(keys)
+        for key in aliases(among: rows, in: group) {
+            guard case .attempt(let place)? = table[key],
+                !removed.contains(.payment(place.payment, in: group))
+            else { continue }
+            removed.remove(key)
+        }
+        for key in keys where removed.contains(key) { table.remove(key) }
+    }
+}
+
+extension Replica where Machine == GatewayMachine {
+    private func retained<Value: BinaryCodable>(_ id: String) async -> Value? {
+        await radarRow(.retention, id).map { RetentionRows.value(of: $0) }
+    }
+
+    func retentionPolicy() async -> RetentionPolicy? { await retained(RetentionRows.policyID) }
+
+    func sweepRecord() async -> SweepRecord {
+        await retained(RetentionRows.sweepID) ?? SweepRecord()
+    }
+
+    func carried(of owner: MerchantMode) async -> CarriedSums {
+        await retained(owner.text) ?? CarriedSums()
+    }
+
+    func holds(of merchant: MerchantID) async -> LegalHolds {
+        await retained(merchant.stem.text + RetentionRows.holds) ?? LegalHolds()
+    }
+
+    func allHolds() async -> [LegalHold] {
+        var (holds, cursor) = ([LegalHold](), ListCursor?.none)
+        while true {
+            let page = await list(
+                AggregateQuery(
+                    group: group, kind: .retention, owner: RetentionRows.holds, cursor: cursor,
+                    limit: 100))
+            guard case .radar(let last)? = page.last else { return holds }
+            for case .radar(let row) in page {
+                holds += (RetentionRows.value(of: row) as LegalHolds).all
+            }
+            cursor = .after(ListPosition(created: 0, id: last.id))
+        }
+    }
+}

@@ -1,0 +1,156 @@
+import Clearing
+import Gateway
+import Node
+import Payments
+import Primitives
+import StateStore
+import Telemetry
+import Topology
+
+/// A shop's settled month outlives its period, while its shard splits and its leaders die. Then all
+/// clocks jump by years.
+public struct RetentionScenario {
+    public struct Verdict: Sendable {
+        /// By the number of their kind, the rows that do not expire: before the period, with one
+        /// payment held, after its release, and years after a second merchant was closed.
+        public var rows: [[UInt8: Int]] = []
+        /// Of customers: behind the jump, and once an operator has set the period at that time.
+        public var customerCounts: [Int] = []
+        public var violations: [String] = []
+    }
+
+    private let gateway: GatewayWorld
+    private let shop: MoneyShop
+    private let days: BusinessDays
+    private var world: World { gateway.world }
+    private var desk: SimulatedOperator { SimulatedOperator(gateway: gateway) }
+
+    public static func run(seed: UInt64, actCount: Int, speaksISO20022: Bool) throws -> Verdict {
+        var parameters = WorldParameters()
+        parameters.escapes = .failRun
+        return try World.simulate(seed: seed, parameters: parameters) { world in
+            let gateway = try GatewayWorld(world, nodeCount: 3, grows: false, hostForgets: false)
+            gateway.addMerchants(1)
+            let shop = MoneyShop(ShopClient(gateway))
+            let days = try BusinessDays(
+                gateway, shops: [shop], isMapped: false, speaksISO20022: speaksISO20022)
+            return try Self(gateway: gateway, shop: shop, days: days).play(actCount)
+        }
+    }
+
+    private func play(_ actCount: Int) throws -> Verdict {
+        let books = try trade(actCount)
+        var verdict = Verdict(rows: [try rows()], violations: try days.check(books).violations)
+        let balance = try funds()
+        guard let held = books.payments.first.flatMap({ HoldSubject("\($0.id)") }) else {
+            return verdict
+        }
+        try order(.place(held, matter: "case", by: "anna"))
+        try order(.set(jurisdiction: "eu", .payments, days: DataKind.disputeDayCount))
+        try ageUnderFaults()
+        verdict.rows.append(try rows())
+        try order(.release(held, matter: "case"))
+        verdict.rows.append(try rows())
+        if try funds() != balance
+            || GatewaySnapshot.read(gateway).booksTotals.contains(where: { $0 != 0 })
+        {
+            verdict.violations.append("P6 retention has changed the books")
+        }
+        verdict.violations += try ReplicaChecks(gateway).violations(in: world, limit: .seconds(60))
+        verdict.customerCounts = try jumpClocks()
+        verdict.rows.append(try rows())
+        return verdict
+    }
+
+    private func trade(_ actCount: Int) throws -> GatewaySnapshot {
+        gateway.start()
+        days.startBank()
+        try days.pass(days: 0)
+        for step in 1...actCount {
+            shop.act()
+            try world.run(for: .milliseconds(50))
+            if step.isMultiple(of: 20) { try days.pass(days: 1) }
+        }
+        try desk.wait("the shop's requests") { shop.client.openCount == 0 }
+        try days.close()
+        return try GatewaySnapshot.read(gateway)
+    }
+
+    /// Only the shards' test clock moves: the others would write a file for each day.
+    private func ageUnderFaults() throws {
+        let orders = OperatorOrders(gateway)
+        let age: @Sendable (isolated Node) async throws -> [ClearingAnswer] = {
+            try await $0.ask(.setClock(lead: 700 * CivilDay.milliseconds))
+        }
+        desk.begin { _ = try await age($0) }
+        orders.split(at: gateway.merchant.stem.slot)
+        for _ in 0..<2 {
+            var sweeper: SimulatedNode?
+            _ = try world.run(limit: world.elapsed + .seconds(10)) {
+                sweeper = gateway.nodes.first {
+                    $0.running?.metrics.value("sunny_retention_objects_total", "removed") ?? 0 > 0
+                }
+                return sweeper != nil
+            }
+            sweeper?.crash(.kill)
+            sweeper?.restart()
+        }
+        _ = try desk.operate(age)
+        try desk.wait("the split") { orders.isAtRest && gateway.topology.splits.isEmpty }
+        try order(.status)
+    }
+
+    private func jumpClocks() throws -> [Int] {
+        let set = RetentionAsk.set(jurisdiction: "eu", .customers, days: DataKind.disputeDayCount)
+        shop.client.send("POST", "/v1/customers", "name=Ada")
+        try desk.wait("the customer") { shop.client.openCount == 0 }
+        try order(set)
+        let closed = gateway.otherMerchants[0].id
+        _ = try desk.operate {
+            _ = await $0.change(.close(isForced: false), of: closed)
+            return []
+        }
+        for node in gateway.nodes {
+            node.crash(.kill)
+            node.process.jumpWallClock(by: .seconds(1000 * 86_400))
+        }
+        for node in gateway.nodes { node.restart() }
+        return try [.status, set].map { ask in
+            try order(ask)
+            return try shop.client.list("/v1/customers").count
+        }
+    }
+
+    /// Returns once the passes that are due have ended.
+    private func order(_ ask: RetentionAsk) throws {
+        _ = try desk.operate { try await $0.retention(ask).map { .retention($0) } }
+        _ = try desk.operate { node in
+            if try await node.retention(.status).contains(where: \.isSweeping) {
+                throw MoneyObstacle.noLeader
+            }
+            return []
+        }
+    }
+
+    private func funds() throws -> [Int64?] {
+        try shop.client.get("/v1/balance")["available"]?.elements.map { $0["amount"]?.integer }
+            ?? []
+    }
+
+    private func rows() throws -> [UInt8: Int] {
+        try world.run(for: .seconds(5))
+        var (node, counts) = (gateway.nodes[0], [UInt8: Int]())
+        for group in gateway.groups {
+            for row in try node.clearRows(of: group, in: node.openStore)
+            where !GatewayMachine.expiringKinds.contains(row.key.kind) {
+                switch try GatewayAggregate(row: row) {
+                case .due(_, nil): continue
+                // A part of the register of files, which stays.
+                case .money(.break(let found)) where found.kind == .file: continue
+                default: counts[row.key.kind.rawValue, default: 0] += 1
+                }
+            }
+        }
+        return counts
+    }
+}

@@ -1,0 +1,76 @@
+import { Column } from "../design";
+import { List, Section } from "./complianceParts";
+import { StateBadge } from "./parts";
+import { State } from "./words";
+
+interface Period {
+  kind: string;
+  days?: number;
+  problem?: string;
+}
+
+interface Hold {
+  subject: string;
+  matter: string;
+  placed_by: string;
+  placed_at: number;
+}
+
+interface Retention {
+  jurisdictions: { name: string; is_behind: boolean; periods: Period[] }[];
+  holds: Hold[];
+}
+
+type Row = Period & { name: string; is_behind: boolean };
+
+function state({ problem, is_behind }: Row): State {
+  if (problem) return ["bad", "To mend"];
+  return is_behind ? ["warn", "Overdue"] : ["good", "Applied"];
+}
+
+const PERIODS: Column<Row>[] = [
+  {
+    title: "Data",
+    fill: true,
+    cell: ({ kind, name, problem }) => (
+      <div className="wrap">
+        <strong>{kind}</strong>, {name}
+        {problem && <p className="soft">{problem}</p>}
+      </div>
+    ),
+  },
+  { title: "Kept for", cell: ({ days }) => (days ? `${days} days` : "ever") },
+  { title: "State", cell: (row) => <StateBadge state={state(row)} /> },
+];
+
+const HOLDS: Column<Hold>[] = [
+  {
+    title: "Hold",
+    fill: true,
+    cell: ({ subject, matter }) => (
+      <div className="wrap">
+        <strong>{matter}</strong>
+        <p className="soft">{subject}</p>
+      </div>
+    ),
+  },
+  { title: "By", from: "tablet", cell: ({ placed_by }) => placed_by },
+  { title: "Since", cell: ({ placed_at }) => new Date(placed_at).toISOString().slice(0, 10) },
+];
+
+export function RetentionSection(): JSX.Element {
+  const show = ({ jurisdictions, holds }: Retention): JSX.Element => (
+    <>
+      <List
+        title="Retention periods"
+        rows={jurisdictions
+          .flatMap(({ periods, ...place }) => periods.map((period) => ({ ...place, ...period })))
+          .filter(({ days, problem }) => days || problem)}
+        columns={PERIODS}
+        none={<>All data is kept until <code>sunny compliance retention set</code>.</>}
+      />
+      <List title="Legal holds" rows={holds} columns={HOLDS} none="Nothing is held." />
+    </>
+  );
+  return <Section page="retention" show={show} />;
+}
