@@ -25,11 +25,14 @@ final class TLSTests {
 
     deinit { try? FileManager.default.removeItem(atPath: folder) }
 
-    private func server(demandsCertificate: Bool = false) throws -> ScriptedServer {
+    private func server(
+        demandsCertificate: Bool = false, newest: TLSVersion? = nil
+    ) throws -> ScriptedServer {
         var configuration = TLSConfiguration.makeServerConfiguration(
             certificateChain: try NIOSSLCertificate.fromPEMFile(files.certificate)
                 .map { .certificate($0) },
             privateKey: .privateKey(try NIOSSLPrivateKey(file: files.key, format: .pem)))
+        configuration.maximumTLSVersion = newest
         configuration.trustRoots = .file(files.authorities)
         configuration.certificateVerification = demandsCertificate ? .noHostnameVerification : .none
         return try ScriptedServer(hello, tls: NIOSSLContext(configuration: configuration))
@@ -57,6 +60,14 @@ final class TLSTests {
         }
         #expect(try send(to: server.port, trusting) == .success(200))
         #expect(server.requests.count == 1)
+    }
+
+    @Test("are not sent with a version before TLS 1.2") func oldVersions() throws {
+        let tls = try ClientTLS(authorities: files.authorities)
+        let (old, usual) = (try server(newest: .tlsv11), try server(newest: .tlsv12))
+        #expect(try send(to: old.port, tls) != .success(200))
+        #expect(try send(to: usual.port, tls) == .success(200))
+        #expect(old.requests.isEmpty && usual.requests.count == 1)
     }
 
     @Test("are not sent while the handshake has no answer") func handshake() throws {

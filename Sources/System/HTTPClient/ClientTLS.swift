@@ -14,6 +14,8 @@ package struct ClientTLS: Sendable {
         authorities: String? = nil, identity: (chain: String, key: String)? = nil
     ) throws {
         var configuration = TLSConfiguration.makeClientConfiguration()
+        // The library would go down to TLS 1.0, and requests to processors carry cards.
+        configuration.minimumTLSVersion = .tlsv12
         configuration.additionalTrustRoots = authorities.map { [.file($0)] } ?? []
         if let identity {
             configuration.certificateChain = try NIOSSLCertificate.fromPEMFile(identity.chain)
