@@ -172,7 +172,15 @@ class SiteCluster(MadeCluster):
         }
 
     def back_up(self, *options: str) -> str:
-        return must("backup", "create", *options, *self.asked)["id"]
+        def attempt() -> subprocess.CompletedProcess[str]:
+            done = run("backup", "create", *options, *self.asked, "-o", "json", timeout=3600)
+            # A backup fails with its first shard, while the others still work on it.
+            assert "another backup is being made" not in done.stderr
+            return done
+
+        done = eventually(attempt, within=60)
+        assert done.returncode == 0, f"{done.stdout}\n{done.stderr}"
+        return json.loads(done.stdout)["id"]
 
     def restore(self, *options: object) -> "SiteCluster":
         """Waits until the archive has the moment, and starts closed."""
