@@ -300,6 +300,11 @@ bench-operations: build setup ## Measure the cost of telemetry and backups, and 
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_operations.py $(ARGS)
 
+.PHONY: bench-filings
+bench-filings: build setup ## Measure the time and memory of a CESOP report.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  bench_filings.py $(ARGS)
+
 bench-search: build setup ## Measure lists and searches of a million payments.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_search.py $(ARGS)
