@@ -138,7 +138,10 @@ let core = layer(
         room("Firewall", ["Primitives", "Rules"]),
         room("Lake", ["Primitives", "WebWire"]),
         room("Analytics", ["Lake", "Primitives", "WebWire"]),
-        room("Packs", ["Payments", "Primitives", heap]),
+        room("Law", ["Payments", "Primitives", "Rules"]),
+        room("Sanctions", ["Primitives", "WebWire"]),
+        room("Filings", ["Payments", "Primitives"]),
+        room("Packs", ["Law", "Payments", "Primitives", "Sanctions", heap]),
         room(
             "AdyenConnector",
             ["Clearing", "Connectors", "Payments", "Primitives", "Routing", "WebWire", crypto]),
@@ -201,6 +204,9 @@ let server = layer(
     [
         room("ConfigText", [yams]),
         .target(
+            name: "CRulePacks",
+            exclude: ["eea.yaml", "uk.yaml", "india.yaml", "us.yaml", "schemes.yaml"]),
+        .target(
             name: "CDialects",
             exclude: [
                 "sunny.yaml", "iso1987.yaml", "iso1987-bcd.yaml", "iso1993.yaml",
@@ -228,9 +234,9 @@ let server = layer(
             "Gateway",
             [
                 "Archive", "BankFiles", "Clearing", "Cluster", "Connectors", "Environment",
-                "ISO20022", "Lake", "Links", "Packs", "Payments", "Primitives", "Requests",
-                "Resilience", "Risk", "Routing", "Rules", "StateStore", "Telemetry", "Vault",
-                "WebWire", deque,
+                "Filings", "ISO20022", "Lake", "Law", "Links", "Packs", "Payments", "Primitives",
+                "Requests", "Resilience", "Risk", "Routing", "Rules", "StateStore", "Telemetry",
+                "Vault", "WebWire", deque,
             ]),
         .target(name: "CDocuments"),
         .target(name: "CWebAssets", sources: ["assets.c"]),
@@ -250,7 +256,7 @@ let server = layer(
         room(
             "MerchantConsole",
             [
-                "Analytics", "Environment", "Firewall", "Lake", "MerchantAPI", "Payments",
+                "Analytics", "Environment", "Firewall", "Lake", "Law", "MerchantAPI", "Payments",
                 "Primitives", "Requests", "Risk", "Rules", "Vault", "WebAssets", "WebWire",
             ]),
         room(
@@ -266,11 +272,12 @@ let server = layer(
             "Node",
             [
                 "AdyenConnector", "Archive", "Clearing", "Cluster", "Connectors", "DebitLink",
-                "Dialects", "Environment", "Firewall", "Gateway", "ISO8583", "ISO8583Connector",
-                "ISO8583Link", "Journal", "Keyring", "Links", "MerchantAPI", "MerchantConsole",
-                "Packs", "Payments", "PaystackConnector", "PixConnector", "Primitives", "Raft",
-                "Resilience", "Risk", "StateStore", "StripeConnector", "Telemetry", "Topology",
-                "Vault", "WebLink", "WebWire",
+                "Dialects", "Environment", "Filings", "Firewall", "Gateway", "ISO8583",
+                "ISO8583Connector", "ISO8583Link", "Journal", "Keyring", "Law", "Links",
+                "MerchantAPI", "MerchantConsole", "Packs", "Payments", "PaystackConnector",
+                "PixConnector", "Primitives", "Raft", "Resilience", "Risk", "Sanctions",
+                "StateStore", "StripeConnector", "Telemetry", "Topology", "Vault", "WebLink",
+                "WebWire",
             ]),
         room("Signing", ["Environment", "NodeTLS", "PeerWire", "Primitives", "Renewal"]),
         room(
@@ -284,10 +291,10 @@ let server = layer(
         room(
             "Settings",
             [
-                "Clearing", "Cluster", "ConfigText", "Connectors", "DebitLink", "Dialects",
-                "Environment", "Firewall", "Gateway", "ISO20022", "ISO8583", "ISO8583Link",
-                "Keyring", "Links", "MAC", "MerchantAPI", "Node", "NodeTLS", "Payments",
-                "Primitives", "Routing", "Telemetry", "Topology", "Vault", "WebWire",
+                "CRulePacks", "Clearing", "Cluster", "ConfigText", "Connectors", "DebitLink",
+                "Dialects", "Environment", "Firewall", "Gateway", "ISO20022", "ISO8583",
+                "ISO8583Link", "Keyring", "Law", "Links", "MAC", "MerchantAPI", "Node", "NodeTLS",
+                "Payments", "Primitives", "Routing", "Telemetry", "Topology", "Vault", "WebWire",
             ]),
         room(
             "Remote",
@@ -299,10 +306,10 @@ let server = layer(
             "AdminPages",
             [
                 "Archive", "Clearing", "Cluster", "ConfigText", "Connectors", "Environment",
-                "Firewall", "Gateway", "ISO8583Connector", "Keyring", "Links", "MerchantAPI",
-                "MerchantConsole", "Node", "NodeTLS", "Packs", "Paillier", "Payments", "Primitives",
-                "Renewal", "Requests", "Resilience", "Risk", "Routing", "Rules", "Settings",
-                "Telemetry", "Topology", "Vault", "WebWire",
+                "Filings", "Firewall", "Gateway", "ISO8583Connector", "Keyring", "Law", "Links",
+                "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Packs", "Paillier",
+                "Payments", "Primitives", "Renewal", "Requests", "Resilience", "Risk", "Routing",
+                "Rules", "Settings", "Telemetry", "Topology", "Vault", "WebWire",
             ]),
     ])
 
@@ -348,10 +355,11 @@ let simulation = layer(
                 "Acquirer", "AdyenConnector", "Archive", "BackOffice", "Bank", "CSwiftHooks",
                 "Chaos", "Clearing", "Cluster", "Connectors", "DebitLink", "Dialects",
                 "Environment", "Firewall", "Gateway", "ISO20022", "ISO8583", "ISO8583Connector",
-                "Keyring", "Lake", "Linearizability", "Links", "MAC", "MerchantAPI", "Node",
+                "Keyring", "Lake", "Law", "Linearizability", "Links", "MAC", "MerchantAPI", "Node",
                 "Packs", "Payments", "PaystackConnector", "PixConnector", "Primitives",
-                "ProcessorHost", "Processors", "Resilience", "Routing", "SQLiteDisk", "StateStore",
-                "StripeConnector", "Telemetry", "Topology", "Vault", "WebWire", deque, heap,
+                "ProcessorHost", "Processors", "Resilience", "Routing", "SQLiteDisk", "Sanctions",
+                "StateStore", "StripeConnector", "Telemetry", "Topology", "Vault", "WebWire", deque,
+                heap,
             ]),
     ])
 
@@ -375,28 +383,34 @@ let commandLine = layer(
                 argumentParser, logging, nioPosix,
             ]),
         room(
+            "Evidence",
+            [
+                "AdminPages", "Archive", "Cluster", "CommandKit", "ConfigText", "MerchantAPI",
+                "Node", "Primitives", "Settings", "Transport", argumentParser,
+            ]),
+        room(
             "Commands",
             [
                 "Acquirer", "AdminPages", "Archive", "BackOffice", "Bank", "BankFiles", "Boosting",
                 "Clearing", "Cluster", "CommandKit", "ConfigText", "Connectors", "Dialects",
-                "Environment", "Firewall", "FraudLab", "Gateway", "HSM", "ISO8583", "ISO8583Link",
-                "Ingress", "Journal", "Keyring", "Lake", "Links", "MAC", "MerchantAPI",
-                "MerchantConsole", "Node", "NodeTLS", "Packs", "Paillier", "Payments",
-                "PostQuantum", "Primitives", "ProcessorHost", "Processors", "Reconciliation",
-                "Remote", "Renewal", "Risk", "Routing", "Rules", "Settings", "Signing",
-                "StateStore", "Telemetry", "Tokens", "Topology", "Transport", "Vault", "WebWire",
-                argumentParser, logging,
+                "Environment", "Evidence", "Filings", "Firewall", "FraudLab", "Gateway", "HSM",
+                "ISO8583", "ISO8583Link", "Ingress", "Journal", "Keyring", "Lake", "Law", "Links",
+                "MAC", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Packs", "Paillier",
+                "Payments", "PostQuantum", "Primitives", "ProcessorHost", "Processors",
+                "Reconciliation", "Remote", "Renewal", "Requests", "Risk", "Routing", "Rules",
+                "Sanctions", "Settings", "Signing", "StateStore", "Telemetry", "Tokens", "Topology",
+                "Transport", "Vault", "WebWire", argumentParser, logging,
             ]),
         room(
             "Daemon",
             [
-                "AdminPages", "Archive", "Cluster", "CommandKit", "ConfigText", "Environment",
-                "Firewall", "Gateway", "HSM", "HTTPClient", "ISO8583", "ISO8583Link", "Ingress",
-                "Inspection", "Journal", "Lake", "Links", "MAC", "MerchantAPI", "MerchantConsole",
-                "Node", "NodeTLS", "Payments", "PostQuantum", "Primitives", "Remote", "Renewal",
-                "Resilience", "Settings", "Signing", "StateStore", "Telemetry", "Tokens",
-                "Topology", "Transport", "Vault", "WebWire", "Webhooks", argumentParser, logging,
-                lifecycle,
+                "AdminPages", "Archive", "Cluster", "CommandKit", "ConfigText", "Connectors",
+                "Environment", "Firewall", "Gateway", "HSM", "HTTPClient", "ISO8583", "ISO8583Link",
+                "Ingress", "Inspection", "Journal", "Lake", "Links", "MAC", "MerchantAPI",
+                "MerchantConsole", "Node", "NodeTLS", "Packs", "Payments", "PostQuantum",
+                "Primitives", "Remote", "Renewal", "Resilience", "Settings", "Signing",
+                "StateStore", "Telemetry", "Tokens", "Topology", "Transport", "Vault", "WebWire",
+                "Webhooks", argumentParser, logging, lifecycle,
             ]),
         room(
             "OperatorConsole",
@@ -497,6 +511,9 @@ let package = Package(
                 "Environment", "MerchantAPI", "Payments", "Primitives", "Requests", "Simulator",
                 "Vault", "WebWire",
             ]),
+        tests(of: "Law", ["ConfigText", "Payments", "Primitives", "Settings"]),
+        tests(of: "Sanctions", ["Primitives", "Vault"]),
+        tests(of: "Filings", ["Payments", "Primitives"]),
         tests(of: "Packs", ["CAllocations", "Payments", "Primitives", "Vault"]),
         tests(of: "ISO8583", ["Dialects", "Primitives", "ScriptKit"], optimized: true),
         .executableTarget(
@@ -525,9 +542,9 @@ let package = Package(
         tests(
             of: "Gateway",
             [
-                "CAllocations", "Cluster", "Connectors", "Dialects", "Environment", "FraudLab",
-                "ISO8583", "Links", "Node", "Payments", "Primitives", "Requests", "Resilience",
-                "Risk", "Rules", "Simulator", "StateStore", "Topology", "Vault",
+                "CAllocations", "Clearing", "Cluster", "Connectors", "Dialects", "Environment",
+                "FraudLab", "ISO8583", "Law", "Links", "Node", "Payments", "Primitives", "Requests",
+                "Resilience", "Risk", "Rules", "Simulator", "StateStore", "Topology", "Vault",
             ]),
         tests(
             of: "MerchantAPI",
