@@ -6,6 +6,7 @@ import subprocess
 from pathlib import Path
 
 import iso8583
+import pytest
 from iso8583.specs import default_ascii
 from support.demo import binary, run
 
@@ -78,3 +79,29 @@ def test_a_message_of_pyiso8583_is_printed_masked(tmp_path: Path) -> None:
     mistaken = run("links", "decode", "0200" + CARD)
     assert mistaken.returncode == 78
     assert CARD not in mistaken.stderr
+
+
+@pytest.mark.parametrize(
+    ("field", "reason"),
+    [
+        ("ans...999, bitmap: hex", "only a bitmapped field of class b"),
+        ("b...999, positional: {a: n1}, ber_tlv: {}", "the field has positional already"),
+        ("b8, ber_tlv: {}", "such subfields vary in length"),
+        ("ans...999, ber_tlv: {}", "cannot hold such subfields"),
+        ("ans...999, tlv: {tag: n5, length: n2}", "has up to four bytes"),
+        ("ans...999, tlv: {tag: n2, length: n7}", "no format of a length"),
+        ("ans...999, tlv: {tag: n2, length: n1, tags: {10: n12}}", "cannot say 12"),
+        ("ans4, positional: {a: {format: n4, encoding: bcd}}", "encoded as a whole"),
+        ("n4, positional: {a: ans4}", "does not allow all characters"),
+        ("n12, positional: {a: n..10}", "a subfield varies in length"),
+        ("b...999, ber_tlv: {9F26: b8, 9f26: b8}", "defined twice"),
+    ],
+)
+def test_impossible_subfields_are_refused_at_their_line(
+    tmp_path: Path, field: str, reason: str
+) -> None:
+    before, after = run("links", "dialect", "iso1987").stdout.split("  48: ans...999")
+    (tmp_path / "host.yaml").write_text(f"{before}  48: {{format: {field}}}{after}")
+    refused = run("links", "dialect", tmp_path / "host.yaml")
+    assert refused.returncode == 78 and reason in refused.stderr
+    assert f"host.yaml:{len(before.splitlines()) + 1}: fields.48" in refused.stderr
