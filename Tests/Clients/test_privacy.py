@@ -23,6 +23,7 @@ from support.privacy import Privacy
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
 from test_business_restore import client, movable_merchant
+from test_sanctions import VORTAN, create, decide, hits, install
 
 JOBS = "redaction_jobs"
 
@@ -253,7 +254,8 @@ def status_with(key: str, base: str, method: str = "GET", path: str = "/v1/custo
 
 def test_a_closed_merchant_has_no_access_and_takes_no_payment(shop: Merchant) -> None:
     demo, v1 = shop.demo, shop.v1
-    owner, token = join(demo, shop.id), App(demo, shop.id).tokens()["access_token"]
+    owner, app = join(demo, shop.id), App(demo, shop.id)
+    token, refresh = app.tokens()["access_token"], app.tokens(owner)["refresh_token"]
     link = v1.payment_links.create({"line_items": [checkout.line(900)]})
     forms = {it.url: checkout.new_form(it.url) for it in (link, checkout.new_session(v1, 900))}
     shop.pay(1000)
@@ -263,6 +265,8 @@ def test_a_closed_merchant_has_no_access_and_takes_no_payment(shop: Merchant) ->
         closed = operate(demo, "merchants", "close", shop.id)
         assert operate(demo, "merchants", "close", shop.id) == closed and closed["closed"]
         assert [status_with(it, demo.base) for it in (shop.key, token)] == [401, 401]
+        for later in (app.tokens(), app.ask("refresh_token", refresh_token=refresh).json):
+            assert status_with(later["access_token"], demo.base) == 401
         assert owner.get("/session").status == 401
         assert Visitor(demo).post("/sign_in", owner.credentials()).status == 401
         assert "is closed" in refused(75, "keys", "create", shop.id, "--dir", demo.folder)
@@ -319,6 +323,16 @@ def test_open_live_money_refuses_a_closing(site: Site) -> None:
     assert "open live disputes" in refused(75, *close)
     assert must(*close, "--force")["closed"]
     assert status_with(cluster.key, cluster.base) == 401
+
+
+def test_a_sanctions_hit_refuses_a_closing_until_it_is_cleared(site: Site) -> None:
+    cluster = SiteCluster(site).start()
+    install(cluster, VORTAN)
+    close = ["merchants", "close", create(cluster, "Vortan Shipping"), *cluster.asked]
+    (hit,) = eventually(lambda: hits(cluster))
+    assert "sanctions hit" in refused(75, *close)
+    decide(cluster, "clear", hit["id"])
+    assert must(*close)["closed"]
 
 
 def test_a_merchant_of_the_files_can_be_closed(new_demo: Demo) -> None:
