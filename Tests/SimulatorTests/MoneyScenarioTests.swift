@@ -39,13 +39,16 @@ import Testing
         #expect(seen.isSuperset(of: ["payout_paid", "payout_returned", "order_resent"]))
     }
 
-    @Test("no payout is ordered between a sanctions hit and its clearance, whatever breaks")
+    @Test("no payout is ordered under a sanctions hit, or by a node that lacks the list")
     func sanctions() throws {
+        var waitedCount = 0
         for seed in 1...4 as ClosedRange<UInt64> {
             let verdict = try MoneyScenario.run(
                 seed: seed, speaksISO20022: seed > 2, isListed: true)
             #expect(verdict.violations == [], "seed \(seed)")
+            waitedCount += verdict.counts["payout_waited_for_list", default: 0]
         }
+        #expect(waitedCount > 0)
     }
 
     @Test("a seed goes the same way twice") func replay() throws {

@@ -80,6 +80,7 @@ private final class MoneyRun: @unchecked Sendable {
         let books = try GatewaySnapshot.read(gateway)
         var (found, counts) = try days.check(books)
         found += duringHold
+        counts["payout_waited_for_list"] = sanctions?.waitedCount
         found += try archive.holes(seenBy: gateway.nodes[0])
         try desk.backUp()
         // The archive and the stores catch up.

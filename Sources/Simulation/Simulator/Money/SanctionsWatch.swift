@@ -15,6 +15,8 @@ final class SanctionsWatch: @unchecked Sendable {
     /// The test clock's day when an operator first saw the hit.
     private var heldOn: CivilDay?
     private var hitCount = 0
+    /// The payouts that were due while the nodes lacked the list.
+    private(set) var waitedCount = 0
 
     init(_ gateway: GatewayWorld, _ days: BusinessDays) {
         (desk, self.days, merchant) = (SimulatedOperator(gateway: gateway), days, gateway.merchant)
@@ -60,14 +62,49 @@ final class SanctionsWatch: @unchecked Sendable {
             return heldOn != nil
         }
         try days.pass(days: 4)
+        let missing = try installWithoutContent()
+        try clearHits()
+        try days.pass(days: 2)
         var found = hitCount == 1 ? [] : ["one name has \(hitCount) hits"]
         let lastArrival = heldOn?.advanced(by: 1).start.seconds ?? 0
-        for payout in try shop.list("/v1/payouts", "")
+        for payout in try shop.list("/v1/payouts")
         where !["pending", "canceled"].contains(payout["status"]?.text)
             && payout["arrival_date"]?.integer ?? .max > lastArrival
         {
-            found.append("\(payout["id"]?.text ?? "") was ordered during a hold")
+            found.append("\(payout["id"]?.text ?? "") was ordered under a hit, or without the list")
         }
+        waitedCount = try shop.list("/v1/payouts", "status=pending").count
+        _ = try desk.operate {
+            _ = try await $0.packShelf(.sanctions, after: .rollBack(from: missing, at: $0.now))
+            return []
+        }
+        try desk.wait("the held payouts") { try shop.list("/v1/payouts", "status=pending").isEmpty }
+        return found
+    }
+
+    /// Makes a list the current one that no node can load.
+    private func installWithoutContent() throws -> PackID {
+        // Earlier installations end.
+        try desk.gateway.world.run(for: .seconds(5))
+        let head = try PackFile(
+            .sanctions, date: CivilDay(Timestamp(milliseconds: 0)), entryCount: 1, content: [0],
+            sha256: sha256Digest
+        ).head
+        let id = head.id(sha256: sha256Digest)
+        _ = try desk.operate { node in
+            let staged = ShelvedPack(head, id: id, signer: "operator", at: node.now)
+            let version = try await node.packShelf(.sanctions, after: .stage(staged)).version
+            let shelf = try await node.packShelf(
+                .sanctions, after: .install(id, checked: version, at: node.now))
+            guard shelf.current?.id == id else { throw PackFailure.notStaged }
+            return []
+        }
+        // Every node learns of it.
+        try desk.gateway.world.run(for: .seconds(5))
+        return id
+    }
+
+    private func clearHits() throws {
         _ = try desk.operate { node in
             let decision = SanctionsHit.Decision(
                 clears: true, operatorName: "operator", note: "another shop", at: node.now)
@@ -77,6 +114,5 @@ final class SanctionsWatch: @unchecked Sendable {
             }
             return []
         }
-        return found
     }
 }
