@@ -557,6 +557,7 @@ actor TransactionActor: LoopActor {
 
     /// Takes the mailbox for an entry that changes several payments.
     func hold() async { _ = await enterMailbox(isInternal: true) }
+    func holdIfIdle() -> Bool { isIdle && mailbox.tryEnter() == .entered }
 
     /// Gives it back. The entry may have brought the outcome that a command or a session waits for.
     func release() async {
