@@ -82,6 +82,15 @@ def test_charts_follow_real_payments(tmp_path: Path) -> None:
         visa = [it for it in chart(owner, "dispute_limits")["data"] if it["scheme"] == "visa"]
         warnings = len(shop.v1.radar.early_fraud_warnings.list().data)
         assert [sum(it[key] for it in visa) for key in ("cases", "sales")] == [1 + warnings, 4]
+        (tmp_path / "own.yaml").write_text(
+            "name: own\nversion: 1\nfrom: 2020-01-01\nexamples: [{expect: nothing}]\n"
+            "parameters: [{name: visa_case_count, value: 7, citation: The contract}]\n"
+        )
+        operate(demo, "compliance", "packs", "install", tmp_path / "own.yaml")
+        operate(demo, "compliance", "packs", "promote", "own")
+        eventually(
+            lambda: {it["cases_limit"] for it in chart(owner, "dispute_limits")["data"]} == {7, 100}
+        )
         cash = chart(owner, "cash_forecast")
         assert cash["withheld"] and {day["expected"] for day in cash["data"]} == {None}
 
