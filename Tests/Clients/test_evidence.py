@@ -25,7 +25,7 @@ from support.cluster import pay
 from support.console import Authenticator, Person, join
 from support.demo import START_SECONDS, Demo, run
 from support.operator_console import running_console
-from support.site import SiteCluster, must, refused
+from support.site import Site, SiteCluster, must, refused
 from support.vault import OperatedCluster, add_https, use_module
 from support.waiting import eventually
 
@@ -378,6 +378,21 @@ def test_an_assessment_counts_for_its_region_until_it_is_due(cluster: Hardened) 
         for region in ("eu", "uk"):
             cluster.tell(*command, "remove", kind, "--region", region)
         cluster.record(kind)
+
+
+def test_a_split_and_a_restore_keep_assessments_and_their_later_changes(site: Site) -> None:
+    command, terms = ("compliance", "assessments"), ("--done", TODAY, "--by", "Acme")
+    original = SiteCluster(site).start()
+    must(*command, "record", "soc1", *terms, *original.asked)
+    must("cluster", "split", 0, *original.asked)
+    backup = eventually(original.back_up)
+    must(*command, "record", "soc2", *terms, *original.asked)
+    original.processes["eu-1"].terminate()
+    assert original.processes["eu-1"].wait(START_SECONDS) == 0
+    copy = SiteCluster(site, like=original).restore("--backup", backup)
+    assert [it["kind"] for it in must(*command, *copy.asked)] == ["soc1"]
+    copy.adopt()
+    assert [it["kind"] for it in must(*command, *copy.asked)] == ["soc1", "soc2"]
 
 
 def test_a_wrong_assessment_is_refused(cluster: Hardened) -> None:

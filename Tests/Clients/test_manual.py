@@ -56,6 +56,13 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     [payment] = [json.loads(line) for line in printed.splitlines() if line.startswith("{")]
     assert (payment["status"], payment["livemode"]) == ("succeeded", True)
 
+    # As the service's user, whose keys open the backup.
+    evidence = "sunny compliance evidence --config /etc/sunny/node.yaml || true"
+    table = network.run(f"ssh eu-1 runuser -u sunny -- {evidence}", before)
+    found = dict(line.split()[:2] for line in table.splitlines() if line)
+    assert found["restorable"] == "passed", table
+    assert {found[it] for it in ("signed-changes", "monitoring-tls", "link-tls")} == {"failed"}
+
     for name, number in NODES.items():
         network.destroy(name)
         network.add(name, number)
