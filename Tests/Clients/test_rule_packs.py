@@ -11,11 +11,19 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from support.site import THREE, SiteCluster, must, refused, running_site
+import stripe
+from playwright.sync_api import expect
+from support.browser import inspect, running_browser, visitor
+from support.operator_console import running_console
+from support.site import THREE, Site, SiteCluster, must, refused, running_site
 from support.waiting import eventually
+from test_card_ranges import live_cluster
+from test_card_ranges import pay as pay_live
+from test_sanctions import SANCTIONS, VORTAN, create, hits, ofac_files
 
 PACKS = ("compliance", "packs")
 MANUAL = (Path(__file__).parents[2] / "docs/rule-packs.md").read_text()
+EXAMPLE = re.findall(r"```yaml\n(.*?)```", MANUAL, re.DOTALL)[0]
 
 
 def day(offset: int) -> str:
@@ -23,7 +31,7 @@ def day(offset: int) -> str:
 
 
 # The manual's example, whose limit falls from 30 to 20 EUR in three days.
-HOUSE = re.findall(r"```yaml\n(.*?)```", MANUAL, re.DOTALL)[0].replace("2027-04-01", day(3))
+HOUSE = EXAMPLE.replace("2027-04-01", day(3))
 PUBLISHED: dict[str, bytes] = {}
 
 
@@ -54,7 +62,7 @@ def cluster(module_path: Path) -> Iterator[SiteCluster]:
         base = f"http://127.0.0.1:{server.server_port}"
         feeds = [
             {"pack": name, "url": f"{base}/{name}", "interval": "400ms", "stale_days": 2}
-            for name in ("fed", "rates")
+            for name in ("fed", "rates", "sanctions")
         ]
         for file in made.files[:2]:
             made.configure(file, pack_feeds=feeds)
@@ -115,6 +123,17 @@ def test_a_threshold_changes_on_its_date_without_a_restart(cluster: SiteCluster)
     assert difference["in_force"] == "nothing" and difference["example"].startswith("pi_")
     assert "exempt low_value (house: small)" in refused(0, *PACKS, "list", *cluster.asked)
 
+    with (
+        running_console(*cluster.asked) as console,
+        running_browser() as browser,
+        visitor(browser) as page,
+    ):
+        page.goto(console.invite())
+        page.get_by_role("link", name="Compliance").click()
+        expect(page.get_by_role("row", name="version 1")).not_to_have_count(0)
+        expect(page.get_by_role("row", name=difference["example"])).to_contain_text("house: small")
+        inspect(page, "rule-packs")
+
     assert packs(cluster, "promote", "house")["nodes_behind"] == []
     assert pay() == ("succeeded", ["rule pack house version 1, rule small"])
     must("clock", "advance", "3d", *cluster.asked)
@@ -124,6 +143,42 @@ def test_a_threshold_changes_on_its_date_without_a_restart(cluster: SiteCluster)
     packs(cluster, "rollback", "house")
     assert pay() == ("succeeded", [])
     assert "version 1 is in force" in json.dumps(must("audit", *cluster.asked))
+
+
+def test_live_payments_go_by_the_real_clock(site: Site) -> None:
+    live = live_cluster(site)
+
+    def rule() -> str:
+        """That of a new payment, which has to fit the time of its charge."""
+        try:
+            charge = pay_live(live, "412345", amount=2500).latest_charge
+        except stripe.CardError as error:
+            charge = live.v1.charges.retrieve(error.error.charge)
+        [applied] = charge.outcome.regulations
+        assert applied.rule == ("small" if charge.created < change.timestamp() else "others")
+        return applied.rule
+
+    # A slow machine gets a later moment.
+    for version, seconds in enumerate([6, 20, 90], 1):
+        change = datetime.now(UTC).replace(microsecond=0) + timedelta(seconds=seconds)
+        text = EXAMPLE.replace("2027-04-01", f'"{change.isoformat()}"')
+        packs(live, "install", source(live.folder, "house", version, text))
+        assert "no live link runs 3-D Secure" in refused(0, *PACKS, "promote", "house", *live.asked)
+        if (first := rule()) == "small":
+            break
+    eventually(lambda: datetime.now(UTC) > change + timedelta(seconds=1), within=120)
+    assert (first, rule()) == ("small", "others")
+
+
+def test_a_sanctions_list_comes_by_a_feed(cluster: SiteCluster, tmp_path: Path) -> None:
+    merchant, pack = create(cluster, "Vortan Shipping"), tmp_path / "pack"
+    files = ofac_files(tmp_path, VORTAN)
+    must(*SANCTIONS, "pack", *files, "--to", pack, "--operator", cluster.operator)
+    PUBLISHED["sanctions"] = signed(cluster, source(tmp_path, "other")).read_bytes()
+    await_reason(cluster, "the feed has a pack of rules")
+    PUBLISHED["sanctions"] = pack.read_bytes()
+    await_feed(cluster, "sanctions", up=1, stale=0)
+    eventually(lambda: merchant in json.dumps(hits(cluster)), within=90)
 
 
 def test_bad_packs_are_refused_with_the_reason(cluster: SiteCluster, tmp_path: Path) -> None:
