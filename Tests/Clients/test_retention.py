@@ -6,12 +6,18 @@ from typing import Any
 import pytest
 import requests
 import stripe
+from playwright.sync_api import expect
+from support.browser import inspect, running_browser, visitor
 from support.checkout import new_session, send_form
-from support.demo import address, run
-from support.money import Merchant, operate
+from support.demo import Demo, address, run
+from support.money import PDF, Merchant, advance, operate
+from support.operator_console import running_console
 from support.processors import ProcessorDemo, running_demo
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
+from test_disputes import download, upload
+from test_jurisdictions import TwoJurisdictions
+from test_lake import export, present
 from test_processor_books import settle
 from test_reports import BALANCE, rows_of
 
@@ -177,6 +183,13 @@ def test_each_kind_of_personal_data_goes_by_its_own_period(site: Site) -> None:
     with pytest.raises(stripe.InvalidRequestError, match="No such"):
         v1.customers.retrieve(gone)
 
+    with running_console(*asked) as console, running_browser() as browser, visitor(browser) as page:
+        page.goto(console.invite())
+        page.get_by_role("link", name="Compliance").click()
+        expect(page.get_by_role("row", name="guest_cards")).to_contain_text("4 days")
+        expect(page.get_by_role("row", name=held)).to_contain_text("case")
+        inspect(page, "retention")
+
     must(*HOLDS, "release", held, "--matter", "case", *asked)
     swept(*asked)
     assert (list(cluster.payments()), [it.id for it in v1.customers.list()]) == ([4000], [loyal])
@@ -224,8 +237,10 @@ def test_a_processors_books_reconcile_without_removed_payments(tmp_path: Path) -
     with running_demo(demo):
         asked = ("--dir", demo.folder)
         shop, held = Merchant(demo, "manual"), Merchant(demo, "manual")
+        lake = (*asked, "--to", tmp_path / "lake")
+        export(*lake)
         shop.pay(1000)
-        held.pay(2000)
+        kept = held.pay(2000)
         settle(demo, demo.processor("stripe"))
         demo.assert_reconciled()
         eventually(lambda: operate(demo, *HOLDS, "place", held.id, "--matter", "case"), within=60)
@@ -235,4 +250,50 @@ def test_a_processors_books_reconcile_without_removed_payments(tmp_path: Path) -
         swept(*asked)
         assert [len(it.v1.payment_intents.list().data) for it in (shop, held)] == [0, 1]
         assert shop.balance() == (0, 970)
+        # The log of changes still names the removed payment.
+        assert list(present(export(*lake) / "charges")) == [kept.latest_charge]
         demo.assert_reconciled()
+
+
+def test_a_period_holds_in_its_own_jurisdiction(tmp_path: Path) -> None:
+    cluster = TwoJurisdictions(tmp_path)
+    try:
+        cluster.start()
+        asked = ["--config", cluster.shop / cluster.abroad / "node.yaml"]
+        asked += ["--operator", cluster.reader()]
+        eventually(lambda: must("cluster", "version", "--raise", *asked))
+        eventually(lambda: must(*RETENTION, "show", *asked)["jurisdictions"], within=60)
+        payments = cluster.client(cluster.home).v1.payment_intents
+        payments.create({"amount": 1000, "currency": "usd"})
+        age(*asked)
+        order = [*RETENTION, "set", "payments", 540, "--yes", *asked]
+        assert "eu, world" in refused(USAGE, *order)
+
+        def is_at_rest() -> bool:
+            places = must(*RETENTION, "show", *asked)["jurisdictions"]
+            return not any(it["is_sweeping"] for it in places)
+
+        for node, left in [(cluster.abroad, 1), (cluster.home, 0)]:
+            must(*order, "--jurisdiction", "eu" if node == "eu-1" else "world")
+            eventually(is_at_rest, within=60)
+            assert len(payments.list().data) == left
+    finally:
+        cluster.stop()
+
+
+def test_a_hold_keeps_the_evidence_of_a_closed_dispute(tmp_path: Path) -> None:
+    demo = Demo(tmp_path / "demo").start()
+    try:
+        shop = Merchant(demo, "manual")
+        dispute, file = shop.disputed(2000), upload(shop, PDF)
+        hold = (dispute.payment_intent, "--matter", "case")
+        eventually(lambda: operate(demo, *HOLDS, "place", *hold), within=60)
+        shop.v1.disputes.update(dispute.id, {"evidence": {"receipt": file.id}, "submit": False})
+        shop.answer(dispute, "winning_evidence", "won")
+        advance(demo, 2)
+        assert download(shop, file).status == 200
+        operate(demo, *HOLDS, "release", *hold)
+        advance(demo, 2)
+        eventually(lambda: download(shop, file).status == 404)
+    finally:
+        demo.stop()

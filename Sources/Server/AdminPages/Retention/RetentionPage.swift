@@ -114,11 +114,7 @@ extension RetentionPage.Jurisdiction {
         }
         let times = shards.compactMap(\.record.sweptAt)
         sweptAt = times.count == shards.count ? times.min()?.milliseconds : nil
-        isBehind = shards.contains {
-            let since = max($0.record.sweptAt ?? $0.policy.changed, $0.policy.changed)
-            return !$0.policy.days.isEmpty
-                && since.advanced(byMilliseconds: 2 * CivilDay.milliseconds) < now
-        }
+        isBehind = shards.contains { $0.record.isOverdue(under: $0.policy, at: now) }
         isSweeping = shards.contains(where: \.isSweeping)
         lastPass = RetentionPage.Counts(shards.map(\.record.counts))
     }

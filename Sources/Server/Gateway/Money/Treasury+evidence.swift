@@ -120,11 +120,16 @@ extension Treasury {
         }
     }
 
+    /// Those with an open dispute, or under a legal hold.
     private func openPayments(of file: EvidenceFile) async -> [PaymentID] {
+        let holds = await replica.holds(of: file.owner.merchant)
         var open: [PaymentID] = []
-        for id in file.payments
-        where await replica.payment(id)?.disputes.contains(where: \.status.isOpen) == true {
-            open.append(id)
+        for id in file.payments {
+            guard let payment = await replica.payment(id) else { continue }
+            let stems = [id.stem, payment.terms.details.customer?.stem].compactMap { $0 }
+            if payment.disputes.contains(where: \.status.isOpen) || holds.covers(stems) {
+                open.append(id)
+            }
         }
         return open
     }

@@ -17,6 +17,8 @@ actor RetentionKeeper: LoopActor {
     private var mayHavePolicy = true
     private var isSweeping = false
     private(set) var pass: RetentionPass?
+    /// As of the last look for a due pass.
+    private(set) var isOverdue = false
     private var isPreviewing = false
     private var previews: [(ask: RetentionAsk, counts: SweepCounts)] = []
 
@@ -118,7 +120,7 @@ actor RetentionKeeper: LoopActor {
     /// Starts a pass if one is due.
     func resume() async {
         guard mayHavePolicy, shard.host.clusterVersion.supports(.retention) else { return }
-        if await policy() != nil { wake() }
+        if await policy()?.days.isEmpty == false, await isDue() { wake() }
     }
 
     private func wake() {
@@ -138,8 +140,10 @@ actor RetentionKeeper: LoopActor {
     }
 
     private func isDue() async -> Bool {
-        guard await policy()?.days.isEmpty == false else { return false }
+        guard let policy = await policy() else { return false }
         let record = await replica.sweepRecord()
+        isOverdue = record.isOverdue(under: policy, at: shard.clock.nextStamp())
+        guard !policy.days.isEmpty else { return false }
         return record.isOutdated
             || record.sweptAt.map(CivilDay.init) != CivilDay(shard.clock.nextStamp())
             || shard.clock.testLead - record.testLead >= CivilDay.milliseconds

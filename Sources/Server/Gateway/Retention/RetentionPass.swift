@@ -191,19 +191,21 @@ actor RetentionPass: LoopActor {
         }
         guard let treasury = await shard.treasury else { return false }
         await treasury.enterLane()
-        defer { treasury.onLoop { $0.leaveLane() } }
-        if await isInReport(batch[0]) {
-            for object in batch { judge.keep(object) }
-            counts.open += Int64(batch.count)
-            return true
+        let isReported = await isInReport(batch[0])
+        var (free, actors) = ([AgingObject](), [TransactionActor]())
+        for object in batch {
+            var isFree = !isReported
+            if isFree, let id = object.mailbox {
+                // No wait: a busy payment may need a lane whose holder waits for the treasury's.
+                let actor = await shard.transaction(id)
+                isFree = await actor.holdIfIdle()
+                if isFree { actors.append(actor) }
+            }
+            if isFree { free.append(object) } else { judge.keep(object) }
         }
-        var actors: [TransactionActor] = []
-        for id in batch.compactMap(\.mailbox) {
-            let actor = await shard.transaction(id)
-            await actor.hold()
-            actors.append(actor)
-        }
-        let isDone = await commit(batch)
+        let isDone = free.isEmpty ? true : await commit(free)
+        if isDone { counts.open += Int64(batch.count - free.count) }
+        await treasury.leaveLane()
         for actor in actors { await actor.release() }
         return isDone
     }

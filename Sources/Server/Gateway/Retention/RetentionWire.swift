@@ -48,6 +48,13 @@ package struct SweepRecord: Hashable, Sendable {
     /// The latest cutoff under which a payment was removed.
     var removedBefore = Timestamp(milliseconds: 0)
     package var movements = RemovedMovements()
+
+    /// Whether there is a period, and has been no whole pass for two days.
+    package func isOverdue(under policy: RetentionPolicy, at now: Timestamp) -> Bool {
+        let since = max(sweptAt ?? policy.changed, policy.changed)
+        return !policy.days.isEmpty
+            && since.advanced(byMilliseconds: 2 * CivilDay.milliseconds) < now
+    }
 }
 
 extension RetentionAsk: BinaryCodable {
