@@ -227,6 +227,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Payouts wait for a decision. Run sunny compliance sanctions hits."
+      - alert: SunnyRetentionOverdue
+        expr: sunny_retention_overdue > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Data outlives its period. Run sunny compliance retention show."
       - alert: SunnyReconciliationOld
         expr: time() - sunny_reconcile_completed_seconds > 26 * 3600
         labels: {severity: warning}

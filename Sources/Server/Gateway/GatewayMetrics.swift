@@ -119,6 +119,7 @@ package struct GatewayBacklog: Sendable {
     package var reversalCount = 0
     package var webhookCount = 0
     package var sanctionsHitCount = 0
+    package var overdueRetentionCount = 0
     package var archiveLag = Duration.zero
     /// By link: how much of the fullest pool of terminals is used.
     package var terminalPercents: [String: Int] = [:]

@@ -103,6 +103,9 @@ extension Node {
             "sunny_sanctions_hits", "Undecided sanctions hits of shards led here.",
             backlog.sanctionsHitCount)
         found.report(
+            "sunny_retention_overdue", "Shards led here without a pass of retention for two days.",
+            backlog.overdueRetentionCount)
+        found.report(
             "sunny_terminals_used_percent",
             "The fullest pool of terminals of shards led here; at 100 it takes no new payments.",
             by: "link", backlog.terminalPercents)

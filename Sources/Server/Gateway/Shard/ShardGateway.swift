@@ -419,6 +419,9 @@ actor ShardGateway: LoopActor {
 
     func addBacklog(to backlog: inout GatewayBacklog) async {
         backlog.paymentCount += payments.count
+        if treasury?.retention.onLoop({ $0.isOverdue }) == true {
+            backlog.overdueRetentionCount += 1
+        }
         backlog.sanctionsHitCount += treasury?.sanctions.undecidedCount ?? 0
         backlog.reversalCount += payments.values.count { $0.onLoop { $0.isReversing } }
         traces.onLoop { $0.addUse(to: &backlog.terminalPercents) }
