@@ -3,8 +3,6 @@ import { ReactNode } from "react";
 import { Loaded, usePolling } from "../design";
 import { get } from "./api";
 
-export { List } from "./parts";
-
 /** These pages change seldom, and some ask every shard. */
 const PAUSE_MS = 15000;
 
