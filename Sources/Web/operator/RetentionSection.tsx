@@ -1,6 +1,6 @@
 import { Column } from "../design";
-import { List, Section } from "./complianceParts";
-import { StateBadge } from "./parts";
+import { Section } from "./complianceParts";
+import { List, StateBadge } from "./parts";
 import { State } from "./words";
 
 interface Period {
