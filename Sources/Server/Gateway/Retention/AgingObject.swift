@@ -115,7 +115,8 @@ package struct AgingObject: Sendable {
         case .teamMember, .money(.plan):
             // No test clock ages them.
             owner = MerchantMode(merchant: owner.merchant, isLive: true)
-            (lane, lastUsed, endsWithAccount) = (.objects, Timestamp(milliseconds: .max), true)
+            (lastUsed, endsWithAccount) = (Timestamp(milliseconds: .max), true)
+            if record.kind == .teamMember { lane = .objects }
         case .customer: (lane, isStamped, erasedBy) = (.objects, true, [.customers])
         default: (lane, isStamped) = (.objects, true)
         }
