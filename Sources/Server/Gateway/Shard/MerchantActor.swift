@@ -21,7 +21,10 @@ actor MerchantActor: LoopActor {
     private var reservations: [[UInt8]: [UInt8]] = [:]
     private var activeCount = 0
     /// Lets one command at a time change the merchant's objects beside payments.
+    /// Lanes are taken in this order: the treasury's, a payment's mailbox, this one.
     private var objects = Mailbox()
+    /// Gives the merchant one place at a time in the queue of the treasury's lane.
+    private var money = Mailbox()
 
     /// The commands of one merchant in flight: more would only wait for the disk.
     static let activeCountMax = 4096
@@ -158,6 +161,19 @@ actor MerchantActor: LoopActor {
     }
 
     func leaveObjects() { objects.leave() }
+
+    func passToTreasury(
+        _ command: MoneyCommand, _ request: MerchantRequest, _ key: KeyFacts
+    ) async -> CommandReply {
+        switch money.tryEnter() {
+        case .entered: break
+        case .full: return .failure(.overloaded)
+        case .mustWait: await loop.suspend { money.wait($0) }
+        }
+        defer { money.leave() }
+        guard loop.now < request.deadline else { return .failure(.lockTimeout) }
+        return await shard.treasury?.perform(command, request, key) ?? .failure(.unavailable)
+    }
 
     private func createMethod(
         _ new: NewPaymentMethod, _ request: MerchantRequest, _ key: KeyFacts
