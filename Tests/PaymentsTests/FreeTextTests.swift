@@ -16,6 +16,7 @@ struct FreeTextTests {
         "shown on receipts": [
             "CardFacts.lastFour", "BankAccountFacts.lastFour", "PhoneFacts.lastFour",
         ],
+        "names from a rule pack": ["AppliedRule.pack", "AppliedRule.name", "Demand.route"],
         "currencies, rates and amounts": ["Conversion"],
         "one of a list of banks": ["RegionalInstrument.ideal.bank"],
         "a code or a number of an acquirer or an issuer": [
@@ -80,6 +81,9 @@ struct FreeTextTests {
             redirect: Redirect(origin: "https://a", returnURL: "https://b/ada"),
             screening: Screening(Payer(address: "192.0.2.1", device: "d"), decision: decision))
         presence.regional = RegionalConfirmation(mandate: mandate)
+        presence.law = AppliedLaw([
+            AppliedRule(.route(["east"]), pack: "p", version: 1, packID: PackID(1), name: "r")
+        ])
         let route = Route(
             policy: "p", rule: "r", reason: .only,
             candidates: [Route.Candidate(link: "east", standing: .degraded)], shadow: "s")
