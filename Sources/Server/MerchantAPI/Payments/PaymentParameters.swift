@@ -60,7 +60,10 @@ enum PaymentParameters {
         for kind in methods?.kinds ?? [] {
             if let refusal = MethodRefusal(of: kind, under: terms) { throw APIError(refusal) }
         }
-        if confirm { try MandateParameters.checkNamed(&parameters, for: method) }
+        guard confirm || !parameters.has("mandate") else {
+            throw .invalid("The parameter mandate needs confirm=true.", param: "mandate")
+        }
+        try MandateParameters.checkNamed(&parameters, for: method)
         try check(method, with: presence)
         try parameters.finish(unsupported: unsupported)
         guard method != nil || !confirm else { throw .methodMissing(nil) }
