@@ -654,6 +654,11 @@ def test_a_repeated_request_is_answered_as_documented(call: Caller) -> None:
     call(PAY, headers=key, status=400, **sale())
 
 
+def test_a_mandate_needs_a_confirmation(call: Caller) -> None:
+    error = call(PAY, status=400, **sale(confirm=False, mandate="mandate_" + 17 * "0"))["error"]
+    assert "needs confirm=true" in error["message"]
+
+
 def test_an_unsupported_part_of_an_address_is_rejected(call: Caller) -> None:
     shipping = {"name": "Ada", "address": ADDRESS, "email": "ada@example.com"}
     call("POST /v1/customers", status=400, shipping=shipping)

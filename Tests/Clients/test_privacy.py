@@ -136,6 +136,10 @@ def test_open_payments_stop_a_job_until_they_have_ended(shop: Merchant) -> None:
     privacy, v1 = Privacy(shop), shop.v1
     customer = v1.customers.create({"name": "Ada"}).id
     job = privacy.create(customers=customer)
+    others = [
+        shop.pay(1000, capture_method="manual", **whose).id
+        for whose in ({}, {"customer": v1.customers.create().id})
+    ]
     # Both come after the validation.
     hold = shop.pay(1000, customer=customer, capture_method="manual").id
     disputed = shop.pay(1100, "createDispute", customer=customer).id
@@ -159,7 +163,8 @@ def test_open_payments_stop_a_job_until_they_have_ended(shop: Merchant) -> None:
     assert privacy.step(job, "validate")["status"] == "ready"
     assert v1.payment_intents.retrieve(hold).status == "requires_capture"
     assert privacy.step(job, "run")["status"] == "succeeded"
-    assert v1.payment_intents.retrieve(hold).status == "canceled"
+    assert v1.payment_intents.retrieve(hold).cancellation_reason == "requested_by_customer"
+    assert {v1.payment_intents.retrieve(it).status for it in others} == {"requires_capture"}
     assert v1.customers.retrieve(customer).deleted
     assert len(shop.events("privacy.redaction_job.validation_error")) == 2
 

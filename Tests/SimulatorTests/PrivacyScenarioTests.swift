@@ -6,7 +6,7 @@ import Testing
     func interruptions() throws {
         let (verdict, count) = (try PrivacyScenario.run(seed: 1), PrivacyScenario.jobCount)
         #expect(verdict.killCount == count && verdict.successEventCount == count)
-        let erased = [String](repeating: "canceled", count: count)
+        let erased = [String](repeating: "canceled requested_by_customer", count: count)
         #expect(verdict.payments == ["requires_capture Constance"] + erased)
     }
 }

@@ -7,7 +7,7 @@ import Telemetry
 public struct PrivacyScenario {
     public struct Verdict: Sendable {
         public let killCount: Int
-        /// Of all payments in the end, the oldest first: the status, and a description if any.
+        /// Of all payments in the end, the oldest first: status, cancellation reason, description.
         public let payments: [String]
         public let successEventCount: Int
     }
@@ -31,6 +31,8 @@ public struct PrivacyScenario {
     }
 
     private func play() throws -> Verdict {
+        // The world's usual holds expire within the scenario.
+        gateway.holdSeconds = 86_400
         gateway.start()
         try desk.wait("the start") { try gateway.becomesReady(within: .seconds(30)) }
         _ = try shop.get(Self.jobs)
@@ -44,8 +46,9 @@ public struct PrivacyScenario {
             if try killLeader(afterEntries: Int64(count)) { killCount += 1 }
             try desk.wait("the redaction") { try shop.get(job)["status"]?.text == "succeeded" }
         }
-        let payments = try shop.list("/v1/payment_intents").reversed().map {
-            [$0["status"]?.text, $0["description"]?.text].compactMap { $0 }.joined(separator: " ")
+        let payments = try shop.list("/v1/payment_intents").reversed().map { payment in
+            ["status", "cancellation_reason", "description"].compactMap { payment[$0]?.text }
+                .joined(separator: " ")
         }
         let events = try shop.list("/v1/events", "type=privacy.redaction_job.succeeded")
         return Verdict(killCount: killCount, payments: payments, successEventCount: events.count)
