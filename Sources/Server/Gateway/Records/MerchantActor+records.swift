@@ -15,12 +15,20 @@ extension MerchantActor {
         if case .spend(let use, let start, let end) = command {
             return await spend(use, from: start, until: end, key)
         }
+        if case .money(let command) = command { return await passToTreasury(command, request, key) }
+        let reply = await changeInLane(command, request, key)
+        if case .outcome(.record(.account), _) = reply {
+            await shard.treasury?.sanctions.accountChanged(id)
+        }
+        return reply
+    }
+
+    private func changeInLane(
+        _ command: ObjectCommand, _ request: MerchantRequest, _ key: KeyFacts
+    ) async -> CommandReply {
         guard await enterObjects() else { return .failure(.overloaded) }
         defer { leaveObjects() }
         guard loop.now < request.deadline else { return .failure(.lockTimeout) }
-        if case .money(let command) = command {
-            return await shard.treasury?.perform(command, request, key) ?? .failure(.unavailable)
-        }
         var facts: [ShardEvent] = []
         switch await decide(command, request, &facts) {
         // The node does not know its rule packs yet.
@@ -31,7 +39,6 @@ extension MerchantActor {
             let shown = record.withoutSecrets
             facts.append(.keyCompleted(key, .record(shown), payment: nil))
             guard await shard.propose(facts) else { return .failure(.unavailable) }
-            if case .account = record { await shard.treasury?.sanctions.accountChanged(id) }
             if case .endpoint(let endpoint) = record {
                 await shard.deliveries?.endpointChanged(endpoint)
             }
