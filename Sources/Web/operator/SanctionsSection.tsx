@@ -1,4 +1,5 @@
-import { List, Section } from "./complianceParts";
+import { Section } from "./complianceParts";
+import { List } from "./parts";
 
 interface Hit {
   id: string;
