@@ -42,6 +42,8 @@ public struct PrivacyScenario {
             let form = "validation_behavior=fix&objects[customers][]=\(try customerWithHold("Ada"))"
             let job = "\(Self.jobs)/\(try create(Self.jobs, form))"
             try desk.wait("the validation") { try shop.get(job)["status"]?.text == "ready" }
+            // Leaders move back after a restart, and one node has to count all entries of the run.
+            try world.run(for: .seconds(60))
             shop.send("POST", job + "/run", "")
             if try killLeader(afterEntries: Int64(count)) { killCount += 1 }
             try desk.wait("the redaction") { try shop.get(job)["status"]?.text == "succeeded" }
