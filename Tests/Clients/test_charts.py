@@ -115,6 +115,15 @@ def test_charts_follow_real_payments(tmp_path: Path) -> None:
                 node.kill()
 
 
+def test_another_shell_finds_the_demos_engine(year: Year, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delenv("SUNNY_DUCKDB")
+    monkeypatch.setenv("PATH", "/usr/bin")
+    found = operate(
+        year.shop.demo, "lake", "query", "SELECT count(DISTINCT account) n FROM charges"
+    )
+    assert found["rows"] == [{"n": 2}]
+
+
 def test_days_of_a_zone_have_their_own_payments(year: Year) -> None:
     answer = chart(year.owner, "volume", days=370, step="day", by="country", **zone(BERLIN))
     named = {it["group"] for it in answer["data"]}

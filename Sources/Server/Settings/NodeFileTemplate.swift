@@ -86,6 +86,7 @@ public struct NodeFileTemplate: Sendable {
     public var backup: (destination: String, region: String?)?
     /// The folder of the lake; nil without one.
     public var lake: String?
+    public var lakeEngine: String?
 
     public init(
         heading: String, clusterName: String, plan: ClusterPlan, jurisdiction: String,
@@ -111,8 +112,13 @@ public struct NodeFileTemplate: Sendable {
     public var text: String {
         [
             heading, cluster, node, listeners, proxiesSection, firewallSection, monitoringSection,
-            vault, backupSection, lake.map { "lake:\n  destination: \(yaml($0))" }, business,
+            vault, backupSection, lakeSection, business,
         ].compactMap { $0 }.joined(separator: "\n\n") + "\n"
+    }
+
+    private var lakeSection: String? {
+        let engine = lakeEngine.map { "\n  engine: \(yaml($0))" } ?? ""
+        return lake.map { "lake:\n  destination: \(yaml($0))\(engine)" }
     }
 
     private var cluster: String {

@@ -330,7 +330,10 @@ enum DemoConfiguration {
         template.allowsPrivateWebhooks = true
         template.passkeyDomain = demo.passkeyDomain
         template.hasFolders = true
-        if demo.hasLake == true { template.lake = folder.lake }
+        if demo.hasLake == true {
+            // Queries and restarts come from other shells, which lack this one's variables.
+            (template.lake, template.lakeEngine) = (folder.lake, DuckDB.find(nil))
+        }
         template.hasFirewall = demo.hasFirewall == true
         template.backup = demo.backupFolder.map { ($0, nil) }
         let hosts = demo.acquirers.filter { $0.processor == nil }.map(\.id)
