@@ -1,4 +1,4 @@
-/// The words that say little about whom a name means.
+/// The words that do little to tell names apart.
 enum Vocabulary {
     /// Legal forms, articles and titles, which are left out. They are written without spaces, so
     /// that "S.A." and "Joint-Stock" are found too.
