@@ -149,7 +149,8 @@ extension ObjectSchema {
             "payment_intent": .paymentIntent, "customer": .customer,
             "balance_transaction": .balanceTransaction,
             "failure_balance_transaction": .balanceTransaction, "review": .review,
-            "refunds": .list(.refund), "outcome": .outcome, "dispute": .dispute,
+            "refunds": .list(.refund.nested(before: .unexpandedRefunds)), "outcome": .outcome,
+            "dispute": .dispute,
         ],
         leaves: """
             application application_fee billing_details fraud_details invoice level3 on_behalf_of

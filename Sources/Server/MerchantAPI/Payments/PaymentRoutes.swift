@@ -108,7 +108,7 @@ extension ObjectSchema {
         [.paymentIntents],
         members: [
             "latest_charge": .charge, "customer": .customer, "payment_method": .paymentMethod,
-            "review": .review, "charges": .list(.charge),
+            "review": .review, "charges": .list(.charge.alwaysNested),
         ],
         leaves: """
             amount_details application automatic_payment_methods hooks invoice last_payment_error

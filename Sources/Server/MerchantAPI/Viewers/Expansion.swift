@@ -51,7 +51,7 @@ struct Expansion: Sendable {
                     "You cannot expand more than \(depthMax) levels of a property. Property: "
                         + APIError.shown(path), param: "expand")
             }
-            guard let resources = root.resources(along: names[...]),
+            guard let resources = root.resources(along: names[...], in: viewer.version),
                 !names.contains("charges") || viewer.version.precedes(.latestCharge)
             else {
                 throw .invalid(

@@ -12,6 +12,8 @@ struct ObjectSchema: Sendable {
     /// Evaluated on use, as objects refer to each other.
     private let members: @Sendable () -> [String: ObjectSchema]
     private let leaves: [Substring]
+    /// In versions before this change it is always nested, and needs no permission of its own.
+    private var nestedBefore: APIChange?
 
     /// - Parameters:
     ///   - members: Those that this gateway can show whole, or that have such members.
@@ -41,7 +43,9 @@ struct ObjectSchema: Sendable {
     static let plain = Self([])
 
     static func list(_ element: Self) -> Self {
-        Self(element.resources, members: ["data": element])
+        var list = Self(element.resources, members: ["data": element])
+        list.nestedBefore = element.nestedBefore
+        return list
     }
 
     static func searchResult(_ element: Self) -> Self {
@@ -55,12 +59,20 @@ struct ObjectSchema: Sendable {
         return part
     }
 
+    func nested(before change: APIChange) -> Self {
+        var part = self
+        part.nestedBefore = change
+        return part
+    }
+
     /// The resources of the objects along a path; nil where it cannot be expanded.
-    func resources(along names: ArraySlice<String>) -> [APIResource]? {
+    func resources(along names: ArraySlice<String>, in version: APIVersion) -> [APIResource]? {
         guard let name = names.first else { return [] }
         guard let member = members()[name] else {
             return leaves.contains(name[...]) && !names.contains("") ? [] : nil
         }
-        return member.resources(along: names.dropFirst()).map { member.resources + $0 }
+        let isNested = member.nestedBefore.map { version.precedes($0) } ?? false
+        let own = isNested ? [] : member.resources
+        return member.resources(along: names.dropFirst(), in: version).map { own + $0 }
     }
 }
