@@ -91,6 +91,83 @@ def test_an_apps_endpoint_gets_secrets_only_while_the_app_may_confirm(shop: Merc
     assert shown == [[first, second], [None, second]]
 
 
+@pytest.mark.parametrize("kind", ["key", "token"])
+def test_an_endpoint_is_no_way_to_events_that_its_caller_may_not_see(
+    shop: Merchant, kind: str
+) -> None:
+    client = App(shop.demo, shop.id)
+
+    def caller(*rights: str) -> Program:
+        rights = ("webhook_endpoints:write", *rights)
+        if kind == "key":
+            return restricted(shop, ",".join(rights))
+        return Program(shop.demo, client.tokens(scope=" ".join(rights))["access_token"])
+
+    def missing(program: Program, target: str, form: dict[str, str]) -> set[str]:
+        answer = program.send("POST", target, form)
+        names = set(re.findall(r"\w+:(?:read|write)", answer.body.decode()))
+        assert answer.status == (403 if names else 200), answer.body
+        return names
+
+    intents = {"payment_intents:write", "payment_methods:read"}
+    everything = intents | {"setup_intents:write", "events:read"}
+    bare, lister, full = caller(), caller("events:write"), caller(*everything, "customers:read")
+    shop.v1.customers.create()
+    secret = shop.pay(900).client_secret
+    with hook_server() as hooks:
+        url, payouts = {"url": hooks.url}, {"enabled_events[]": "payout.paid"}
+        endpoint = caller("payouts:read").must("POST", ENDPOINTS, url | payouts)["id"]
+        path = f"{ENDPOINTS}/{endpoint}"
+        for program, events, needed in [
+            (bare, "*", everything),
+            (bare, "customer.created", {"customers:read"}),
+            (bare, "invoice.paid", {"events:read"}),
+            (lister, "payment_intent.created", intents),
+            (lister, "setup_intent.created", {"setup_intents:write", "payment_methods:read"}),
+        ]:
+            form = {"enabled_events[]": events}
+            assert missing(program, ENDPOINTS, url | form) == needed, events
+            assert missing(program, path, form) == needed, events
+        assert missing(bare, path, url) == everything
+        assert missing(lister, path, url | payouts) == everything - {"events:read"}
+        assert missing(bare, path, {"description": "Books"}) == set()
+        assert [(it.id, it.enabled_events) for it in shop.v1.webhook_endpoints.list()] == [
+            (endpoint, ["payout.paid"])
+        ]
+
+        def resend(program: Program, type: str) -> set[str]:
+            [event] = program.ids(f"/v1/events?type={type}")
+            return missing(program, f"/v1/events/{event}/retry", {"webhook_endpoint": endpoint})
+
+        assert resend(lister, "payment_intent.created") == intents
+        assert resend(lister, "customer.created") == set()
+        assert resend(caller("events:write", *intents), "payment_intent.created") == set()
+        eventually(lambda: any(secret.encode() in body for _, body in hooks.received))
+        assert missing(full, path, url | {"enabled_events[]": "*"}) == set()
+        bare.must("DELETE", path)
+
+
+def test_an_object_that_a_version_always_nests_needs_no_permission_to_expand(
+    shop: Merchant,
+) -> None:
+    customer = shop.v1.customers.create().id
+    payment = shop.pay(900, customer=customer)
+    shop.v1.refunds.create({"payment_intent": payment.id})
+
+    def get(access: str, target: str, version: str = "2022-08-01") -> Any:
+        return restricted(shop, access).send("GET", target, Stripe_Version=version)
+
+    target = f"/v1/payment_intents/{payment.id}?expand[]=charges.data.customer"
+    answer = get("payment_intents:read,customers:read", target)
+    assert answer.status == 200, answer.body
+    assert answer.json["charges"]["data"][0]["customer"]["id"] == customer
+    assert b"may read customers." in get("payment_intents:read", target).body
+
+    target = f"/v1/charges/{payment.latest_charge}?expand[]=refunds.data.charge"
+    assert get("charges:read", target).status == 200
+    assert b"may read refunds." in get("charges:read", target, "2022-11-15").body
+
+
 def test_each_way_to_a_stored_card_needs_the_permission_for_cards(shop: Merchant) -> None:
     token = shop.v1.tokens.create({"card": cards.card()}).id
     assert restricted(shop, "tokens:read").must("GET", f"/v1/tokens/{token}")["card"]["last4"]

@@ -95,6 +95,23 @@ struct ViewerTests {
         #expect(world.gateway.requests.count == 1)
     }
 
+    @Test("an endpoint for all events needs a caller who sees them whole, or an older key")
+    func endpoints() async {
+        let viewers: [(Viewer.Kind, KeyAccess, isAllowed: Bool)] = [
+            (.key, .all, true), (.key, Self.writing(.webhookEndpoints), false),
+            (.token, Self.writing(.webhookEndpoints, .events), false),
+            (.olderKey, Self.writing(.webhookEndpoints), true),
+            (.member(.developer), .all, true), (.member(.support), .all, false),
+        ]
+        for (kind, access, isAllowed) in viewers {
+            let world = world(kind, access)
+            let answer = await world.post(
+                "/v1/webhook_endpoints", "url=https://shop.example/hooks&enabled_events[]=*")
+            #expect((answer.status != 403) == isAllowed, "\(kind) with \(access)")
+            #expect(world.gateway.requests.count == (isAllowed ? 1 : 0), "\(kind) with \(access)")
+        }
+    }
+
     @Test("a replayed decline has the objects that the present viewer may read")
     func errors() async {
         let viewers: [(KeyAccess, payment: Bool, card: Bool)] = [

@@ -40,6 +40,8 @@ enum EventRoutes {
         guard let id = EndpointID(endpoint) else { throw missing }
         let event = try await call.reader.event(call.id)
         let service = call.reader.service
+        try EndpointGuard(call.caller, in: service.gateway.clusterVersion)
+            .checkResending(event.type)
         let reply = await service.gateway.perform(
             MerchantRequest(
                 merchant: call.caller.merchant, isLive: call.caller.isLive, requestID: "resend",

@@ -29,6 +29,7 @@ extension MerchantService {
         {
             throw .tooManyDeclines(limit)
         }
+        try EndpointGuard(subject.caller, in: gateway.clusterVersion).check(draft)
         try await draft.checkEndpointAddress(by: webhooks)
         let reader = MerchantReader(
             service: self, caller: subject.caller, deadline: exchange.deadline)
