@@ -89,8 +89,8 @@ struct AdmissionTests {
         }
         #expect(pause() == .zero && pause(isHeld: true) == .milliseconds(30))
         node.send(1)
-        // 100,000 items in 200 seconds.
-        #expect(pause() == .milliseconds(2))
+        // 100,000 items in 256 seconds.
+        #expect(pause() == .microseconds(2560))
         node.send(2 * Admission.countPerTurn)
         #expect(pause() == .milliseconds(30))
         node.run(turns: 11, of: 1000)

@@ -121,10 +121,12 @@ package struct Admission: Sendable {
     }
 
     /// The pause of a shard's scheduler after each item: 33 a second while requests wait, so that
-    /// timers never starve; 500 a second beside other requests; no limit on a node without any.
+    /// timers never starve; no limit on a node without any. Beside other requests it is 390 a
+    /// second, close to the least that does 100,000 in five minutes: the store's syncs grow with
+    /// the rate, and commits wait behind them.
     package func pauseAfterDueItem(isHeld: Bool, at now: MonotonicInstant) -> Duration {
         if isHeld || waitingCount > 0 { return .milliseconds(30) }
-        return lastArrival.map { now - $0 < Self.waitMax } == true ? .milliseconds(2) : .zero
+        return lastArrival.map { now - $0 < Self.waitMax } == true ? .microseconds(2560) : .zero
     }
 
     /// The time until `beginTurn` is due, zero for the loop's next turn; nil while none is needed.
