@@ -6,7 +6,7 @@ import Primitives
 import StateStore
 
 extension AppView {
-    /// For the answer's way to its caller.
+    /// The time reserved for sending the answer to the caller.
     private static let margin = Duration.seconds(1)
 
     /// Nil for a query whose answer is the same for all callers.
@@ -26,27 +26,29 @@ extension AppView {
             }
             return .events([event], hasMore: false)
         case .objects(let page) where Self.privateKinds.contains(page.kind.recordKind):
-            var filling = FilteredPage<RecordList, MerchantRecord>(page)
+            var filtered = FilteredPage<RecordList, MerchantRecord>(page)
             while true {
-                let reply = await replica.answer(filling.next, of: owner)
+                let reply = await replica.answer(filtered.next, of: owner)
                 guard case .objects(let found, let hasMore) = reply else { return reply }
-                var kept: [MerchantRecord] = []
-                for record in found where await shows(record) { kept.append(record) }
-                filling.add(kept, of: found.compactMap(\.stem), hasMore: hasMore)
-                if let (shown, hasMore) = filling.result {
+                var visible: [MerchantRecord] = []
+                for record in found where await shows(record) { visible.append(record) }
+                filtered.add(visible, of: found.compactMap(\.stem), hasMore: hasMore)
+                if let (shown, hasMore) = filtered.result {
                     return .objects(shown, hasMore: hasMore)
                 }
                 if isLate(scan) { return .failure(.unavailable) }
             }
         case .events(let page):
-            var filling = FilteredPage<EventList, MerchantEvent>(page)
+            var filtered = FilteredPage<EventList, MerchantEvent>(page)
             while true {
-                let reply = await replica.answer(.events(filling.next), by: merchant, scan)
+                let reply = await replica.answer(.events(filtered.next), by: merchant, scan)
                 guard case .events(let found, let hasMore) = reply else { return reply }
-                var kept: [MerchantEvent] = []
-                for event in found where await shows(event) { kept.append(event) }
-                filling.add(kept, of: found.map(\.id.number), hasMore: hasMore)
-                if let (shown, hasMore) = filling.result { return .events(shown, hasMore: hasMore) }
+                var visible: [MerchantEvent] = []
+                for event in found where await shows(event) { visible.append(event) }
+                filtered.add(visible, of: found.map(\.id.number), hasMore: hasMore)
+                if let (shown, hasMore) = filtered.result {
+                    return .events(shown, hasMore: hasMore)
+                }
                 if isLate(scan) { return .failure(.unavailable) }
             }
         default: return nil

@@ -25,7 +25,7 @@ extension Replica where Machine == GatewayMachine {
             of: SearchList(AggregateKind(list.recordKind), of: owner), walk, limit: page.limit,
             filter: SearchFilter(list.filters)
         ) { object -> [MerchantRecord] in
-            guard case .catalog(let record) = object, page.wants(record) else { return [] }
+            guard case .catalog(let record) = object, page.includes(record) else { return [] }
             return [record]
         }
         return found.map { .objects($0.matches, hasMore: $0.hasMore) } ?? .failure(.unavailable)
@@ -42,7 +42,7 @@ extension Replica where Machine == GatewayMachine {
             } else if let id = ProductID(name) {
                 record = await product(id, of: owner).map { .product($0) }
             }
-            guard let record, page.wants(record), !found.contains(record) else { continue }
+            guard let record, page.includes(record), !found.contains(record) else { continue }
             let position = record.listPosition
             if let cursor, page.isBefore ? position <= cursor : position >= cursor { continue }
             found.append(record)
@@ -53,7 +53,7 @@ extension Replica where Machine == GatewayMachine {
 }
 
 extension MerchantRecord {
-    /// Those that list a product or a price.
+    /// The list filters that this product or price matches.
     var catalogFilters: [ListFilter] {
         var list = CatalogList(isOfPrices: kind == .price)
         if case .product(let product) = self {
@@ -77,7 +77,7 @@ extension CatalogList {
 }
 
 extension ListPage<CatalogList> {
-    fileprivate func wants(_ record: MerchantRecord) -> Bool {
+    fileprivate func includes(_ record: MerchantRecord) -> Bool {
         !record.isDeleted && record.created.seconds >= createdFrom ?? .min
             && record.created.seconds <= createdThrough ?? .max
             && kind.filters.allSatisfy(record.catalogFilters.contains)

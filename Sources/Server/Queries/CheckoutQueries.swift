@@ -91,27 +91,27 @@ extension Replica where Machine == GatewayMachine {
     private func answer(
         _ page: CheckoutPage, of owner: MerchantMode, _ scan: ListScan
     ) async -> QueryReply {
-        var place: ListPosition?
+        var position: ListPosition?
         if let stem = page.cursor {
             let subject: CheckoutSubject =
                 page.isOfLinks ? .link(PaymentLinkID(stem: stem)) : .session(SessionID(stem: stem))
             guard let record = await record(subject, of: owner) else { return .noSuchObject }
-            place = record.place
+            position = record.position
         }
         if let id = page.payment {
-            guard place == nil, let session = await payment(id)?.terms.details.session,
-                let record = await record(.session(session), of: owner), page.wants(record)
+            guard position == nil, let session = await payment(id)?.terms.details.session,
+                let record = await record(.session(session), of: owner), page.includes(record)
             else { return .objects([], hasMore: false) }
             return .objects([.checkout(record)], hasMore: false)
         }
         let walk = ListWalk(
-            from: page.createdFrom, through: page.createdThrough, cursor: place,
+            from: page.createdFrom, through: page.createdThrough, cursor: position,
             isUpwards: page.isBefore)
         let found = await scan.page(
             of: SearchList(page.isOfLinks ? .paymentLink : .session, of: owner), walk,
             limit: page.limit, filter: SearchFilter(page.filters)
         ) { object -> [MerchantRecord] in
-            guard case .checkout(let record) = object, page.wants(record) else { return [] }
+            guard case .checkout(let record) = object, page.includes(record) else { return [] }
             return [.checkout(record)]
         }
         return found.map { .objects($0.matches, hasMore: $0.hasMore) } ?? .failure(.unavailable)
@@ -119,11 +119,11 @@ extension Replica where Machine == GatewayMachine {
 }
 
 extension CheckoutRecord {
-    fileprivate var place: ListPosition {
+    fileprivate var position: ListPosition {
         ListPosition(created: created.milliseconds, id: stem.text)
     }
 
-    /// Those that list it.
+    /// The list filters that it matches.
     var filters: [ListFilter] {
         var page = CheckoutPage(isOfLinks: false, limit: 1)
         page.status = CheckoutPage.Status(self)
@@ -149,7 +149,7 @@ extension CheckoutPage {
         ])
     }
 
-    fileprivate func wants(_ record: CheckoutRecord) -> Bool {
+    fileprivate func includes(_ record: CheckoutRecord) -> Bool {
         record.created.seconds >= createdFrom ?? .min
             && record.created.seconds <= createdThrough ?? .max
             && filters.allSatisfy(record.filters.contains)

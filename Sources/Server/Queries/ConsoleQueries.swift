@@ -14,7 +14,7 @@ extension Replica where Machine == GatewayMachine {
         case .member(let id):
             let member = await team(of: asker.merchant, only: id).first
             guard let binding = member?.access?.binding else { return reply(member) }
-            // A change of the provider ends the sign-ins that it has given.
+            // A change of the identity provider ends the sessions that it has authenticated.
             let provider: IdentityProvider? = await stored(asker.merchant.stem)
             guard let provider, provider.version == binding.version else { return reply(nil) }
             guard case .member(let owner)? = provider.maker else { return reply(member) }
@@ -46,7 +46,7 @@ extension Replica where Machine == GatewayMachine {
         case .changes(let merchant, let before, let limit):
             guard asker.merchant == .operators else { return .object(nil) }
             return .report(await changes(of: merchant, before: before, limit: min(limit, 100)))
-        // Only the shard's server can tell these two, and corrects the answer.
+        // Placeholders: only the shard's leader has these two in memory, and fills them in.
         case .rings: return .report(.rings([]))
         case .heldFunds: return .report(.heldFunds([]))
         case .records(let ids):
@@ -63,8 +63,7 @@ extension Replica where Machine == GatewayMachine {
         }
     }
 
-    /// The feed is in the order of time, so that a search by halves finds the place of an old
-    /// payment among millions of events.
+    /// The feed is sorted by time, so a binary search finds an old payment's events among millions.
     private func events(
         of payment: PaymentID, from: Int64, through: Int64, _ owner: MerchantMode
     ) async -> QueryReply {
@@ -74,7 +73,7 @@ extension Replica where Machine == GatewayMachine {
         var (low, high) = (UInt64(0), FeedPage.index(of: await feed(owner).next))
         while low < high {
             let middle = (low + high) / 2
-            // A page that is gone is an old one.
+            // A missing page has expired, so it is earlier.
             let isEarlier = await page(middle).map { $0.lastAt.seconds < from } ?? true
             if isEarlier { low = middle + 1 } else { high = middle }
         }

@@ -16,8 +16,8 @@ struct FilteredPage<List: PagedList, Item> {
     init(_ page: ListPage<List>) { (self.page, next) = (page, page) }
 
     /// - Parameter positions: of all items of `next`, newest first.
-    mutating func add(_ kept: [Item], of positions: [List.Position], hasMore: Bool) {
-        items = page.isBefore ? kept + items : items + kept
+    mutating func add(_ visible: [Item], of positions: [List.Position], hasMore: Bool) {
+        items = page.isBefore ? visible + items : items + visible
         guard hasMore, items.count < page.limit,
             let edge = page.isBefore ? positions.first : positions.last
         else {

@@ -24,12 +24,12 @@ extension Replica where Machine == GatewayMachine {
         switch query {
         case .payment(let id):
             let payment = await payment(id)
-            let isTheirs = payment?.merchant == asker.merchant && payment?.isLive == asker.isLive
-            return .payment(isTheirs ? payment : nil)
+            let isOwned = payment?.merchant == asker.merchant && payment?.isLive == asker.isLive
+            return .payment(isOwned ? payment : nil)
         case .paymentMethod(let id):
             let method = await method(id)
-            let isTheirs = method?.merchant == asker.merchant && method?.isLive == asker.isLive
-            return .paymentMethod(isTheirs ? method : nil)
+            let isOwned = method?.merchant == asker.merchant && method?.isLive == asker.isLive
+            return .paymentMethod(isOwned ? method : nil)
         case .payments(let page): return await answer(page, of: MerchantMode(asker))
         case .key(let digest):
             return await key(digest, of: asker.merchant)
@@ -50,7 +50,7 @@ extension Replica where Machine == GatewayMachine {
         case .lists(let page):
             return await scan.gateway?.lists.answer(page, of: MerchantMode(asker))
                 ?? .failure(.unavailable)
-        // Only the shard's server knows its links, and corrects this.
+        // A placeholder: only the shard's leader knows its links, and fills this in.
         case .offer: return .offer(needsProcessorPage: false)
         case .offline:
             return .offline(OfflineStanding(await offlineSettings(of: MerchantMode(asker)).terms))

@@ -77,7 +77,7 @@ extension Replica where Machine == GatewayMachine {
             ?? .failure(.unavailable)
     }
 
-    /// The pieces of one answer, read past the cache, which a download would otherwise fill.
+    /// Reads the next pieces of a report. Bypasses the cache, which a download would fill.
     private func result(of run: ReportRun, from first: Int) async -> QueryReply {
         let keys = (0..<run.pieceCount).dropFirst(first).prefix(MoneyCommand.pieceCountMax).map {
             AggregateKey.piece($0, of: run.file, in: group)
@@ -98,7 +98,7 @@ extension Replica where Machine == GatewayMachine {
 }
 
 extension BalanceTransaction {
-    /// Those that list it.
+    /// The list filters that it matches.
     var filters: [ListFilter] { ListFilter.ofTransactions(type: words.type, source.currency) }
 }
 

@@ -60,7 +60,7 @@ extension Replica where Machine == GatewayMachine {
             guard let key = await key(of: part, page.kind),
                 let row = await fetch(key)?.row(key: key)
             else { return nil }
-            // A caller may close each review before it turns the page.
+            // The cursor's review may have been closed since the previous page.
             let closed = page.kind == .reviews ? await payment(part.payment) : nil
             guard closed.map({ objectOwner($0.merchant, isLive: $0.isLive) }) ?? row.owner == column
             else { return nil }

@@ -2,12 +2,12 @@ import Gateway
 package import Payments
 import Primitives
 
-/// Says which pages of a feed a list of events has to read. Full pages never change, so the lists
-/// themselves fill it with what they have read. A value without I/O.
+/// Selects the pages of a feed that a list of events has to read. Full pages never change, so each
+/// scan adds summaries of those that it has read. A value without I/O.
 package struct FeedIndex: Sendable {
     /// The types and the times of a page's events, or those that a list asks for.
     package struct Summary: Hashable, Sendable {
-        /// A bit for each type. Types that share one only cost a reading.
+        /// A bit for each type. Types that share a bit only cause an extra read.
         fileprivate var types: UInt128
         /// Seconds since the Unix epoch, both inclusive.
         fileprivate var from: Int64
@@ -23,12 +23,12 @@ package struct FeedIndex: Sendable {
         }
     }
 
-    /// By the page's index over `chunkSize`.
+    /// Keyed by the page's index divided by `chunkSize`.
     private var chunks: [UInt64: [Summary]] = [:]
 
     private static let chunkSize: UInt64 = 128
     package static let chunkByteCount = Int(chunkSize) * MemoryLayout<Summary>.stride
-    /// The pages that one step looks at: a millisecond or two.
+    /// Limits a step to a millisecond or two.
     private static let stepPageCountMax = 32_768
 
     package init() {}
@@ -55,7 +55,7 @@ package struct FeedIndex: Sendable {
             else { break }
             let summary = chunks[page / Self.chunkSize]?[Int(page % Self.chunkSize)] ?? .unknown
             if summary.overlaps(wanted) { pages.append(page) }
-            // The feed is in the order of time.
+            // The feed is sorted by time, so no older page can match.
             if !isUpwards, summary.isBefore(wanted) { rest = 0..<0 }
         }
         return pages

@@ -5,25 +5,24 @@ import Payments
 package import Primitives
 import StateStore
 
-/// Reads lists for the few objects that one request wants, however far back they are. The indexes
-/// say what need not be read. While one is being made, a very long list may outlast the request,
-/// whose retry finds the index further.
+/// Scans a list for a request's matches, however old they are. Indexes let it skip most objects.
+/// While an index is being built, the scan of a very long list may time out; a retry gets further.
 package struct ListScan {
     typealias Page<Match> = (matches: [Match], hasMore: Bool)
     typealias NumberedLine = (number: UInt64, line: EventLine)
 
     let replica: Replica<GatewayMachine>
-    /// Nil while the term begins.
+    /// Nil until the leader has begun its term.
     let gateway: ShardGateway?
     let deadline: MonotonicInstant
 
-    /// Objects that are read at a time: payments wait for the same thread.
+    /// Objects per read. It is small, because payments wait for the same thread.
     private static let readLimit = SearchIndex.stretchBlockCountMax * SearchIndex.blockSize
-    /// The same for pages of a feed.
+    /// Feed pages per read.
     private static let feedReadLimit = 16
-    /// A page of a feed is about as much work as so many objects.
+    /// The cost of reading a feed page, in objects.
     private static let feedPageWeight = 8
-    /// For the answer's way to its caller.
+    /// The time reserved for sending the answer to the caller.
     private static let margin = Duration.seconds(1)
 
     package init(
@@ -56,7 +55,7 @@ package struct ListScan {
                 let shown = Array(found.prefix(limit))
                 return (walk.isUpwards ? shown.reversed() : shown, hasMore)
             }
-            // A page that the first reading fills needs no index.
+            // A page that the first read fills needs no index.
             let isFirst = budget.readCount == 0
             let filter = older.flatMap { walk.isBefore($0.before) ? $0.filter : nil } ?? wide
             let service = filter == nil ? nil : indexes
@@ -128,7 +127,7 @@ package struct ListScan {
                 }
                 if !isUpwards, part.summary.isBefore(wanted) { rest = 0..<0 }
             }
-            // A page that is gone is too old, and so are those before it.
+            // A missing page has expired, and so have all older ones.
             if parts.count < pages.count { rest = 0..<0 }
             budget.noteReading(of: parts.count * Self.feedPageWeight)
             await pause(budget, since: begun)
@@ -143,7 +142,7 @@ package struct ListScan {
         let matches: [NumberedLine]
     }
 
-    /// The pages up to the first that is gone; nil when the node ends.
+    /// Reads the pages up to the first expired one; nil when the node stops.
     private func read(
         _ pages: [UInt64], of owner: MerchantMode, _ newest: FeedPage, _ page: EventPage,
         _ numbers: Range<UInt64>
@@ -177,7 +176,7 @@ package struct ListScan {
         return budget.verdict(foundCount: foundCount, isAtEnd: isAtEnd, isLate: isLate)
     }
 
-    /// A long scan leaves a third of the time to others.
+    /// Pauses a long scan for a third of its time, so that payments are not delayed.
     private func pause(_ budget: PageBudget, since begun: MonotonicInstant) async {
         guard budget.readCount >= PageBudget.patience else { return }
         await loop.sleep(for: (loop.now - begun) / 2)
@@ -185,7 +184,7 @@ package struct ListScan {
 }
 
 extension EventPage {
-    /// The events beyond its cursor, in a feed whose next one has this number.
+    /// The numbers of the events beyond the cursor. `next` is the feed's next number.
     fileprivate func numbers(below next: UInt64) -> (Range<UInt64>, isUpwards: Bool) {
         switch cursor {
         case nil: (1..<next, false)
@@ -194,7 +193,7 @@ extension EventPage {
         }
     }
 
-    /// `charge.*` stands for all types that begin so.
+    /// The requested types, with wildcards such as `charge.*` expanded.
     fileprivate var wantedTypes: [EventType] {
         EventType.allCases.filter { type in
             types.isEmpty

@@ -1,19 +1,19 @@
 import Gateway
 package import StateStore
 
-/// Says when the reading for one page ends.
+/// Decides when the scan for one page stops.
 package struct PageBudget: Sendable {
     package enum Verdict: Hashable, Sendable {
         case goOn
         case page(hasMore: Bool)
-        /// An empty page would say that there is no match.
+        /// The deadline is near, and an empty page would wrongly mean that nothing matches.
         case tooLate
     }
 
     private let limit: Int
     package private(set) var readCount = 0
 
-    /// After so many objects, a second's work or two, a page with any match is given short.
+    /// After this many objects, a second or two of work, a partly filled page is returned.
     package static let patience = 50_000
 
     package init(limit: Int) { self.limit = limit }
@@ -27,7 +27,7 @@ package struct PageBudget: Sendable {
     }
 }
 
-/// The part of a list that a page has yet to look at. A value without I/O.
+/// The range of a list that a scan has yet to read. A value without I/O.
 package struct ListWalk: Sendable {
     private var lower: ListPosition
     private var upper: ListPosition
@@ -49,10 +49,10 @@ package struct ListWalk: Sendable {
 
     package var isAtEnd: Bool { lower >= upper }
 
-    /// Whether all that is left was created before this second.
+    /// Whether all remaining objects were created before this second.
     func isBefore(_ seconds: Int64) -> Bool { upper.created / 1000 < seconds }
 
-    /// The stretch to read next, of which `pass` is told; nil after a step that only skipped.
+    /// The next stretch to read; nil after a step that only skipped. Call `pass` after the read.
     ///
     /// - Precondition: it is not at its end.
     package mutating func next(by index: SearchIndex?, _ filter: SearchFilter?)
@@ -81,7 +81,7 @@ package struct ListWalk: Sendable {
 extension ListPosition {
     package var justAbove: ListPosition { ListPosition(created: created, id: id + "!") }
 
-    /// Itself where the id is empty, which no row's is.
+    /// The position just below. Unchanged for an empty id, which no row has.
     package var justBelow: ListPosition {
         guard let last = id.utf8.last else { return self }
         let bytes = Array(id.utf8.dropLast()) + [last - 1, 0x7F]

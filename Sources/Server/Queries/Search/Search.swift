@@ -44,12 +44,12 @@ extension ListScan {
 /// A payment, a charge or a record.
 private struct SearchMatch: Sendable {
     let object: ListedObject
-    /// That of a charge within its payment.
+    /// A charge's attempt number within its payment.
     var number = 0
 }
 
 extension SearchPage {
-    /// The object, or its charges of a lower number from the newest on, as far as they match.
+    /// The object if it matches, or its matching charges below `number`, newest first.
     fileprivate func matches(
         in object: ListedObject, _ phrases: [String: SearchPhrase], before number: Int = .max
     ) -> [SearchMatch] {

@@ -8,13 +8,13 @@ package import StateStore
 // A search reads the unknown blocks, and the known ones that have its terms; so it misses nothing,
 // however far the index is. A new index is one unknown block.
 
-/// Says which stretches of a list a search has to read. A value without I/O.
+/// Selects the stretches of a list that a search has to read. A value without I/O.
 package struct SearchIndex: Sendable {
     package struct Block: Sendable {
         /// The block reaches from here up to the start of the one before it.
         fileprivate let start: ListPosition
-        /// Sorted; nil while unknown. Each is a term, and in its lowest bits the eighths of the
-        /// block that have it: two terms of distant objects do not pass for one object.
+        /// Sorted; nil while unknown. Each is a term, whose lowest eight bits say which eighths of
+        /// the block have it. So terms of distant objects are not mistaken for one object's match.
         fileprivate let marks: [UInt32]?
     }
 
@@ -25,19 +25,19 @@ package struct SearchIndex: Sendable {
         case skip(to: ListPosition)
     }
 
-    /// A match costs the reading of so many objects, about a millisecond.
+    /// Each match costs the read of a whole block, about a millisecond.
     package static let blockSize = 32
     static let stretchBlockCountMax = 4
-    /// The blocks that one step looks at: a few milliseconds for ten terms.
+    /// Limits a step to a few milliseconds for ten terms.
     private static let stepBlockCountMax = 4096
-    /// A sweep over a long list begins again after so many stretches, for the newest changes.
+    /// A sweep restarts after this many stretches, so that new changes are indexed soon.
     private static let sweepLength = 64
 
-    /// Newest first. No two unknown ones are neighbours. Below the last one nothing is known.
+    /// Newest first; adjacent unknown blocks are merged. Objects below the last are not indexed.
     private var blocks = [Block(start: .first, marks: nil)]
     /// Stretches are indexed downwards from here.
     private var sweep = (position: ListPosition.last, count: 0)
-    /// The stretch that is being read, and the changes in it since: the reading may lack them.
+    /// The stretch that is being read, and the changes during the read, which it may have missed.
     private var reading: (stretch: Range<ListPosition>, changes: Set<ListPosition>)?
     package private(set) var byteCount = Block.emptyByteCount
     /// Whether a sweep has reached the oldest block.
@@ -61,7 +61,7 @@ package struct SearchIndex: Sendable {
         return .read(blocks[last].start..<min(upper, self.end(of: found)))
     }
 
-    /// The same towards newer objects.
+    /// The next step of a scan towards newer objects.
     package func step(from lower: ListPosition, for filter: SearchFilter) -> Step {
         let first = blocks.partitionPoint { $0.start > lower }
         guard first < blocks.count else { return .read(lower..<end(of: first)) }
@@ -88,7 +88,7 @@ package struct SearchIndex: Sendable {
         replace(first...last, by: [Block(start: blocks[last].start, marks: nil)])
     }
 
-    /// The next unknown stretch, to be read from now on; nil at the end of a sweep.
+    /// Returns the next unknown stretch and tracks its changes; nil at the end of a sweep.
     package mutating func begin() -> Range<ListPosition>? {
         if sweep.count == Self.sweepLength { sweep = (.last, 0) }
         let first = blocks.partitionPoint { $0.start >= sweep.position }
@@ -113,7 +113,7 @@ package struct SearchIndex: Sendable {
         }.reversed()
     }
 
-    /// Takes the blocks that were read since `begin`.
+    /// Stores the blocks that were read since `begin`.
     package mutating func finish(with known: [Block]) {
         guard let (stretch, changes) = reading, let start = known.last?.start else { return }
         reading = nil
@@ -128,7 +128,7 @@ package struct SearchIndex: Sendable {
         for position in changes { noteChange(at: position) }
     }
 
-    /// Drops the oldest blocks for good: searches read their objects one by one.
+    /// Evicts the oldest blocks permanently: searches then read their objects one by one.
     package mutating func shrink(toByteCount byteCountMax: Int) {
         while byteCount > byteCountMax, blocks.count > 1 {
             byteCount -= blocks.removeLast().byteCount
@@ -143,7 +143,7 @@ package struct SearchIndex: Sendable {
 }
 
 extension SearchIndex.Block {
-    /// Its place in a growing array, the id of its start, and the head of its marks.
+    /// A block's overhead: its array slot, the id of its start, and the header of `marks`.
     fileprivate static let emptyByteCount = 160
 
     fileprivate init(start: ListPosition, _ objects: [[SearchTerm]]) {
@@ -188,7 +188,7 @@ extension SearchIndex.Block {
 }
 
 extension Array {
-    /// The count of the leading elements that are `isBefore`, which no later one is.
+    /// Binary search: the index of the first element for which `isBefore` is false.
     fileprivate func partitionPoint(_ isBefore: (Element) -> Bool) -> Int {
         var (low, high) = (0, count)
         while low < high {

@@ -20,13 +20,13 @@ package struct SearchList: Hashable, Comparable, Sendable {
         self.init(kind, owner: owner.listText)
     }
 
-    /// Any fixed order, so that simulations repeat.
+    /// An arbitrary but fixed order, so that simulations are deterministic.
     package static func < (left: SearchList, right: SearchList) -> Bool {
         (left.kind.rawValue, left.owner) < (right.kind.rawValue, right.owner)
     }
 }
 
-/// An object of such a list.
+/// An object of a `SearchList`.
 package enum ListedObject: Sendable {
     /// With the texts of its customer and its session, where a search needs them.
     case payment(Payment, related: [String] = [])
@@ -80,7 +80,7 @@ struct SearchPlace {
         }
     }
 
-    /// In the list of all its merchant's transactions.
+    /// The position in the list of all its merchant's transactions.
     init(_ transaction: BalanceTransaction) {
         self.init(
             SearchList(.transaction, of: transaction.source.owner), transaction.entry.at,
@@ -171,7 +171,7 @@ extension Replica where Machine == GatewayMachine {
 }
 
 extension AggregateKey {
-    /// The rows of which one has the transaction.
+    /// The keys of the rows that may contain the transaction.
     fileprivate static func sources(of id: BalanceTransactionID, in group: GroupID)
         -> [AggregateKey]
     {

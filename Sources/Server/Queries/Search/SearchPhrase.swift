@@ -27,7 +27,7 @@ package struct SearchPhrase: Sendable {
             .map { $0.contains("@") ? address(in: $0) : words(in: $0) }.filter { !$0.isEmpty }
     }
 
-    /// Without the full stop of a sentence.
+    /// The address, without a sentence's trailing full stop.
     private static func address(in part: Substring) -> [Substring] {
         [part.last == "." ? part.dropLast() : part]
     }

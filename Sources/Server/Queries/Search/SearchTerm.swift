@@ -5,10 +5,10 @@ import Primitives
 /// A field and its value in lower case, as a hash of 24 bits. An object that equals a condition
 /// has the condition's term.
 package struct SearchTerm: Hashable, Sendable {
-    /// The lowest eight are 0.
+    /// The lowest eight bits are 0: `SearchIndex.Block` uses them.
     let bits: UInt32
 
-    /// A charge shares its payment's terms, but for the status, whose words mean something else.
+    /// A charge shares its payment's terms, except the status, whose values mean something else.
     package init(_ field: SearchQuery.Field, _ value: String, ofCharge: Bool = false) {
         var hash = TextHash()
         if case .metadata(let key) = field { hash.add(key) }
@@ -18,17 +18,17 @@ package struct SearchTerm: Hashable, Sendable {
         bits = UInt32(hash.finished >> 32) & ~0xFF
     }
 
-    /// Of a list's filter, by the name of its parameter.
+    /// The term of a list filter.
     package init(_ filter: ListFilter) { self.init(.metadata(filter.name), filter.value) }
 
-    /// Of the payment of a session.
+    /// The term that marks a session's payment.
     init(_ session: SessionID) { self.init(ListFilter(name: "session", value: session.stem.text)) }
 
-    /// Of a payment that is refunded, in full or in part.
+    /// Marks a payment that is refunded, in full or in part.
     fileprivate static let refund = SearchTerm(.refunded, "")
-    /// Of a payment with a charge that is more than `lateSeconds` younger.
+    /// Marks a payment with a charge more than `lateSeconds` after its creation.
     fileprivate static let lateCharge = SearchTerm(.created, "")
-    /// Few payments wait a day for their charge, and a day of payments is soon read.
+    /// Few payments wait a day for their charge, and a day of payments is quick to scan.
     fileprivate static let lateSeconds: Int64 = 86_400
 
     /// One for each word of a field that is compared by words; otherwise one for the value.
@@ -42,10 +42,10 @@ package struct SearchTerm: Hashable, Sendable {
             .map { SearchTerm(field, $0, ofCharge: ofCharge) }
     }
 
-    /// Lists are in the order of `created`, which so needs no terms.
+    /// Lists are sorted by `created`, so that field needs no terms.
     fileprivate static let fields = SearchQuery.Field.plain.filter { $0 != .created }
 
-    /// Those of a payment and of its charges.
+    /// The terms of a payment and of its charges.
     package static func all(of payment: Payment) -> [SearchTerm] {
         var terms = all(payment.terms.metadata) { payment.searchValue($0) }
         for charge in payment.attempts where charge.isCharge {
@@ -87,7 +87,7 @@ package struct SearchTerm: Hashable, Sendable {
     }
 }
 
-/// The terms of which every match of a query has all, or one.
+/// The terms that a query's matches have: all of them if `needsAll`, otherwise at least one.
 package struct SearchFilter: Hashable, Sendable {
     let terms: [SearchTerm]
     let needsAll: Bool
@@ -119,14 +119,14 @@ package struct SearchFilter: Hashable, Sendable {
         alternatives = query.texts.flatMap { related[$0] ?? [] }
     }
 
-    /// For the objects that have a text themselves.
+    /// A filter for objects that contain the text themselves.
     init(text: String) {
         self.init(all: SearchTerm.all(.text, text, ofCharge: false).suffix(Self.wordCountMax))
     }
 
     private init(all terms: [SearchTerm]) { (self.terms, needsAll) = (terms, true) }
 
-    /// For the payments that are much older than the first second of the wanted charges.
+    /// A filter for payments created long before `seconds`: only a late charge can match there.
     static func ofCharges(from seconds: Int64) -> (before: Int64, filter: SearchFilter) {
         (max(seconds, 0) - SearchTerm.lateSeconds, SearchFilter(all: [.lateCharge]))
     }
@@ -138,7 +138,7 @@ package struct SearchFilter: Hashable, Sendable {
     }
 
     private static let isRefunded = SearchQuery.Condition(.refunded, .equal, nil, isNegated: true)
-    /// Of one condition. Further words hardly exclude another block, and each costs a look at all.
+    /// Words per condition. More would exclude few blocks, and each costs a look-up in every block.
     private static let wordCountMax = 3
 }
 
@@ -147,7 +147,7 @@ package struct ListFilter: Hashable, Sendable {
     let name: String
     let value: String
 
-    /// Those that have a value.
+    /// The filters for the parameters that were given.
     package static func all(_ pairs: KeyValuePairs<String, String?>) -> [ListFilter] {
         pairs.compactMap { name, value in value.map { ListFilter(name: name, value: $0) } }
     }
@@ -159,9 +159,9 @@ private struct TextHash {
 
     mutating func add(_ byte: UInt8) { state = (state ^ UInt64(byte)) &* 0x100_0000_01B3 }
 
-    /// In the normal form by which strings are equal: "é" has two spellings.
+    /// Hashes the NFC form, since equal strings can differ in bytes: "é" has two spellings.
     mutating func add(_ text: String) { text._withNFCCodeUnits { add($0) } }
 
-    /// The last bytes hardly reach the upper bits by themselves.
+    /// Mixes the state, since FNV's last bytes barely affect the upper bits.
     var finished: UInt64 { (state ^ state >> 32) &* 0x9E37_79B9_7F4A_7C15 }
 }

@@ -82,17 +82,17 @@ extension ListedObject {
 struct RelatedMatches {
     /// The terms of their payments, by the condition's value. A value with too many is missing.
     private(set) var terms: [String: [SearchTerm]] = [:]
-    /// Whether a value is missing for want of time, so that a retry gets further.
+    /// Whether a value is missing because of the deadline, so that a retry gets further.
     private(set) var isLate = false
 
-    /// Each is looked for in every block. The payments of more are found by reading.
+    /// Each term is looked up in every block. With more matches, all payments are scanned.
     private static let countMax = 256
-    /// A second of reading, and the margin of a scan. While these indexes are being made, the
-    /// request's other time finds the newer payments without them.
-    private static let patience = Duration.seconds(2)
+    /// A second of reading plus the scan's margin. While these indexes are being built, the rest of
+    /// the request's time is used to scan the newer payments without them.
+    private static let timeout = Duration.seconds(2)
 
     init(_ query: SearchQuery, of owner: MerchantMode, _ request: ListScan) async {
-        let deadline = min(request.deadline, request.replica.host.loop.now + Self.patience)
+        let deadline = min(request.deadline, request.replica.host.loop.now + Self.timeout)
         let scan = ListScan(request.replica, request.gateway, deadline: deadline)
         for condition in query.conditions where condition.field == .text && !condition.isNegated {
             guard let text = condition.value else { continue }
