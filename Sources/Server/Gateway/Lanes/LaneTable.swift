@@ -83,3 +83,17 @@ package actor LaneTable: LoopActor {
         return all.sorted()
     }
 }
+
+extension ShardGateway {
+    /// Stops the node if the facts change a stored record whose lane is not held.
+    ///
+    /// An ended term is exempt: its successor changes rows without these lanes, so a card may have
+    /// another customer than when they were taken. Such a term commits nothing.
+    nonisolated func requireLanes(of facts: [ShardEvent], among held: [Lane], or own: Lane? = nil) {
+        for case .recordChanged(let record, _) in facts where record.version > 1 {
+            let lane = Lane(of: record)
+            if lane == own || held.contains(lane) || hasEnded { continue }
+            preconditionFailure("a record is changed without the lane \(lane)")
+        }
+    }
+}

@@ -52,7 +52,7 @@ final class Participants {
         if !isCommand { _ = await takeLanes(for: step) }
         var facts: [ShardEvent] = []
         for member in members { facts += await member.facts(of: step, in: shard) }
-        assert((lanes + [.payment(new.id)]).covers(facts), "a participant lacks a lane")
+        shard.requireLanes(of: facts, among: lanes, or: .payment(new.id))
         return facts
     }
 

@@ -80,7 +80,7 @@ package struct CommandContext: Sendable {
         if deadline != nil, let refusal = await replica.cardNumberRefusal(of: facts) {
             throw refusal
         }
-        assert(lanes.covers(facts), "\(type(of: command)) changes a record outside its lanes")
+        shard.requireLanes(of: facts, among: lanes)
         if facts.isEmpty, key == nil { return .showing(shown) }
         let isCommitted =
             deadline == nil ? await shard.proposeCertainly(facts) : await shard.propose(facts)
@@ -132,14 +132,4 @@ package struct CommandContext: Sendable {
     }
 
     func hides(_ record: MerchantRecord) async -> Bool { await app?.shows(record) == false }
-}
-
-extension [Lane] {
-    /// Whether these are the lanes of all stored records that the facts change.
-    func covers(_ facts: [ShardEvent]) -> Bool {
-        facts.allSatisfy { fact in
-            guard case .recordChanged(let record, _) = fact else { return true }
-            return record.version == 1 || contains(Lane(of: record))
-        }
-    }
 }
