@@ -251,6 +251,16 @@ struct BookingTests {
         #expect(try ends(Self.rejected("AC04"), Self.paid, Self.returned("AC04")) == ["failed"])
     }
 
+    @Test(
+        "a return code is kept, unless it is a card number",
+        arguments: [("AC04", "AC04"), ("4242424242424242", "could_not_process")])
+    func returnCode(given: String, kept: String) throws {
+        let line = ClearingLine(
+            .payoutReturned, reference: "\(Sample.id)", item: "", amount: 1050, currency: "eur",
+            detail: given)
+        #expect(try Sample.payout().taking(line, at: Sample.day.start).state == .failed(code: kept))
+    }
+
     @Test("the names of bookings are stored, and never change")
     func stored() throws {
         let items = try [Self.paid, Self.notified].flatMap { try Reading($0).bankLines.map(\.item) }

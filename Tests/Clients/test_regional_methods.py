@@ -4,6 +4,7 @@ import json
 import re
 import time
 from typing import Any
+from urllib.parse import urlencode
 
 import pytest
 import stripe
@@ -13,7 +14,7 @@ from support.memory import find_in_memory
 from support.money import Merchant, operate
 from support.shown_ids import ShownIds
 from support.waiting import eventually
-from test_openapi import PAY, Caller, served  # noqa: F401
+from test_openapi import PAY, Caller, pairs, served  # noqa: F401
 
 CONFIRM, UPDATE = f"{PAY}/{{id}}/confirm", f"{PAY}/{{id}}"
 METHOD, SETUP = "POST /v1/payment_methods", "POST /v1/setup_intents"
@@ -219,6 +220,26 @@ def test_a_method_that_does_not_fit_is_refused_by_name(shop: Shop) -> None:
     assert "cannot be saved" in shop.refused("POST /v1/customers", payment_method=pix)
     assert "cannot be saved" in shop.refused(SETUP, payment_method_types=["pix"])
     assert "is not among" in shop.refused(SETUP, payment_method=pix, confirm=True)
+
+
+def test_a_card_number_in_a_browsers_user_agent_is_masked(own_demo: Demo) -> None:
+    v1 = own_demo.client.v1
+    payment = v1.payment_intents.create(terms("sepa_debit"))
+    headers = {
+        "Authorization": f"Bearer {own_demo.description['publishable_key']}",
+        "User-Agent": "Lynx 4242 4242 4242 4242 (X11)",
+    }
+    acceptance = {"type": "online", "online": {"infer_from_client": True}}
+    form = {
+        "client_secret": payment.client_secret,
+        "payment_method_data": data("sepa_debit"),
+        "mandate_data": {"customer_acceptance": acceptance},
+    }
+    path = f"/v1/payment_intents/{payment.id}/confirm"
+    assert own_demo.send("POST", path, urlencode(pairs(form)), headers=headers).status == 200
+    [charge] = eventually(lambda: v1.charges.list({"payment_intent": payment.id}).data)
+    mandate = v1.mandates.retrieve(charge.payment_method_details.sepa_debit.mandate)
+    assert mandate.customer_acceptance.online.user_agent == "Lynx (hidden) (X11)"
 
 
 def test_a_mandate_for_one_debit_ends_with_it(shop: Shop) -> None:

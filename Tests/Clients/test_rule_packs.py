@@ -183,6 +183,12 @@ def test_a_sanctions_list_comes_by_a_feed(cluster: SiteCluster, tmp_path: Path) 
     eventually(lambda: merchant in json.dumps(hits(cluster)), within=90)
 
 
+def test_a_pack_with_a_card_number_is_refused(tmp_path: Path) -> None:
+    file = source(tmp_path, "card", text=HOUSE.replace("Policy 7", "Policy 4242 4242 4242 4242"))
+    told = refused(78, *PACKS, "check", file)
+    assert "looks like a card number" in told and "4242 4242" not in told
+
+
 @pytest.mark.long
 def test_bad_packs_are_refused_with_the_reason(cluster: SiteCluster, tmp_path: Path) -> None:
     def refusal(file: Path, code: int = 64) -> str:

@@ -144,6 +144,14 @@ def test_changes_are_screened_and_hits_outlive_a_split_and_a_restore(site: Site)
     eventually(lambda: undecided(copy) == 3)
 
 
+def test_a_card_number_in_a_list_is_masked(tmp_path: Path) -> None:
+    files = ofac_files(tmp_path, '1,"VORTAN 4242 4242 4242 4242",-0- ')
+    files[0].write_bytes(files[0].read_bytes().replace(b"TEST", b"TEST 4242424242424242"))
+    must(*SANCTIONS, "pack", *files, "--to", tmp_path / "ofac.pack")
+    pack = (tmp_path / "ofac.pack").read_bytes()
+    assert b"VORTAN (hidden)" in pack and b"TEST (hidden)" in pack
+
+
 def test_a_pack_is_searched_and_a_cut_list_refused(tmp_path: Path) -> None:
     files, pack = ofac_files(tmp_path, VORTAN, ORVEK), tmp_path / "ofac.pack"
     make = [*SANCTIONS, "pack", *files, "--to", pack]

@@ -91,6 +91,18 @@ struct DialectConnectorTests {
         #expect(try connector.whole(hold).text(48)?.contains("EX00204") == true)
     }
 
+    @Test("a card number in an approval code is masked") func maskedApprovalCode() throws {
+        // Element 38 is too short for one.
+        let text = try #require(Dialect.text(ofShipped: "iso1987-bcd"))
+            .replacing("approval_code: 38", with: "approval_code: 48.AC")
+            .replacing("38: $approval_code", with: "48.AC: $approval_code")
+        let connector = ISO8583Connector(try Dialect.read(text, file: "own"))
+        let reading = try connector.reading(
+            Operations()["hold"], "00", [37: "HOST00000042", 48: "AC0164242424242424242"])
+        let told = ProcessorFacts(id: "HOST00000042")
+        #expect(reading == .approved(code: "(hidden)", check: .unchecked, told))
+    }
+
     @Test("an unlisted code is unknown, and a listed decline has the schemes' code")
     func codes() throws {
         let (connector, operations) = (try ISO8583Connector("iso1993"), try Operations())
