@@ -270,7 +270,7 @@ def test_a_number_outlives_a_restore_and_its_payment(site: Site) -> None:
     saved, archived, lost, queued = sales = [device.sale(amount) for amount in amounts]
     device.payment(*device.results(saved))
     backup = original.back_up()
-    device.payment(*device.results(archived))
+    named = device.payment(*device.results(archived))["id"]
     original.back_up()
     charge_and_die(original, device, lost)
 
@@ -278,6 +278,7 @@ def test_a_number_outlives_a_restore_and_its_payment(site: Site) -> None:
     eventually(copy.adopt)
     device.base = copy.base
     assert device.codes(*sales) == ["accepted"] * 2 + ["duplicate_of_adopted_payment", "accepted"]
+    assert copy.v1.payment_intents.retrieve(named).amount_received == amounts[1]
     device.payment(*device.results(queued))
 
     must("clock", "advance", "3d", *copy.asked)

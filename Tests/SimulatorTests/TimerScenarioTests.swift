@@ -52,29 +52,16 @@ private actor ChargeService: ShardService {
         let new = NewPayment(
             terms: terms, method: .stored(card), confirm: true,
             presence: ConfirmationContext(isOffSession: true))
-        let reply = await shard.startPayment(
-            new, of: session.owner, with: Charge(stem: id.stem), deadline: loop.now + .seconds(25))
-        if case .failure(.adopted(let payment)) = reply {
-            _ = await CommandContext(shard, of: session.owner)
-                .commit(NameAdoptedPayment(charge: Charge(stem: id.stem), payment: payment))
-        }
+        _ = await shard.startPayment(
+            new, of: session.owner, with: Charge(stem: id.stem, due: session.expires),
+            deadline: loop.now + .seconds(25))
     }
 }
 
-/// Writes the payment's id into the record, in the entry that creates the payment.
-private struct Charge: PaymentParticipant {
+private struct Charge: PaymentStarter {
     let stem: IdentifierStem
+    let due: Timestamp
     var lane: Lane { .record(RecordID(.setupIntent, stem)) }
-
-    func lanes(for step: PaymentStep, in shard: ShardGateway) -> [Lane] { [lane] }
-
-    func admit(
-        _ order: inout PaymentOrder, on payment: Payment, in shard: ShardGateway
-    ) async -> Objection? {
-        guard let next = await naming(payment.id, in: shard) else { return .failure(.unavailable) }
-        order.facts.append(.recordChanged(next, told: nil))
-        return nil
-    }
 
     /// The record's next version; nil when it has its payment.
     func naming(_ payment: PaymentID, in shard: ShardGateway) async -> MerchantRecord? {
@@ -85,20 +72,6 @@ private struct Charge: PaymentParticipant {
         else { return nil }
         next.version = session.version + 1
         return .checkout(.session(next))
-    }
-}
-
-private struct NameAdoptedPayment: RecordCommand {
-    let charge: Charge
-    let payment: PaymentID
-
-    func lanes(in context: CommandContext) -> [Lane] { [charge.lane] }
-
-    func decide(in context: CommandContext) async throws(Refusal) -> Change {
-        guard let next = await charge.naming(payment, in: context.shard) else {
-            return .reply(.failure(.unavailable))
-        }
-        return try .storing(next)
     }
 }
 

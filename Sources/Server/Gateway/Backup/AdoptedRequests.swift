@@ -16,7 +16,9 @@ struct AdoptionParticipant: PaymentParticipant {
     func admit(
         _ order: inout PaymentOrder, on payment: Payment, in shard: ShardGateway
     ) async -> Objection? {
-        await AdoptedRequests(shard: shard).payment(like: order.command, on: payment)
+        // `AdoptedCharges` has checked it.
+        if order.participant is any PaymentStarter { return nil }
+        return await AdoptedRequests(shard: shard).payment(like: order.command, on: payment)
             .map { .failure(.adopted($0)) }
     }
 }
@@ -28,7 +30,7 @@ package struct AdoptedRequests {
     /// The same for a request and its retry; nil where repeating moves no money twice.
     package static func likeness(of command: PaymentCommand, on payment: Payment) -> String? {
         func charge(_ method: PaymentMethodSnapshot?) -> String? {
-            method.map { likeness(ofCharge: payment, lastFour: $0.instrument.lastFour) }
+            method.map { likeness(of: payment, $0.instrument.lastFour) }
         }
         return switch command {
         case .confirm(let method, _, _): charge(method ?? payment.method)
@@ -60,26 +62,30 @@ package struct AdoptedRequests {
         guard let sale = payment.deferral?.presence.offline, sale.device != nil,
             shard.wasRestored(after: realTime(of: sale, isLive: payment.isLive))
         else { return false }
-        return await find(Self.likeness(ofCharge: payment, lastFour: "0000")) != nil
+        return await find(Self.likeness(of: payment, "0000")) != nil
     }
 
     private func realTime(of sale: OfflineFacts, isLive: Bool) -> Timestamp {
         sale.storedAt.advanced(byMilliseconds: isLive ? 0 : -shard.clock.testLead)
     }
 
-    private func find(_ request: String) async -> PaymentID? {
+    func find(_ request: String) async -> PaymentID? {
         let row = await shard.replica.fetch(.backup(request, in: shard.group))
         return if case .backup(.adopted(_, let id))? = row { id } else { nil }
     }
 
-    private static func likeness(ofCharge payment: Payment, lastFour: String) -> String {
-        let amount = payment.terms.amount
-        let owner = objectOwner(payment.merchant, isLive: payment.isLive)
+    static func likeness(of payment: Payment, _ lastFour: String) -> String {
+        let mode = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
+        return likeness(of: payment.terms.amount, lastFour, mode)
+    }
+
+    static func likeness(of amount: Money, _ lastFour: String, _ mode: MerchantMode) -> String {
+        let owner = objectOwner(mode.merchant, isLive: mode.isLive)
         return digest("\(owner) \(amount.minorUnits) \(amount.currency.code) \(lastFour)")
     }
 
     /// The ids of rows are not sealed.
-    private static func digest(_ text: String) -> String {
+    static func digest(_ text: String) -> String {
         let bytes = sha256Digest(of: Array(text.utf8)).prefix(20)
         return String(decoding: bytes.map { Base62.alphabet[Int($0) % 62] }, as: UTF8.self)
     }

@@ -10,6 +10,7 @@ public enum BackupRow: Hashable, Sendable {
     case catalog(BackupCatalog)
     case restoration(Restoration)
     /// A movement of money whose idempotency key was lost, by what a retry would ask for.
+    /// `AdoptedCharges` keeps its lists and claims in such rows too.
     case adopted(request: String, PaymentID)
 }
 

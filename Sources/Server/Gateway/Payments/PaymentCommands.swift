@@ -223,22 +223,33 @@ struct PaymentCommands {
 }
 
 extension ShardGateway {
-    /// Starts a payment for a service, which must hold no lane. Its key is minted, so the
-    /// participant's facts, which are in the payment's first entry, have to prevent a second one.
+    /// Charges a stored method for a service, which must hold no lane. Its key is minted, so the
+    /// record's next version, which is in the payment's first entry, has to prevent a second one.
+    ///
+    /// After a restore the record may get an adopted payment in place of a new one. The failure
+    /// `adopted` means that the original may have charged it, and that only the merchant can tell.
     package func startPayment(
-        _ new: NewPayment, of owner: MerchantMode, with participant: any PaymentParticipant,
+        _ new: NewPayment, of owner: MerchantMode, with starter: any PaymentStarter,
         deadline: MonotonicInstant
     ) async -> CommandReply {
         guard !isClosed else { return .failure(.closed) }
         guard await replica.account(owner.merchant)?.closed == nil else {
             return .failure(.keyEnded)
         }
+        guard let card = new.method?.storedID else {
+            preconditionFailure("the method is not stored")
+        }
+        if let reply = await AdoptedCharges(self).claim(
+            new.terms.amount, on: card, of: owner, for: starter)
+        {
+            return reply
+        }
         let request = MerchantRequest(
             merchant: owner.merchant, isLive: owner.isLive,
             requestID: "op_" + Base62.random(14, from: random), claim: .minted(from: random),
             command: .createPayment(new), deadline: deadline)
         let merchant = merchant(owner.merchant)
-        let reply = await merchant.start(new, for: request, with: participant)
+        let reply = await merchant.start(new, for: request, with: starter)
         passivate(merchant)
         return reply
     }

@@ -1,6 +1,6 @@
 import Environment
 package import Payments
-import Primitives
+package import Primitives
 import Telemetry
 
 /// A feature that joins the steps of payments. All its calls run in the payment's lane.
@@ -49,6 +49,30 @@ extension PaymentParticipant {
     package func admit(
         _ order: inout PaymentOrder, on payment: Payment, in shard: ShardGateway
     ) async -> Objection? { nil }
+}
+
+/// A record whose timer starts one payment, by `ShardGateway.startPayment`.
+package protocol PaymentStarter: PaymentParticipant {
+    /// The record's lane.
+    var lane: Lane { get }
+    /// The time from which any leader may have started the payment, by the clock of its mode.
+    var due: Timestamp { get }
+
+    /// The record's next version, which names a new or an adopted payment. Nil if it wants none any
+    /// more. Runs in `lane`.
+    func naming(_ payment: PaymentID, in shard: ShardGateway) async -> MerchantRecord?
+}
+
+extension PaymentStarter {
+    package func lanes(for step: PaymentStep, in shard: ShardGateway) async -> [Lane] { [lane] }
+
+    package func admit(
+        _ order: inout PaymentOrder, on payment: Payment, in shard: ShardGateway
+    ) async -> Objection? {
+        guard let next = await naming(payment.id, in: shard) else { return .failure(.unavailable) }
+        order.facts.append(.recordChanged(next, told: nil))
+        return nil
+    }
 }
 
 /// A participant's reason against a command.

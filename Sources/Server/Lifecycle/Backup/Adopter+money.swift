@@ -29,26 +29,48 @@ extension Adopter {
             }
             // A payment with two attempts has two records.
             if facts.count >= Self.factCountMax || known.map({ changed.contains($0) }) == true {
-                try await shard.commit(facts)
+                try await commitAdopted(facts)
                 (facts, changed) = ([], [])
             }
             do throws(ClearingError) {
-                let more =
-                    given.names.isEmpty
-                    ? try await adopt(record, given.facts, known) : try await adopt(given, known)
+                let more = try await adopt(given, known)
                 guard !more.isEmpty else { continue }
                 facts += more
                 count += 1
                 if let known { changed.insert(known) }
             } catch { conflicts.append("\(record.link) \(record.reference): \(error)") }
         }
-        if !facts.isEmpty { try await shard.commit(facts) }
+        if !facts.isEmpty { try await commitAdopted(facts) }
         for order in payouts {
             do { if try await adopt(order) { count += 1 } } catch let error as ClearingError {
                 conflicts.append("\(order.bank) \(order.line.reference): \(error)")
             }
         }
         return .done(count: UInt64(count), conflicts: conflicts)
+    }
+
+    private func commitAdopted(_ facts: [ShardEvent]) async throws {
+        let listed = await AdoptedCharges(shard).listing(facts) { named?.creations[$0] != nil }
+        try await shard.commit(facts + listed)
+    }
+
+    /// Creates the payments that carried records name and no acquirer has, as canceled ones.
+    func cancelUnsent() async throws {
+        var facts: [ShardEvent] = []
+        for (id, new) in (named?.creations ?? [:]).sorted(by: { $0.key.stem < $1.key.stem }) {
+            guard await replica.payment(id) == nil else { continue }
+            var payment = Payment(new)
+            var traces = TraceAllocator(shard: 0, next: 0)
+            let context = DecisionContext(
+                now: shard.clock.now(isLive: payment.isLive), link: nil, fees: shard.options.fees)
+            let decision = payment.decide(.cancel(reason: nil), in: context, traces: &traces)
+            let events = try decision.get()
+            for event in events { try payment.evolve(event) }
+            facts.append(.payment(PaymentScope(payment), base: 0, events: [.created(new)] + events))
+        }
+        for start in stride(from: 0, to: facts.count, by: Self.factCountMax) {
+            try await shard.commit(Array(facts[start...].prefix(Self.factCountMax)))
+        }
     }
 
     /// This shard's claim on each record.
@@ -117,7 +139,7 @@ extension Adopter {
                 count += more.isEmpty ? 0 : 1
             } catch { conflicts.append("\(record.source) \(record.reference.attempt): \(error)") }
             if facts.count >= Self.factCountMax || place == records.count - 1, !facts.isEmpty {
-                try await shard.commit(facts)
+                try await commitAdopted(facts)
                 facts = []
             }
         }
@@ -138,9 +160,12 @@ extension Adopter {
         if let known {
             return facts(of: try record.events(adopting: known, in: context), base: known.version)
         }
-        let creation = try record.creation(
+        let new = try record.creation(
             for: MerchantMode(merchant: merchant, isLive: link.isLive), in: context,
             random: shard.random)
+        let kept = await keepingID(new, of: record.reference.attempt, at: link.name)
+        // Another cluster at this account has the same references, with other ends.
+        let creation = kept.id.stem.text.suffix(5) == new.id.stem.text.suffix(5) ? kept : new
         let adopted = try record.events(adopting: Payment(creation), in: context)
         return [method(of: creation)] + facts(of: adopted, base: 0, after: [.created(creation)])
     }
@@ -162,7 +187,6 @@ extension Adopter {
             }?.place.payment
     }
 
-    /// A record of assigned terminals.
     private func adopt(_ given: HostRecord, _ id: PaymentID?) async throws(ClearingError)
         -> [ShardEvent]
     {
@@ -171,29 +195,42 @@ extension Adopter {
             throw ClearingError("there is no such link")
         }
         let known: Payment? = if let id { await replica.payment(id) } else { nil }
-        let (merchant, first, category) = try origin(of: given, known)
+        let assigned = given.names.isEmpty ? nil : try origin(of: given, known)
+        guard
+            let merchant = assigned?.0 ?? known?.merchant
+                ?? merchants.first(where: { $0.stem.text.prefix(15) == record.merchant }),
+            assigned != nil || merchant.stem.text.hasPrefix(record.merchant)
+        else { throw ClearingError("its merchant is unknown, or another") }
         let context = await context(of: merchant, at: link)
         var creation: PaymentCreated?
         if known == nil {
-            creation = try record.creation(
+            let new = try record.creation(
                 for: MerchantMode(merchant: merchant, isLive: link.isLive), in: context,
                 random: shard.random, version: shard.host.clusterVersion)
+            let reference = assigned?.1.reference ?? record.reference
+            creation = await keepingID(new, of: reference, at: link.name)
         }
         let payment = known ?? Payment(creation!)
         let adopted = try shard.traces.use { traces in
-            Result { () throws(ClearingError) in
-                let adoption = try PaymentAdoption(
-                    of: payment, to: given, from: first, category: category, in: context,
-                    terminals: &traces.terminals)
-                return (payment: adoption.payment, events: adoption.events)
+            Result { () throws(ClearingError) -> (payment: Payment, events: [PaymentEvent]) in
+                let adoption =
+                    if let (_, first, category) = assigned {
+                        try PaymentAdoption(
+                            of: payment, to: given, from: first, category: category, in: context,
+                            terminals: &traces.terminals)
+                    } else {
+                        try PaymentAdoption(
+                            of: payment, to: record, facts: given.facts, in: context)
+                    }
+                return (adoption.payment, adoption.events)
             }
         }.get()
         guard let creation else { return facts(of: adopted, base: payment.version) }
         return [method(of: creation)] + facts(of: adopted, base: 0, after: [.created(creation)])
     }
 
-    /// The merchant of such a record, and the trace of its attempt: by the restored payment, by the
-    /// original's later log, or else by the one merchant that has this number and terminal.
+    /// The merchant and first trace of a record of assigned terminals: by the restored payment, by
+    /// the original's later log, or else by the one merchant that has this number and terminal.
     private func origin(of given: HostRecord, _ known: Payment?) throws(ClearingError) -> (
         MerchantID, AcquirerTrace, category: String
     ) {
@@ -220,32 +257,6 @@ extension Adopter {
                 transmittedAt: shard.clock.nextStamp())
         }
         return (fitting[0].0, trace, fitting[0].1)
-    }
-
-    private func adopt(_ record: AcquirerRecord, _ host: ProcessorFacts?, _ id: PaymentID?)
-        async throws(ClearingError) -> [ShardEvent]
-    {
-        guard let link = shard.routing.links?.options(of: record.link) else {
-            throw ClearingError("there is no such link")
-        }
-        let known: Payment? = if let id { await replica.payment(id) } else { nil }
-        guard
-            let merchant = known?.merchant
-                ?? merchants.first(where: { $0.stem.text.prefix(15) == record.merchant }),
-            merchant.stem.text.hasPrefix(record.merchant)
-        else { throw ClearingError("its merchant is unknown, or another") }
-        let context = await context(of: merchant, at: link)
-        if let known {
-            let adoption = try PaymentAdoption(of: known, to: record, facts: host, in: context)
-            return facts(of: (adoption.payment, adoption.events), base: known.version)
-        }
-        let creation = try record.creation(
-            for: MerchantMode(merchant: merchant, isLive: link.isLive), in: context,
-            random: shard.random, version: shard.host.clusterVersion)
-        let adoption = try PaymentAdoption(
-            of: Payment(creation), to: record, facts: host, in: context)
-        return [method(of: creation)]
-            + facts(of: (adoption.payment, adoption.events), base: 0, after: [.created(creation)])
     }
 
     private func context(of merchant: MerchantID, at link: LinkOptions) async -> DecisionContext {

@@ -27,6 +27,8 @@ actor Adopter: LoopActor {
     /// The attempts of the original's later log that have an assigned terminal, by their link and
     /// name: a merchant number may be that of several merchants.
     private(set) var laterAttempts: [String: [(merchant: MerchantID, trace: AcquirerTrace)]] = [:]
+    /// Nil until this term has read the later log.
+    var named: NamedPayments?
     private var takeover: BackupAnswer?
     private var lane = Mailbox()
 
@@ -44,7 +46,13 @@ actor Adopter: LoopActor {
     func answer(_ ask: BackupAsk) async throws -> BackupAnswer {
         if lane.tryEnter() != .entered { await loop.suspend { lane.wait($0) } }
         defer { lane.leave() }
-        if case .claim(let named, let listed) = ask { return try await claims(named, listed) }
+        // A new leader needs the later log too.
+        if named == nil, ask != .takeOver, ask != .checkOriginal,
+            let restoration = await replica.restoration(), restoration.phase == .adopting
+        {
+            _ = try await takeOver(restoration)
+        }
+        if case .claim(let records, let listed) = ask { return try await claims(records, listed) }
         guard var restoration = await replica.restoration(), restoration.openedAt == nil else {
             return .done(count: 0, conflicts: [])
         }
@@ -64,6 +72,7 @@ actor Adopter: LoopActor {
             try await shard.commit([])
         case (.adoptListed(let records), .adopting): return try await adopt(listed: records)
         case (.open, .adopting):
+            try await cancelUnsent()
             restoration.phase = .open(since: shard.clock.nextStamp())
             try await shard.commit([
                 .idRangesSkipped(eras: 0, traces: Self.traceJump),
@@ -156,6 +165,7 @@ actor Adopter: LoopActor {
         let histories = try await silentHistories(restoration)
         var (count, conflicts) = (0, [String]())
         var dropped = DroppedSettings(of: replica.group, slots: shard.slots)
+        var payments = NamedPayments()
         laterAttempts = [:]
         var logs: [LaterLog] = []
         if let archiver { logs = try await ancestors(restoration, archiver) }
@@ -174,9 +184,12 @@ actor Adopter: LoopActor {
             logs += histories.map { LaterLog(replica.group, $0, after: restoration) }
         }
         for log in logs {
-            guard let archiver, try await !carry(log, archiver, &count, &dropped) else { continue }
+            guard let archiver, try await !carry(log, archiver, &count, &dropped, &payments) else {
+                continue
+            }
             conflicts.append("the archived log has a gap: revocations and erasures in it are lost")
         }
+        named = payments
         if restoration.phase == .restored {
             var next = restoration
             next.phase = .adopting
@@ -202,7 +215,7 @@ actor Adopter: LoopActor {
     /// False when a part of the log is missing.
     private func carry(
         _ log: LaterLog, _ archiver: Archiver, _ count: inout Int,
-        _ dropped: inout DroppedSettings
+        _ dropped: inout DroppedSettings, _ payments: inout NamedPayments
     ) async throws -> Bool {
         let (group, history, start) = (log.group, log.history, log.start)
         var (index, isWhole) = (start, true)
@@ -211,11 +224,13 @@ actor Adopter: LoopActor {
             of: group, isLong: true, { try $0.segments(of: history, after: start) })
         {
             if segment.indexes.lowerBound > index + 1 { isWhole = false }
-            let events = try await archiver.run(of: group, isLong: true) { [index] archive in
-                try archive.commands(in: segment, after: index).flatMap {
+            let entries = try await archiver.run(of: group, isLong: true) { [index] archive in
+                try archive.commands(in: segment, after: index).map {
                     try ShardEntry(encoded: $0.payload).events
                 }
             }
+            for entry in entries { payments.note(entry, in: shard) }
+            let events = Array(entries.joined())
             dropped.note(events)
             for case .payment(let scope, _, let facts) in events {
                 for case .attemptStarted(let start) in facts where start.trace.assigned != nil {

@@ -26,7 +26,8 @@ package protocol ChargingRecords: Sendable {
     func payment(of record: MerchantRecord) -> PaymentID?
 }
 
-/// Each record has to start exactly one payment. Its amount tells which record a payment is of.
+/// Each record has to start exactly one payment. Two records of each later wave are equal in
+/// amount and card; all others have amounts of their own.
 ///
 ///     faulted    due while leaders are killed, and the shard splits
 ///     carried    due after the backup that is restored; the archived log has its payment's id
@@ -88,7 +89,7 @@ package final class TimerScenario {
         for wave in [Wave.faulted, .carried, .adopted, .later] { try awaitPayments(of: wave) }
         // A timer that is left would fire meanwhile.
         try world.run(for: .seconds(5))
-        found += try violations(of: [.faulted, .carried, .adopted, .later], isRestored: true)
+        found += try violations(of: [.faulted, .carried, .adopted, .later])
         return found + world.processes.flatMap(\.haltReasons)
     }
 
@@ -121,14 +122,15 @@ package final class TimerScenario {
         details.customer = card.customer
         let now = world.parameters.wallStart.advanced(
             byMilliseconds: world.elapsed.wholeMilliseconds)
-        for delay in milliseconds {
-            let amount = Int64(1000 + planned.count)
+        for (place, delay) in milliseconds.enumerated() {
+            let number = 1000 + planned.count
+            let amount = Int64(wave == .faulted || place == 0 ? number : 999)
             let terms = PaymentTerms(
                 amount: Money(minorUnits: amount, currency: Currency(code: "usd")!),
                 capture: .automatic, description: nil, receiptEmail: nil, statementDescriptor: nil,
                 statementDescriptorSuffix: nil, metadata: [], details: details)
             let stem = IdentifierStem(
-                slot: gateway.merchant.stem.slot, random: WorldRandom(seed: UInt64(amount)))
+                slot: gateway.merchant.stem.slot, random: WorldRandom(seed: UInt64(number)))
             let record = kind.record(
                 stem, of: MerchantMode(merchant: gateway.merchant, isLive: false), paying: terms,
                 with: card.id, at: now.advanced(byMilliseconds: Int64(delay)))
@@ -217,16 +219,19 @@ package final class TimerScenario {
             movements: [movement])
     }
 
-    private func violations(of waves: [Wave], isRestored: Bool = false) throws -> [String] {
+    private func violations(of waves: [Wave]) throws -> [String] {
         let books = try GatewaySnapshot.read(gateway)
-        return planned.filter { waves.contains($0.wave) }.compactMap { id, wave, amount in
+        let records = planned.filter { waves.contains($0.wave) }
+        return records.compactMap { _, wave, amount in
             let ids = books.payments.filter { $0.terms.amount.minorUnits == amount }.map(\.id)
+            let named = records.filter { $0.amount == amount }.map { payment(of: $0.id) }
             let charges = books.transactions.count { $0.amount == amount && $0.state == .captured }
-            // A killed leader's attempt is reversed, and an adopted payment has a new id.
+            // A killed leader's attempt is reversed.
             let isRight =
-                ids.count == 1 && (charges == 1 || charges == 0 && wave == .faulted)
-                && (ids[0] == payment(of: id) || isRestored && wave == .carried)
-            return isRight ? nil : "P2 the \(wave) record of \(amount): \(ids), \(charges) charges"
+                ids.count == named.count && ids.allSatisfy { named.contains($0) }
+                && (charges == named.count || charges == 0 && wave == .faulted)
+            return isRight
+                ? nil : "P2 the \(wave) record of \(amount): \(named) of \(ids), \(charges) charges"
         }
     }
 }
