@@ -181,6 +181,13 @@ public enum ClusterFeature: Hashable, Sendable {
     /// The leader's refusal of a record that has a card number.
     case kindPolicies
 
+    /// Refunds, captures and ends of holds that a processor has made unasked; its deadlines.
+    case processorActs
+    /// The money of a break, and the entries by which an operator ends it.
+    case breakActions
+    /// A processor's reason for a refusal, and fallbacks of unsent attempts without a policy.
+    case refusalReasons
+
     /// The first version that has it.
     public var version: ClusterVersion {
         switch self {
@@ -212,6 +219,7 @@ public enum ClusterFeature: Hashable, Sendable {
             .addressClaims, .makers:
             .eighteenth
         case .dueRows, .auditFields, .guardedSecrets, .kindPolicies: .nineteenth
+        case .processorActs, .breakActions, .refusalReasons: .twentieth
         }
     }
 }

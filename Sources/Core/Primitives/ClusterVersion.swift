@@ -31,7 +31,8 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let seventeenth = ClusterVersion(rawValue: 17)
     public static let eighteenth = ClusterVersion(rawValue: 18)
     public static let nineteenth = ClusterVersion(rawValue: 19)
-    public static let newest = nineteenth
+    public static let twentieth = ClusterVersion(rawValue: 20)
+    public static let newest = twentieth
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }
