@@ -17,6 +17,8 @@ public struct ProcessorLine: Hashable, Sendable {
         case disputeWon = "dispute_won"
         case disputeLost = "dispute_lost"
         case payout
+        /// Money of an earlier line that no batch will have: negative for a refund or a dispute.
+        case elsewhere
     }
 
     public let kind: Kind
@@ -26,7 +28,7 @@ public struct ProcessorLine: Hashable, Sendable {
     public let payment: String
     /// The caller's reference of this call, or else of the payment; empty without one.
     public let reference: String
-    /// In the processor's minor units. Only a payout can be negative.
+    /// In the processor's minor units. Only a payout and money elsewhere can be negative.
     public let amount: Int64
     /// Three letters, in upper case.
     public let currency: String

@@ -25,6 +25,10 @@ public protocol SimulatedProcessor: Sendable {
     /// Returns the number of things that it has changed.
     mutating func onCommand(_ command: ProcessorCommand, _ turn: inout ProcessorTurn) -> Int
 
+    /// Acts on its own on the payment with this `ProcessorLine.payment`, and journals and notifies
+    /// as the real one would. False, without any change, if that is not possible; so by default.
+    mutating func onAct(_ act: ProcessorAct, payment: String, _ turn: inout ProcessorTurn) -> Bool
+
     /// The headers of one delivery of a notification, such as its type and a signature of the time.
     static func headers(of notification: [UInt8], for account: ProcessorAccount, at now: Timestamp)
         -> WebHeaders
@@ -39,6 +43,10 @@ public protocol SimulatedProcessor: Sendable {
 extension SimulatedProcessor {
     public static var noticePath: String { "" }
     public static var hasPureReads: Bool { false }
+
+    public func onAct(_ act: ProcessorAct, payment: String, _ turn: inout ProcessorTurn) -> Bool {
+        false
+    }
 }
 
 /// The surroundings and the outputs of one input.
@@ -52,6 +60,8 @@ public struct ProcessorTurn: Sendable {
     /// Keys and secrets may change between inputs; names stay.
     public let accounts: [ProcessorAccount]
     public var random: SeededRandom
+    /// Whether answers, notifications and reports lack the members that the maker calls optional.
+    public var omitsOptionalMembers = false
     public var lines: [ProcessorLine] = []
     public private(set) var notifications: [(account: String, body: [UInt8])] = []
 
