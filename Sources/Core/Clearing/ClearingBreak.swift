@@ -25,6 +25,8 @@ public struct ClearingBreak: Hashable, Sendable {
     public let since: Timestamp
     /// How it ended; nil while it is open.
     public var resolution: String?
+    /// Nil where it is about no sum, and for a break from before version 20 of the cluster.
+    public private(set) var money: BreakMoney?
 
     /// Masks card numbers: the subject and the detail repeat parts of others' files.
     public init(
@@ -37,6 +39,16 @@ public struct ClearingBreak: Hashable, Sendable {
         self.detail = CardNumber.masked(in: detail)
         self.since = since
     }
+
+    /// The same with its money, in a cluster that can store that.
+    public func with(_ money: BreakMoney?, in version: ClusterVersion) -> ClearingBreak {
+        var found = self
+        if version.supports(.breakActions) { found.money = money }
+        return found
+    }
+
+    /// Its part of the difference between the source and the ledger; nil once it has ended.
+    public var difference: Money? { resolution == nil ? money?.difference : nil }
 
     /// The id for a capture that the acquirer has refused is this, and the capture's number.
     public static func prefix(ofCapturesOf payment: String) -> String { "\(payment):capture-" }
@@ -77,12 +89,16 @@ public enum LineFault: Error, Hashable, Sendable {
 
 extension ClearingBreak: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
+        // No id is empty.
+        if let money { writer.fields("", money) }
         writer.fields(id, kind, source, subject)
         writer.fields(detail, since, resolution)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        id = try reader.field()
+        let first: String = try reader.field()
+        money = first.isEmpty ? try reader.field(BreakMoney.self) : nil
+        id = first.isEmpty ? try reader.field() : first
         kind = try reader.field()
         source = try reader.field()
         subject = try reader.field()

@@ -18,6 +18,10 @@ public protocol ProcessorBooks: Sendable {
     /// default, where the processor has no such list.
     func lines(since: Timestamp, send: Send) async throws(BooksFault) -> [BookLine]?
 
+    /// A part of a period's captures and refunds, in a batch or not. Nil where the processor has no
+    /// such list. The default has all of `lines(since:send:)` that is in the period.
+    func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
+
     /// The present state of the disputes that were opened since a time, as `Fact.disputed`. None,
     /// the default, where notifications bring them.
     func disputes(since: Timestamp, send: Send) async throws(BooksFault) -> [ProcessorNotice]
@@ -30,9 +34,48 @@ public protocol ProcessorBooks: Sendable {
 extension ProcessorBooks {
     public func lines(since: Timestamp, send: Send) async throws(BooksFault) -> [BookLine]? { nil }
 
+    public func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
+    {
+        try await lines(since: period.start, send: send).map { all in
+            BookListing(
+                all.filter { line in period.end.map { line.at ?? period.start < $0 } ?? true })
+        }
+    }
+
     public func disputes(since: Timestamp, send: Send) async throws(BooksFault) -> [ProcessorNotice]
     {
         []
+    }
+}
+
+/// A stretch of an account's time, and a position in its list.
+public struct BookPeriod: Hashable, Sendable {
+    public var start: Timestamp
+    /// The first moment behind it; nil for the present.
+    public var end: Timestamp?
+    /// The connector's own position within it: up to 64 letters, digits, `-` and `_`.
+    public var cursor: String?
+
+    public init(start: Timestamp, end: Timestamp? = nil, cursor: String? = nil) {
+        self.start = start
+        self.end = end
+        self.cursor = cursor
+    }
+}
+
+/// A bounded part of a period's list. Each line is in one part; the parts come in any order.
+public struct BookListing: Hashable, Sendable {
+    /// The oldest first. May be empty although the period goes on.
+    public let lines: [BookLine]
+    /// The rest of the period; nil behind its last part.
+    public let rest: BookPeriod?
+
+    /// A part should take no more calls than this: some seconds, and 10,000 lines.
+    public static let pageCountMax = 100
+
+    public init(_ lines: [BookLine], rest: BookPeriod? = nil) {
+        self.lines = lines
+        self.rest = rest
     }
 }
 

@@ -148,7 +148,8 @@ struct Bookkeeper {
                 let found = ClearingBreak(
                     id: id, kind: kind, source: "\(source)", subject: subject,
                     detail: "\(detail), in batch \(portion.name)", since: now)
-                breaks.append(.break(found))
+                let money = BreakMoney(line, of: source, link.currencies)
+                breaks.append(.break(found.with(money, in: shard.host.clusterVersion)))
             }
         }
         account.cursor.advance(

@@ -1,0 +1,80 @@
+public import Connectors
+public import Payments
+public import Primitives
+
+/// The money that a break is about, in the API's units. From version 20 of the cluster on.
+public enum BreakMoney: Hashable, Sendable {
+    /// A line has moved it, and the ledger has nothing for it: positive where the gateway gains.
+    /// The line is kept where it is a processor's.
+    case moved(Money, BookLine?)
+    /// The ledger has this item of the break's payment, and no line has moved it: positive for a
+    /// capture, negative for a refund.
+    case awaited(Money, SettlementItem)
+    /// Only for display: a notice's money, which its line will move, or a merchant's own.
+    case noted(Money)
+
+    /// The money of a line that is booked against suspense; nil where it is no amount here.
+    public init?(_ line: BookLine, of source: BookSource, _ currencies: AcquirerCurrencies) {
+        let moved = BookAmount(line.net.units + line.fee, line.net.currency)
+        guard let money = moved.money(in: currencies) else { return nil }
+        var line = line
+        if CardNumber.masked(in: line.id) != line.id { line.id = "" }
+        if let id = line.attemptID, CardNumber.masked(in: id) != id { line.attemptID = nil }
+        self = source.merchant == nil ? .moved(money, line) : .noted(money)
+    }
+
+    /// The money of an item that waits for its line; nil where the payment has no such item.
+    public init?(awaiting item: SettlementItem, of payment: Payment) {
+        let amount: Int64
+        switch item {
+        case .capture(let attempt, let number):
+            let own = LedgerEntry.Cause.charge(attempt: attempt, capture: number)
+            guard let entry = payment.ledger.first(where: { $0.cause == own }) else { return nil }
+            amount = entry.sum(of: .acquirerReceivable)
+        case .refund(let number), .returnedRefund(let number):
+            guard payment.refunds.indices.contains(number) else { return nil }
+            amount = (item == .refund(number: number) ? -1 : 1) * payment.refunds[number].amount
+        case .dispute(let number):
+            guard payment.disputes.indices.contains(number) else { return nil }
+            amount = -payment.disputes[number].amount
+        }
+        let money = Money(minorUnits: amount, currency: payment.terms.amount.currency)
+        self = payment.isPaidToMerchant ? .noted(money) : .awaited(money, item)
+    }
+
+    public var amount: Money {
+        switch self {
+        case .moved(let money, _), .awaited(let money, _), .noted(let money): money
+        }
+    }
+
+    /// The source's movements less the ledger's. Each sum is in one open break only, so that their
+    /// total is the whole difference between the two.
+    public var difference: Money? {
+        switch self {
+        case .moved(let money, _): money
+        case .awaited(let money, _): money.negated
+        case .noted: nil
+        }
+    }
+}
+
+extension BreakMoney: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .moved(let money, let line): writer.fields(0, money, line)
+        case .awaited(let money, let item): writer.fields(1, money, item)
+        case .noted(let money): writer.fields(2, money)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .moved(try reader.field(), try reader.field())
+        case 1: self = .awaited(try reader.field(), try reader.field())
+        case 2: self = .noted(try reader.field())
+        default: throw .invalid(what: "money of a break", offset: start)
+        }
+    }
+}
