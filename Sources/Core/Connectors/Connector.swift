@@ -21,6 +21,10 @@ public protocol Connector: Sendable {
     /// the operation, is `unknown`: success is never inferred.
     func read(_ answer: LinkMessage, to operation: LinkOperation) -> Reading
 
+    /// The processor's error in an answer to any call; nil for a success, an issuer's decline, and
+    /// by default. Only the reading says whether the call has done anything.
+    func refusal(in answer: LinkMessage) -> ProcessorRefusal?
+
     /// The type of a message, for traces: "0100".
     func name(of message: LinkMessage) -> String
 
@@ -38,6 +42,8 @@ public protocol Connector: Sendable {
 
 extension Connector {
     public var abilities: LinkAbilities { LinkAbilities() }
+
+    public func refusal(in answer: LinkMessage) -> ProcessorRefusal? { nil }
 
     public func kind(of message: LinkMessage) -> PaymentKind? { nil }
 

@@ -15,6 +15,8 @@ public struct LinkAbilities: Sendable {
     public var hostsPage = false
     /// The host answers with a reference of its own, by which its files name the payment.
     public var assignsReferences = false
+    /// The parameters that the processor opens only on request, which a link may omit.
+    public var parametersOnRequest: [String] = []
     /// The processor's units, unless the link's configuration has others.
     public var currencies = AcquirerCurrencies.standard
     /// The time in which a repeated effect is certain to act once; nil for ever.

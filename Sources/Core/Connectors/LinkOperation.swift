@@ -72,6 +72,8 @@ public struct LinkOperation: Sendable {
 
     /// Whether the link is cleared for card numbers. Without that, only test cards get this far.
     public var mayCarryNumber = true
+    /// Those of `LinkAbilities.parametersOnRequest` that the link's settings leave out.
+    public var omittedParameters: [String] = []
     /// The merchant whose credential is used; nil for the link's own.
     public var account: MerchantID?
     /// Whether a repetition comes after `LinkAbilities.keyLifetime`, and could act again.
