@@ -105,11 +105,16 @@ public struct ProcessorDispute: Hashable, Sendable {
     public let endsInquiry: Bool
     /// `PayerCredit.id`, where a regional attempt may have several. From version 12 on.
     public let credit: String?
+    /// False where `id` may be the payment's: the step then belongs to the payment's dispute. A
+    /// notice encodes it, from version 20 on.
+    public var namesCase = true
 
     public init(
         id: String, stage: Stage, amount: BookAmount, reason: Dispute.Reason = .general,
-        evidenceDue: Timestamp? = nil, endsInquiry: Bool = false, credit: String? = nil
+        evidenceDue: Timestamp? = nil, endsInquiry: Bool = false, credit: String? = nil,
+        namesCase: Bool = true
     ) {
+        self.namesCase = namesCase
         self.credit = credit
         self.id = id
         self.stage = stage

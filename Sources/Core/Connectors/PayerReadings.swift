@@ -78,7 +78,9 @@ extension ProcessorNotice {
             let close = Effect.Kind.reversal(.authorization(attempt: number))
             guard payment.effects.last?.kind == close else { return nil }
             return PaymentInput(.payer(.failed(attempt: number, Decline(reason: .processingError))))
-        case .approved, .declined, .changed, .done, .refused, .returned, .disputed: return nil
+        case .approved, .declined, .changed, .done, .refused, .returned, .disputed, .captured,
+            .refunded, .ended, .unknown:
+            return nil
         }
     }
 
@@ -90,7 +92,9 @@ extension ProcessorNotice {
         // It was made, so the books have both of its lines.
         case .returned(let code):
             PaymentInput(first: made, then: surplus.command(.refused(refund: refund, code: code)))
-        case .approved, .declined, .changed, .disputed, .received: PaymentInput(nil)
+        case .approved, .declined, .changed, .disputed, .received, .captured, .refunded, .ended,
+            .unknown:
+            PaymentInput(nil)
         }
     }
 }

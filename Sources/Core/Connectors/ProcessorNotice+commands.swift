@@ -18,6 +18,9 @@ public import Payments
 extension ProcessorNotice {
     /// The input for the payment that has the attempt; empty where the notice tells nothing new.
     public func input(for attempt: Attempt, of payment: Payment) -> PaymentInput {
+        if case .ended = fact {
+            return ProcessorNotice(reference, .done).input(for: attempt, of: payment)
+        }
         if let input = payerInput(for: attempt, of: payment) { return input }
         let request = AcquirerRequest.authorization(attempt: attempt.number)
         switch fact {
@@ -37,7 +40,7 @@ extension ProcessorNotice {
             // The processor's page stays open for another card.
             guard attempt.arrangement?.usesPage == false else { break }
             return PaymentInput(.answered(request, .declined(decline)))
-        case .changed, .disputed, .received: break
+        case .changed, .disputed, .received, .captured, .refunded, .ended, .unknown: break
         case .done, .refused, .returned:
             if provesEndedClose(of: attempt, in: payment) {
                 return PaymentInput(.deferral(.proveClose(attempt: attempt.number)))
@@ -88,7 +91,9 @@ extension ProcessorNotice {
             let isClose = if case .reversal = effect.kind { true } else { false }
             return .effectRefused(
                 number: effect.number, responseCode: isClose ? Reading.unproven : code)
-        case .approved, .declined, .changed, .disputed, .received: return nil
+        case .approved, .declined, .changed, .disputed, .received, .captured, .refunded, .ended,
+            .unknown:
+            return nil
         }
     }
 }

@@ -19,6 +19,15 @@ public struct ProcessorNotice: Hashable, Sendable {
         case disputed(ProcessorDispute)
         /// Money has come for a regional attempt. From version 12 of the cluster on.
         case received(PayerCredit)
+
+        // With the attempt's reference, as we did not order them. From version 20 on.
+
+        case captured(ProcessorMovement)
+        case refunded(ProcessorMovement)
+        /// The hold with this `ProcessorFacts.id` is over. For any other attempt it means `done`.
+        case ended(attemptID: String?, isExpiry: Bool)
+        /// A type that the connector does not know, and that may have moved this amount.
+        case unknown(type: String, BookAmount?)
     }
 
     /// The issuer's part of an approval.
@@ -34,10 +43,72 @@ public struct ProcessorNotice: Hashable, Sendable {
 
     public let reference: ProcessorReference
     public let fact: Fact
+    /// The processor's id of our refund, or of an unknown event. From version 20 on.
+    public let id: String?
 
-    public init(_ reference: ProcessorReference, _ fact: Fact) {
+    public init(_ reference: ProcessorReference, _ fact: Fact, id: String? = nil) {
         self.reference = reference
         self.fact = fact
+        self.id = id.flatMap { ProcessorFacts(id: $0)?.id }
+    }
+
+    /// The form that all nodes of a cluster can read; nil where it has none.
+    public func known(in version: ClusterVersion) -> ProcessorNotice? {
+        guard !version.supports(.processorActs) else { return self }
+        switch fact {
+        case .captured, .refunded, .unknown: return nil
+        case .ended: return ProcessorNotice(reference, .done)
+        case .approved(var facts, let amount, let currency, let approved):
+            facts.captureBefore = nil
+            return ProcessorNotice(
+                reference, .approved(facts, amount: amount, currency: currency, approved))
+        case .disputed(var dispute):
+            dispute.namesCase = true
+            return ProcessorNotice(reference, .disputed(dispute))
+        case .declined, .changed, .done, .refused, .returned, .received:
+            return ProcessorNotice(reference, fact)
+        }
+    }
+}
+
+/// A capture or refund that does not have our reference.
+public struct ProcessorMovement: Hashable, Sendable {
+    public enum State: String, Hashable, Sendable, BinaryCodable {
+        case pending, done
+        /// It was made, and has come back.
+        case failed
+    }
+
+    /// The same in every notice, and as `BookLine.id`.
+    public let id: String
+    /// Positive, in the currency of the payment.
+    public let amount: BookAmount
+    public let state: State
+    /// As `BookLine.attemptID`.
+    public let attemptID: String?
+
+    /// Nil for an impossible id or amount.
+    public init?(id: String, amount: BookAmount, state: State = .done, attemptID: String? = nil) {
+        guard ProcessorFacts(id: id) != nil, amount.isWithinBounds, amount.units > 0 else {
+            return nil
+        }
+        self.id = id
+        self.amount = amount
+        self.state = state
+        self.attemptID = attemptID
+    }
+}
+
+extension ProcessorMovement: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) { writer.fields(id, amount, state, attemptID) }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        let read = ProcessorMovement(
+            id: try reader.field(), amount: try reader.field(), state: try reader.field(),
+            attemptID: try reader.field())
+        guard let read else { throw .invalid(what: "movement", offset: start) }
+        self = read
     }
 }
 
@@ -53,8 +124,12 @@ public enum NoticeFault: String, Error, Hashable, Sendable, CaseIterable {
 }
 
 extension ProcessorNotice: BinaryCodable {
+    /// Stands before the fact, with the id.
+    private static let idTag: UInt8 = 8
+
     public func encode(to writer: inout ByteWriter) {
         writer.fields(reference)
+        if let id { writer.fields(Self.idTag, id) }
         switch fact {
         case .approved(let facts, let amount, let currency, let approved):
             writer.fields(0, facts, amount, currency)
@@ -64,15 +139,22 @@ extension ProcessorNotice: BinaryCodable {
         case .done: writer.fields(3)
         case .refused(let code): writer.fields(4, code)
         case .returned(let code): writer.fields(5, code)
-        case .disputed(let dispute): writer.fields(6, dispute)
+        case .disputed(let dispute): writer.fields(dispute.namesCase ? 6 : 9, dispute)
         case .received(let credit): writer.fields(7, credit)
+        case .captured(let movement): writer.fields(10, movement)
+        case .refunded(let movement): writer.fields(11, movement)
+        case .ended(let attemptID, let isExpiry): writer.fields(12, attemptID, isExpiry)
+        case .unknown(let type, let amount): writer.fields(13, type, amount)
         }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         reference = try reader.field()
         let start = reader.offset
-        switch try reader.readByte() {
+        var tag = try reader.readByte()
+        id = tag == Self.idTag ? try reader.field(String.self) : nil
+        if id != nil { tag = try reader.readByte() }
+        switch tag {
         case 0:
             fact = .approved(
                 try reader.field(), amount: try reader.field(), currency: try reader.field(),
@@ -82,8 +164,15 @@ extension ProcessorNotice: BinaryCodable {
         case 3: fact = .done
         case 4: fact = .refused(code: try reader.field())
         case 5: fact = .returned(code: try reader.field())
-        case 6: fact = .disputed(try reader.field())
+        case 6, 9:
+            var dispute: ProcessorDispute = try reader.field()
+            dispute.namesCase = tag == 6
+            fact = .disputed(dispute)
         case 7: fact = .received(try reader.field())
+        case 10: fact = .captured(try reader.field())
+        case 11: fact = .refunded(try reader.field())
+        case 12: fact = .ended(attemptID: try reader.field(), isExpiry: try reader.field())
+        case 13: fact = .unknown(type: try reader.field(), try reader.field())
         default: throw .invalid(what: "notice", offset: start)
         }
     }

@@ -28,6 +28,13 @@ public protocol WebConnector: Connector {
         in request: WebRequest, credential: LinkCredential, isLive: Bool, now: Timestamp
     ) throws(NoticeFault) -> [ProcessorNotice]
 
+    /// The call that finds our reference for a verified notification which has given no notice, as
+    /// it has only the processor's id of its payment; by default none.
+    func lookUp(for request: WebRequest) -> WebCall?
+
+    /// The notices of that notification, with the call's answer; nil when that is worth a retry.
+    func notices(in request: WebRequest, lookedUp answer: WebAnswer) -> [ProcessorNotice]?
+
     /// The answer to a notification whose notices are committed.
     var acknowledgement: WebResponse { get }
 
@@ -46,6 +53,12 @@ extension WebConnector {
     public var noticeProof: NoticeProof { .noticeSecret }
 
     public func notices(in answer: WebAnswer, to operation: LinkOperation) -> [ProcessorNotice] {
+        []
+    }
+
+    public func lookUp(for request: WebRequest) -> WebCall? { nil }
+
+    public func notices(in request: WebRequest, lookedUp answer: WebAnswer) -> [ProcessorNotice]? {
         []
     }
 

@@ -46,13 +46,16 @@ public struct ProcessorFacts: Hashable, Sendable {
     public let id: String
     /// The card scheme's id, with which a stored card pays later, at any processor.
     public let networkTransactionID: String?
+    /// The end of its hold, where the processor has one. From version 20 of the cluster on.
+    public var captureBefore: Timestamp?
 
     /// Stripe's ids have at most 255 characters.
     public static let byteCountMax = 255
 
     /// Nil unless the id is a word that is safe in a path. Any other network id is left out.
-    public init?(id: String, networkTransactionID: String? = nil) {
+    public init?(id: String, networkTransactionID: String? = nil, captureBefore: Timestamp? = nil) {
         guard Self.isWord(id) else { return nil }
+        self.captureBefore = captureBefore
         self.id = id
         self.networkTransactionID = networkTransactionID.flatMap { Self.isWord($0) ? $0 : nil }
     }
@@ -134,12 +137,18 @@ extension Arrangement: BinaryCodable {
 }
 
 extension ProcessorFacts: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.fields(id, networkTransactionID) }
+    public func encode(to writer: inout ByteWriter) {
+        // No id is empty.
+        if let captureBefore { writer.fields("", captureBefore) }
+        writer.fields(id, networkTransactionID)
+    }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
-        let (id, network): (String, String?) = (try reader.field(), try reader.field())
-        guard let facts = ProcessorFacts(id: id, networkTransactionID: network),
+        var (id, end) = (try reader.field(String.self), Timestamp?.none)
+        if id.isEmpty { (end, id) = (try reader.field(Timestamp.self), try reader.field()) }
+        let network: String? = try reader.field()
+        guard let facts = ProcessorFacts(id: id, networkTransactionID: network, captureBefore: end),
             facts.networkTransactionID == network
         else { throw .invalid(what: "processor's id", offset: start) }
         self = facts

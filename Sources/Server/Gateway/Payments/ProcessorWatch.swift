@@ -179,7 +179,9 @@ extension ProcessorNotice {
                 guard case .capture = $0.kind else { return false }
                 return $0.trace.sequence == reference.sequence
             }
-        case .approved, .declined, .changed, .done, .refused, .received: false
+        case .approved, .declined, .changed, .done, .refused, .received, .captured, .refunded,
+            .ended, .unknown:
+            false
         }
     }
 }
