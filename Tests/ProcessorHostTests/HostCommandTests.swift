@@ -28,11 +28,24 @@ struct HostCommandTests {
         #expect(try HostCommand("disconnect") == .disconnect)
     }
 
+    @Test("an act may name its amount and its payment")
+    func acts() throws {
+        for act in ProcessorAct.all {
+            #expect(try HostCommand("\(act.verb) payment PI_1") == .act(act, payment: "pi_1"))
+        }
+        #expect(try HostCommand("refund 40") == .act(.refund(40), payment: nil))
+        #expect(try HostCommand("capture 7 payment a") == .act(.capture(7), payment: "a"))
+        #expect(try HostCommand("optional-members off") == .optionalMembers(false))
+        #expect(try HostCommand("life 7") == .life(seed: 7, milliseconds: 1000))
+        #expect(try HostCommand("life off") == .endLife)
+    }
+
     @Test(
         "a mistake is refused",
         arguments: [
             "", "notices", "notices soon", "delay all", "stall -1", "dark count 0", "decline 00",
-            "refuse authorization 05", "settle now", "resend 0", "tombstones off",
+            "refuse authorization 05", "settle now", "resend 0", "tombstones off", "refund 0",
+            "refund all", "expire 5", "cancel payment", "life", "life 1 -1", "optional-members",
         ])
     func mistakes(_ line: String) {
         #expect(throws: ControlCommandError.self) { try HostCommand(line) }

@@ -142,6 +142,17 @@ package struct ControlWords {
         return number
     }
 
+    /// - Parameter what: names the range.
+    package mutating func number(_ what: String, in range: ClosedRange<Int64>)
+        throws(ControlCommandError) -> Int64
+    {
+        let word = try required(what)
+        guard let number = Int64(word.text), range ~= number else {
+            throw .invalid(what: what, position: word.position)
+        }
+        return number
+    }
+
     package mutating func required(_ what: String) throws(ControlCommandError) -> Word {
         guard let word = next() else { throw .missing(what: what) }
         return word
@@ -157,11 +168,7 @@ package struct ControlWords {
     }
 
     package mutating func milliseconds() throws(ControlCommandError) -> Int64 {
-        let what = "milliseconds"
-        let word = try required(what)
-        guard let number = Int64(word.text), 0...ControlCommand.waitMillisecondsMaximum ~= number
-        else { throw .invalid(what: what, position: word.position) }
-        return number
+        try number("milliseconds", in: 0...ControlCommand.waitMillisecondsMaximum)
     }
 
     package mutating func responseCode() throws(ControlCommandError) -> ResponseCode {
@@ -173,7 +180,7 @@ package struct ControlWords {
         return code
     }
 
-    mutating func onOrOff() throws(ControlCommandError) -> Bool {
+    package mutating func onOrOff() throws(ControlCommandError) -> Bool {
         let what = "on or off"
         let word = try required(what)
         switch word.text {

@@ -94,7 +94,11 @@ struct HostFaults {
 package enum HostCommand: Hashable, Sendable {
     case set(HostFault)
     case processor(ProcessorCommand)
-    case disconnect, reset, status, help
+    /// Without a payment, on the newest one that allows it.
+    case act(ProcessorAct, payment: String?)
+    case optionalMembers(Bool)
+    case life(seed: UInt64, milliseconds: Int64)
+    case endLife, disconnect, reset, status, help
 
     static let helpLines = [
         "delay|late GROUP MS        act, and answer after MS milliseconds",
@@ -117,12 +121,20 @@ package enum HostCommand: Hashable, Sendable {
         "notices late GROUP MS      send them after MS milliseconds",
         "dispute|return [count N]   dispute the newest charges, or fail the newest refunds",
         "fail-captures [count N]    fail the newest captures after their success",
+        "refund|capture [AMOUNT]    refund a payment or capture a hold, without an order",
+        "cancel|expire              end a hold, by hand or before its time",
+        "reverse-dispute            give the money of a dispute back",
+        "dispute-again              take it a second time",
+        "settle-elsewhere           leave a captured payment out of all batches",
+        "optional-members on|off    send the members that are optional, or leave them out",
+        "life SEED [MS]             do these by chance, about every MS (1000); `life off` ends it",
         "settle                     close the open batch now, and pay it out",
         "resend N                   announce report or payout N once more",
         "expire-keys                forget every idempotency key",
-        "reset                      take all faults back",
+        "reset                      take all faults back, and end the life",
         "status                     what is set and what is in the journal",
         "GROUP is all (the default), authorization, advice (captures, refunds) or reversal.",
+        "Acts and `dispute` take `payment ID`, its id or reference; the default is the newest.",
         "MS is 0 to 600000. A fault ends after `count N` calls or notices, or with reset.",
     ]
 
@@ -138,7 +150,12 @@ package enum HostCommand: Hashable, Sendable {
             verb += " " + next.text
         }
         if let name = HostFault.Name(rawValue: verb) { return .set(try HostFault(name, &words)) }
+        if let act = ProcessorAct(verb: verb), act != .dispute || words.first == "payment" {
+            return try read(act, &words)
+        }
         return switch verb {
+        case "optional-members": .optionalMembers(try words.onOrOff())
+        case "life": try readLife(&words)
         case "dispute": .processor(.dispute(count: try words.count() ?? 1))
         case "return": .processor(.returnRefunds(count: try words.count() ?? 1))
         case "fail-captures": .processor(.failCaptures(count: try words.count() ?? 1))
@@ -151,5 +168,28 @@ package enum HostCommand: Hashable, Sendable {
         case "help": .help
         default: throw .unknownCommand
         }
+    }
+
+    private static func read(_ whole: ProcessorAct, _ words: inout ControlWords)
+        throws(ControlCommandError) -> Self
+    {
+        var act = whole
+        if act == .refund(nil) || act == .capture(nil), words.first ?? "payment" != "payment" {
+            // Twelve digits, as in ISO 8583.
+            let amount = try words.number("an amount in minor units", in: 1...999_999_999_999)
+            act = act == .refund(nil) ? .refund(amount) : .capture(amount)
+        }
+        guard words.first == "payment" else { return .act(act, payment: nil) }
+        _ = words.next()
+        return .act(act, payment: try words.required("a payment's id or reference").text)
+    }
+
+    private static func readLife(_ words: inout ControlWords) throws(ControlCommandError) -> Self {
+        guard words.first != "off" else {
+            _ = words.next()
+            return .endLife
+        }
+        let seed = UInt64(try words.number("a seed, or off", in: 0...Int64.max))
+        return .life(seed: seed, milliseconds: words.first == nil ? 1000 : try words.milliseconds())
     }
 }

@@ -7,7 +7,7 @@ import WebWire
 /// The shell of a simulated processor, in a real process or in the simulator.
 ///
 ///     request ─▶ faults before ─▶ mask ─▶ processor ─▶ journal ─▶ faults after ─┬─▶ answer
-///     time, command ────────────────────▶                                       └─▶ notifications
+///     time, command, act ───────────────▶                                       └─▶ notifications
 ///
 /// One commit is in flight at a time; inputs that arrive meanwhile share the next one.
 public actor ProcessorHost: LoopActor, ControlledHost {
@@ -66,6 +66,7 @@ public actor ProcessorHost: LoopActor, ControlledHost {
     private let storage: Storage?
     private var instance: ProcessorInstance
     private var faults = HostFaults()
+    private var life: ProcessorLife?
     private var accountsRevision = 0
     private var clockLead: Int64 = 0
     /// The reason why the files were last unreadable.
@@ -145,6 +146,8 @@ public actor ProcessorHost: LoopActor, ControlledHost {
 
     /// The journal. The newest lines may not be committed yet: then no answer about them has left.
     public var lines: [ProcessorLine] { instance.lines }
+    /// The acts that the processor has done on its own.
+    public var acts: [ProcessorAct] { instance.acts }
     /// The notifications that are not acknowledged yet.
     public var waitingNoticeCount: Int { courier.waitingCount }
 
@@ -168,11 +171,24 @@ public actor ProcessorHost: LoopActor, ControlledHost {
         case .processor(let command):
             let verb = line.lowercased().split { $0 == " " || $0 == "\t" }[0]
             return ControlReply("ok \(verb) count \(perform(.command(command)))")
+        case .act(let act, let name):
+            let payment = name.map { instance.payment(named: $0) ?? $0 }
+            return ControlReply("ok \(act.verb) count \(perform(.act(act, payment: payment)))")
+        case .optionalMembers(let areSent):
+            perform(.omit(!areSent))
+            return ControlReply("ok optional-members \(areSent ? "on" : "off")")
+        case .life(let seed, let milliseconds):
+            life = ProcessorLife(seed: seed, milliseconds: milliseconds)
+            return ControlReply("ok life \(seed) \(milliseconds)")
+        case .endLife:
+            life = nil
+            return ControlReply("ok life off")
         case .disconnect:
             calls.disconnect()
             return ControlReply("ok disconnect")
         case .reset:
-            faults = HostFaults()
+            (faults, life) = (HostFaults(), nil)
+            if instance.omitsOptionalMembers { perform(.omit(false)) }
             return ControlReply("ok reset")
         case .status: return ControlReply(block: statusLines)
         case .help: return ControlReply(block: ["ok help"] + HostCommand.helpLines)
@@ -181,11 +197,17 @@ public actor ProcessorHost: LoopActor, ControlledHost {
 
     private var statusLines: [String] {
         var lines = ["ok status"] + faults.all.map { "fault \($0)" }
+        if let life { lines.append("life \(life.seed) \(life.milliseconds)") }
+        if instance.omitsOptionalMembers { lines.append("optional-members off") }
         lines.append("accounts \(options.accounts.count) revision \(accountsRevision)")
         if let filesProblem { lines.append("problem \(filesProblem)") }
         for kind in ProcessorLine.Kind.allCases {
             let count = instance.lines.count { $0.kind == kind }
             if count > 0 { lines.append("lines \(kind.rawValue) \(count)") }
+        }
+        for verb in ProcessorAct.all.map(\.verb) {
+            let count = instance.acts.count { $0.verb == verb }
+            if count > 0 { lines.append("acts \(verb) \(count)") }
         }
         return lines + [
             "notices waiting \(courier.waitingCount)", "connections \(calls.connectionCount)",
@@ -315,6 +337,11 @@ public actor ProcessorHost: LoopActor, ControlledHost {
     private func tick() {
         ticker = after(options.tick) { $0.tick() }
         perform(.time)
+        if instance.inputCount < Self.inputCountMax {
+            for input in life?.draw(at: loop.now, from: instance) ?? [] {
+                if perform(input) > 0 { break }
+            }
+        }
         if !batch.isEmpty { commit { _ in } }
         courier.pump(self)
         guard let storage else { return }
@@ -339,7 +366,7 @@ public actor ProcessorHost: LoopActor, ControlledHost {
     /// Returns the number of things that a command has changed.
     @discardableResult
     private func perform(_ content: ProcessorInput.Content) -> Int {
-        guard let output = apply(content) else { return 0 }
+        guard let output = apply(content), output.needsReplay else { return 0 }
         commit { $0.send(output.notifications, .all) }
         return output.changedCount
     }

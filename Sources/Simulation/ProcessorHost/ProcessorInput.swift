@@ -11,6 +11,10 @@ struct ProcessorInput: Sendable {
         /// Its body has passed `CardMask`.
         case request(WebRequest, CallFault?)
         case command(ProcessorCommand)
+        /// On the payment with this id, or on the newest one that allows it.
+        case act(ProcessorAct, payment: String?)
+        /// Whether optional members are left out from now on.
+        case omit(Bool)
     }
 
     let now: Timestamp
@@ -29,7 +33,7 @@ struct Notification: Sendable {
 struct ProcessorInstance: Sendable {
     struct Output: Sendable {
         var response = WebResponse(500)
-        /// False for a request that has changed nothing.
+        /// False for an input that has changed nothing.
         var needsReplay = true
         var changedCount = 0
         var lines: [ProcessorLine] = []
@@ -39,6 +43,9 @@ struct ProcessorInstance: Sendable {
     private(set) var processor: any SimulatedProcessor
     private(set) var accounts: [ProcessorAccount] = []
     private(set) var lines: [ProcessorLine] = []
+    /// The acts that it has done on its own.
+    private(set) var acts: [ProcessorAct] = []
+    private(set) var omitsOptionalMembers = false
     private(set) var inputCount = 0
     private var notificationCount = 0
     private var origin = ""
@@ -57,6 +64,7 @@ struct ProcessorInstance: Sendable {
         var turn = ProcessorTurn(
             now: input.now, clock: input.clock, origin: origin, accounts: accounts,
             seed: seed &+ UInt64(inputCount))
+        turn.omitsOptionalMembers = omitsOptionalMembers
         var output = Output()
         processor.onTime(&turn)
         let isQuiet = turn.today == day && turn.lines.isEmpty && turn.notifications.isEmpty
@@ -71,6 +79,15 @@ struct ProcessorInstance: Sendable {
                 return output
             }
         case .command(let command): output.changedCount = processor.onCommand(command, &turn)
+        case .act(let act, let payment):
+            if perform(act, on: payment, &turn) {
+                acts.append(act)
+                output.changedCount = 1
+            } else if isQuiet {
+                output.needsReplay = false
+                return output
+            }
+        case .omit(let omits): (omitsOptionalMembers, output.changedCount) = (omits, 1)
         }
         day = turn.today
         inputCount += 1
@@ -82,6 +99,22 @@ struct ProcessorInstance: Sendable {
                 Notification(number: notificationCount, account: account, body: body))
         }
         return output
+    }
+
+    private mutating func perform(
+        _ act: ProcessorAct, on payment: String?, _ turn: inout ProcessorTurn
+    ) -> Bool {
+        if let payment { return processor.onAct(act, payment: payment, &turn) }
+        for line in lines.reversed() where [.hold, .request, .capture, .credit].contains(line.kind)
+        {
+            if processor.onAct(act, payment: line.payment, &turn) { return true }
+        }
+        return false
+    }
+
+    /// The id of the newest payment with this id or reference, in lower case.
+    func payment(named name: String) -> String? {
+        lines.last { $0.payment.lowercased() == name || $0.reference.lowercased() == name }?.payment
     }
 }
 
@@ -108,6 +141,8 @@ extension ProcessorInput: BinaryCodable {
         case .command(.resend(let report)): writer.fields(6, report)
         case .command(.settle): writer.fields(7)
         case .command(.expireKeys): writer.fields(8)
+        case .act(let act, let payment): writer.fields(9, act.verb, act.amount, payment)
+        case .omit(let omits): writer.fields(10, omits)
         }
     }
 
@@ -136,6 +171,11 @@ extension ProcessorInput: BinaryCodable {
         case 6: content = .command(.resend(report: try reader.field()))
         case 7: content = .command(.settle)
         case 8: content = .command(.expireKeys)
+        case 9:
+            guard let act = ProcessorAct(verb: try reader.field(), amount: try reader.field())
+            else { throw .invalid(what: "act", offset: start) }
+            content = .act(act, payment: try reader.field())
+        case 10: content = .omit(try reader.field())
         default: throw .invalid(what: "input", offset: start)
         }
     }

@@ -15,4 +15,40 @@ public enum ProcessorAct: Hashable, Sendable {
     case disputeAgain
     /// Another acquirer settles the payment, so that no batch of this processor has it.
     case settleElsewhere
+
+    /// Each kind once, without an amount.
+    public static let all: [ProcessorAct] = [
+        .refund(nil), .capture(nil), .cancel, .expire, .dispute, .reverseDispute, .disputeAgain,
+        .settleElsewhere,
+    ]
+
+    /// Reads `verb`. Only a refund and a capture take the amount.
+    public init?(verb: String, amount: Int64? = nil) {
+        let all = [.refund(amount), .capture(amount)] + Self.all
+        guard let act = all.first(where: { $0.verb == verb && $0.amount == amount }) else {
+            return nil
+        }
+        self = act
+    }
+
+    /// Its word at the control port.
+    public var verb: String {
+        switch self {
+        case .refund: "refund"
+        case .capture: "capture"
+        case .cancel: "cancel"
+        case .expire: "expire"
+        case .dispute: "dispute"
+        case .reverseDispute: "reverse-dispute"
+        case .disputeAgain: "dispute-again"
+        case .settleElsewhere: "settle-elsewhere"
+        }
+    }
+
+    public var amount: Int64? {
+        switch self {
+        case .refund(let amount), .capture(let amount): amount
+        case .cancel, .expire, .dispute, .reverseDispute, .disputeAgain, .settleElsewhere: nil
+        }
+    }
 }

@@ -57,4 +57,8 @@ struct Witnessed<Processor: SimulatedProcessor>: SimulatedProcessor {
     mutating func onCommand(_ command: ProcessorCommand, _ turn: inout ProcessorTurn) -> Int {
         witness.saw(&turn) { processor.onCommand(command, &$0) }
     }
+
+    mutating func onAct(_ act: ProcessorAct, payment: String, _ turn: inout ProcessorTurn) -> Bool {
+        witness.saw(&turn) { processor.onAct(act, payment: payment, &$0) }
+    }
 }
