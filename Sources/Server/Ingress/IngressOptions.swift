@@ -9,6 +9,7 @@ public struct IngressOptions: Sendable {
     /// 540 characters, each percent-encoded, has about 80 per cent of it.
     public var bodyByteCountMax = 64 << 10
     /// The longest path with its query, in bytes: eight times the longest that the API documents.
+    /// The page to which a processor sends a browser back has room for its result besides.
     public var targetByteCountMax = 8 << 10
     /// The longest header field, in bytes: an idempotency key has 255, an authorization about 50.
     /// The server library applies it to the path too, so that it is above the path's own bound.

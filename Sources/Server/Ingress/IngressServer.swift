@@ -1,6 +1,7 @@
 import HummingbirdCore
 import HummingbirdHTTP2
 public import Logging
+import MerchantAPI
 import NIOCore
 import Primitives
 public import ServiceLifecycle
@@ -66,7 +67,8 @@ public struct IngressServer: Service {
                     ConnectionRulesInstaller(), HeadRefusalHandler(onRefusal: backend.refused),
                 ],
                 idleTimeout: TimeAmount(options.idleTimeout),
-                httpDecoderConfiguration: decoderConfiguration)
+                httpDecoderConfiguration: decoderConfiguration(
+                    plus: ProcessorReturn.resultByteCountMax))
             try await run(
                 MerchantResponder(backend: backend, options: options), configuration,
                 staysOnThread: true, onDrop: { backend.drops.add(1, $0.rawValue) })
@@ -85,7 +87,7 @@ public struct IngressServer: Service {
         HTTP1Channel.Configuration(
             additionalChannelHandlers: [ConnectionRulesInstaller()],
             idleTimeout: TimeAmount(options.idleTimeout),
-            httpDecoderConfiguration: decoderConfiguration)
+            httpDecoderConfiguration: decoderConfiguration(plus: 0))
     }
 
     private func run(
@@ -124,10 +126,14 @@ public struct IngressServer: Service {
         }
     }
 
-    private var decoderConfiguration: HTTP1Channel.Configuration.DecoderConfiguration {
+    /// - Parameter room: for a longer path. The library cannot tell paths apart, so the responder
+    ///   has to hold all other heads to the bounds.
+    private func decoderConfiguration(plus room: Int)
+        -> HTTP1Channel.Configuration.DecoderConfiguration
+    {
         HTTP1Channel.Configuration.DecoderConfiguration(
-            maxHeaderFieldSize: options.headerFieldByteCountMax,
-            maxHeaderListSize: options.headerListByteCountMax,
+            maxHeaderFieldSize: options.headerFieldByteCountMax + room,
+            maxHeaderListSize: options.headerListByteCountMax + room,
             maxHeaderFieldCount: options.headerFieldCountMax)
     }
 

@@ -112,9 +112,7 @@ struct MerchantResponder: Responder {
 
     /// Why a request is refused before its body is read; nil when it is not.
     private func refusal(ofHeadOf request: Request) -> RequestRefusal? {
-        guard (request.head.path ?? "").utf8.count <= options.targetByteCountMax else {
-            return .targetTooLong
-        }
+        if let refusal = refusal(ofSizeOf: request.head) { return refusal }
         guard request.codings.isEmpty || request.codings == ["gzip"] && !request.isUpload else {
             return .bodyEncoded
         }
@@ -122,6 +120,24 @@ struct MerchantResponder: Responder {
             return .expectationUnknown
         }
         return refusal(of: request, byteCount: announcedByteCount(request))
+    }
+
+    private func refusal(ofSizeOf head: HTTPRequest) -> RequestRefusal? {
+        let path = head.path ?? ""
+        var target = path.utf8.count
+        if target > options.targetByteCountMax, ProcessorReturn.hasTarget(path) {
+            target = max(0, target - ProcessorReturn.resultByteCountMax)
+        }
+        let host = head.authority?.utf8.count ?? 0
+        var (longest, total) = (max(target, host), target + host)
+        for field in head.headerFields {
+            let count =
+                field.name.canonicalName.utf8.count + field.value.utf8.count
+            (longest, total) = (max(longest, count), total + count)
+        }
+        guard longest <= options.headerFieldByteCountMax, total <= options.headerListByteCountMax
+        else { return .headTooLong }
+        return target <= options.targetByteCountMax ? nil : .targetTooLong
     }
 
     private func refusal(of request: Request, byteCount: Int) -> RequestRefusal? {

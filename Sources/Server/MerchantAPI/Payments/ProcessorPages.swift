@@ -13,6 +13,17 @@ import WebWire
 //
 // A browser's result decides nothing: only the processor's own answer does.
 
+/// The page to which a processor sends the browser back, as a listener sees it.
+package enum ProcessorReturn {
+    /// Adyen's results have up to 20,000 characters of Base64, of which a query escapes a few. They
+    /// go to the shard's leader and on to the processor.
+    package static let resultByteCountMax = 28 << 10
+
+    package static func hasTarget(_ target: String) -> Bool {
+        target.hasPrefix(ProcessorStep.comeBack.prefix)
+    }
+}
+
 /// An address that `ProcessorStep.path` has made.
 struct ProcessorAddress {
     let step: ProcessorStep
@@ -20,9 +31,6 @@ struct ProcessorAddress {
     let payment: PaymentID
     let clientSecret: String
     let image: InstructionsPage.Image?
-
-    /// Results have a few kilobytes, and go to the shard's leader and on to the processor.
-    static let resultByteCountMax = 16 << 10
 
     var template: String {
         step.prefix + ":mode/:account/:client_secret" + (image == nil ? "" : "/:image")
@@ -112,10 +120,10 @@ extension MerchantService {
 extension APIRequest {
     /// The query and the form, still encoded; empty where they are not of a browser, or too long.
     fileprivate var processorResult: String {
-        let form = body.read { Array($0.prefix(ProcessorAddress.resultByteCountMax + 1)) }
+        let form = body.read { Array($0.prefix(ProcessorReturn.resultByteCountMax + 1)) }
         let bytes = Array(
             [Array(query.utf8), form].filter { !$0.isEmpty }.joined(separator: [0x26]))
-        guard bytes.count <= ProcessorAddress.resultByteCountMax,
+        guard bytes.count <= ProcessorReturn.resultByteCountMax,
             bytes.allSatisfy({ (0x21...0x7E).contains($0) })
         else { return "" }
         return String(decoding: bytes, as: UTF8.self)
