@@ -13,6 +13,7 @@ struct AdyenBatches: Sendable {
         case refundedReversed = "RefundedReversed"
         case chargeback = "Chargeback"
         case chargebackReversed = "ChargebackReversed"
+        case secondChargeback = "SecondChargeback"
     }
 
     private struct Book {
@@ -21,8 +22,10 @@ struct AdyenBatches: Sendable {
         /// In the order in which the currencies came.
         var purses: [Purse] = []
         var reports: [[UInt8]] = []
-        /// Whether the batch has more than the balance of the last one.
-        var isUsed = false
+        /// The lines that are not the balance of the last batch.
+        var entryCount = 0
+        /// By their payments: the captures that are a payment's only line so far.
+        var captures: [String: (line: String, sums: Purse)] = [:]
     }
 
     private struct Purse {
@@ -31,6 +34,12 @@ struct AdyenBatches: Sendable {
         var charged: Int64 = 0
         var fixedFees: Int64 = 0
         var reserve: Int64 = 0
+
+        mutating func add(_ entry: Purse, times sign: Int64) {
+            balance += sign * entry.balance
+            charged += sign * entry.charged
+            fixedFees += sign * entry.fixedFees
+        }
     }
 
     private var books: [String: Book] = [:]
@@ -63,7 +72,7 @@ struct AdyenBatches: Sendable {
         let whole = type == .settled ? ProcessorTerms.fee(ofCharge: value.value) : 0
         let variable = whole - min(whole, Self.fixedFee)
         let fees = [
-            type == .chargeback ? ProcessorTerms.disputeFee : 0,
+            [.chargeback, .secondChargeback].contains(type) ? ProcessorTerms.disputeFee : 0,
             variable - variable / 6 - variable / 3,
             variable / 6, variable / 3,
         ]
@@ -75,13 +84,30 @@ struct AdyenBatches: Sendable {
         fields += [
             payment.method, modification.reference ?? (type == .settled ? "<auto>" : ""),
         ]
+        let line = Self.text(payment.account, fields)
+        let sums = Purse(
+            currency: currency, balance: net.value, charged: type == .settled ? value.value : 0,
+            fixedFees: whole - variable)
         change(payment.account, currency) { book, place in
-            book.lines.append(Self.text(payment.account, fields))
-            book.isUsed = true
-            book.purses[place].balance += net.value
-            book.purses[place].charged += type == .settled ? value.value : 0
-            book.purses[place].fixedFees += whole - variable
+            book.lines.append(line)
+            book.entryCount += 1
+            book.captures[payment.pspReference] = type == .settled ? (line, sums) : nil
+            book.purses[place].add(sums, times: 1)
         }
+    }
+
+    /// Takes a capture and its fees out of the open batch. False if the payment has other lines.
+    mutating func withdrawCapture(of payment: AdyenPaymentRecord) -> Bool {
+        guard let entry = books[payment.account]?.captures[payment.pspReference] else {
+            return false
+        }
+        change(payment.account, entry.sums.currency) { book, place in
+            book.lines.removeAll { $0 == entry.line }
+            book.entryCount -= 1
+            book.captures[payment.pspReference] = nil
+            book.purses[place].add(entry.sums, times: -1)
+        }
+        return true
     }
 
     /// Closes the batches that have something, and returns their number.
@@ -89,7 +115,7 @@ struct AdyenBatches: Sendable {
         var count = 0
         for account in turn.accounts {
             guard var book = books[account.name],
-                book.isUsed || book.purses.contains(where: { $0.reserve != 0 })
+                book.entryCount > 0 || book.purses.contains(where: { $0.reserve != 0 })
             else { continue }
             let number = book.reports.count + 1
             var carried: [String] = []
@@ -103,7 +129,7 @@ struct AdyenBatches: Sendable {
                 separator: "\n")
             book.reports.append(Array(text.utf8) + [0x0A])
             book.lines = carried
-            book.isUsed = false
+            (book.entryCount, book.captures) = (0, [:])
             books[account.name] = book
             Self.announce(number, to: account.name, &turn)
             count += 1

@@ -6,13 +6,20 @@ enum AdyenCheckout {
     static let shopperFields: [(String, AdyenShape)] = [
         ("amount!", .amount), ("reference!", .reference), ("shopperStatement", .text(0...10_000)),
         ("shopperReference", .text(3...256)), ("shopperEmail", .text(0...256)),
-        ("countryCode", .text(2...2)), ("billingAddress", .anyObject), ("metadata", .anyObject),
+        ("countryCode", .text(2...2)), ("billingAddress", addressShape), ("metadata", .anyObject),
+        ("telephoneNumber", .text(1...32)),
         (
             "recurringProcessingModel",
             .oneOf(["CardOnFile", "Subscription", "UnscheduledCardOnFile"])
         ),
         ("threeDS2RequestData", .object([("threeDSRequestorChallengeInd", .text(2...2))])),
     ]
+
+    private static let addressShape = AdyenShape.object(
+        ["street!", "houseNumberOrName!", "city!"].map { ($0, AdyenShape.text(1...3000)) } + [
+            ("postalCode!", .text(1...10)), ("stateOrProvince", .text(1...3)),
+            ("country!", .text(2...2)),
+        ])
 
     private static let cardShape = AdyenShape.object(
         [("type", .oneOf(["scheme"]))]
@@ -40,7 +47,7 @@ enum AdyenCheckout {
         shopperFields + [
             ("paymentMethod!", cardShape), ("returnUrl!", .text(1...1024)),
             ("additionalData", .anyObject), ("browserInfo", browserShape), ("mpiData", resultShape),
-            ("channel", .oneOf(["Web"])), ("origin", .text(1...80)),
+            ("channel", .oneOf(["Web"])), ("origin", .text(1...80)), ("shopperIP", .text(1...50)),
             ("shopperInteraction", .oneOf(["Ecommerce", "ContAuth", "Moto"])),
             ("redirectToIssuerMethod", .oneOf(["GET", "POST"])),
             (

@@ -39,7 +39,8 @@ enum AdyenDisputeService {
         let dispute = platform.disputes[place]
         switch (call.path[4], dispute.state) {
         case ("retrieveApplicableDefenseReasons", _): return reasons(of: dispute)
-        case (_, .defended), (_, .closed): return result("The dispute is not defendable")
+        case (_, .defended), (_, .reversed), (_, .closed):
+            return result("The dispute is not defendable")
         case ("acceptDispute", .open): platform.giveUp(place, &turn)
         case ("supplyDefenseDocument", .open):
             var found = dispute.verdicts ?? []

@@ -29,6 +29,11 @@ struct AdyenPlatform: Sendable {
     /// The time after which a test card's late outcome follows.
     private static let delayMilliseconds: Int64 = 2000
 
+    /// These name their dispute only if the webhook is set to include `originalReference`.
+    private static let eventsWithSetting = [
+        "CHARGEBACK_REVERSED", "SECOND_CHARGEBACK", "PREARBITRATION_WON", "PREARBITRATION_LOST",
+    ]
+
     func payment(_ pspReference: String) -> Int? { byPSPReference[pspReference] }
 
     // MARK: Authorisation
@@ -140,7 +145,7 @@ struct AdyenPlatform: Sendable {
         payments[place].refunded += refund.amount.value
         refunds.append((place, refund))
         turn.lines.append(payment.line(.refund, refund))
-        batches.add(.refunded, payment, refund, turn)
+        report(.refunded, payment, refund, &turn)
         if payment.card?.card.aftermath == .refundIsPending {
             later(.tellRefund(payment: place, refund), turn)
         } else {
@@ -149,6 +154,30 @@ struct AdyenPlatform: Sendable {
         if payment.card?.failsRefunds == true {
             later(.returnRefund(pspReference: refund.pspReference), turn)
         }
+    }
+
+    /// The refunds of an externally settled payment are in no batch either.
+    private mutating func report(
+        _ type: AdyenBatches.JournalType, _ payment: AdyenPaymentRecord,
+        _ refund: AdyenModification, _ turn: inout ProcessorTurn
+    ) {
+        guard payment.isExternal else { return batches.add(type, payment, refund, turn) }
+        var signed = refund
+        signed.amount = refund.amount.with(refund.amount.value * (type == .refunded ? -1 : 1))
+        turn.lines.append(payment.line(.elsewhere, signed))
+    }
+
+    /// No notification tells of it: only the external settlement detail report has the payment.
+    mutating func settleExternally(
+        _ place: Int, _ capture: AdyenModification, _ turn: inout ProcessorTurn
+    ) -> Bool {
+        let payment = payments[place]
+        guard payment.card != nil, !payment.isDisputed, batches.withdrawCapture(of: payment) else {
+            return false
+        }
+        payments[place].isExternal = true
+        turn.lines.append(payment.line(.elsewhere, capture))
+        return true
     }
 
     mutating func cancel(
@@ -212,18 +241,25 @@ struct AdyenPlatform: Sendable {
             guard case .held(let since) = payments[place].state,
                 since.advanced(by: ProcessorTerms.holdDayCount) < turn.today
             else { continue }
-            payments[place].state = .closed
-            let payment = payments[place]
-            turn.lines.append(payment.line(.expiry))
-            AdyenNotification(
-                code: "EXPIRE", pspReference: payment.pspReference,
-                merchantReference: payment.reference, amount: payment.amount
-            ).send(to: payment.account, &turn)
+            expireHold(place, &turn)
         }
-        for place in disputes.indices
-        where disputes[place].state == .open && disputes[place].due < turn.clock {
-            giveUp(place, &turn)
+        for place in disputes.indices where disputes[place].due < turn.clock {
+            switch disputes[place].state {
+            case .open: giveUp(place, &turn)
+            case .reversed: close(place, "ISSUER_RESPONSE_TIMEFRAME_EXPIRED", &turn)
+            case .defended, .closed: break
+            }
         }
+    }
+
+    mutating func expireHold(_ place: Int, _ turn: inout ProcessorTurn) {
+        payments[place].state = .closed
+        let payment = payments[place]
+        turn.lines.append(payment.line(.expiry))
+        AdyenNotification(
+            code: "EXPIRE", pspReference: payment.pspReference,
+            merchantReference: payment.reference, amount: payment.amount
+        ).send(to: payment.account, &turn)
     }
 
     mutating func failNewestCaptures(_ count: Int, _ turn: inout ProcessorTurn) -> Int {
@@ -237,7 +273,7 @@ struct AdyenPlatform: Sendable {
     private mutating func failCapture(_ place: Int, _ turn: inout ProcessorTurn) -> Bool {
         let payment = payments[place]
         guard case .captured(let capture) = payment.state, payment.refunded == 0,
-            !payment.isDisputed, payment.card != nil
+            !payment.isDisputed, !payment.isExternal, payment.card != nil
         else { return false }
         payments[place].state = .closed
         turn.lines.append(payment.line(.captureFailed, capture))
@@ -256,7 +292,7 @@ struct AdyenPlatform: Sendable {
         let (place, refund) = refunds.remove(at: number)
         payments[place].refunded -= refund.amount.value
         turn.lines.append(payments[place].line(.refundFailed, refund))
-        batches.add(.refundedReversed, payments[place], refund, turn)
+        report(.refundedReversed, payments[place], refund, &turn)
         payments[place].notify("REFUND_FAILED", of: refund, &turn)
     }
 
@@ -285,13 +321,17 @@ struct AdyenPlatform: Sendable {
         move(.disputeLost, nil, disputes.count - 1, &turn)
     }
 
-    private mutating func open(
-        on place: Int, _ code: String, isChargeback: Bool, _ turn: inout ProcessorTurn
+    /// - Parameter value: nil for the whole capture.
+    mutating func open(
+        on place: Int, _ code: String, isChargeback: Bool, value: Int64? = nil,
+        _ turn: inout ProcessorTurn
     ) {
-        guard case .captured(let capture) = payments[place].state else { return }
-        payments[place].isDisputed = true
+        guard case .captured(let capture) = payments[place].state, !payments[place].isExternal
+        else { return }
+        payments[place].dispute = disputes.count
         let modification = AdyenModification(
-            pspReference: turn.pspReference(), reference: nil, amount: capture.amount)
+            pspReference: turn.pspReference(), reference: nil,
+            amount: capture.amount.with(value ?? capture.amount.value))
         disputes.append(
             AdyenDispute(
                 payment: place, modification: modification, reasonCode: code, isChargeback: false,
@@ -323,8 +363,7 @@ struct AdyenPlatform: Sendable {
         tell("INFORMATION_SUPPLIED", place, &turn)
         switch (disputes[place].verdicts?.last, disputes[place].isChargeback) {
         case ("winning_evidence", true):
-            move(.disputeWon, .chargebackReversed, place, &turn)
-            tell("CHARGEBACK_REVERSED", place, &turn)
+            reverse(place, &turn)
             close(place, "ISSUER_RESPONSE_TIMEFRAME_EXPIRED", &turn)
         case ("winning_evidence", false), ("losing_evidence", false):
             close(place, "ISSUER_RESPONSE_TIMEFRAME_EXPIRED", &turn)
@@ -334,6 +373,20 @@ struct AdyenPlatform: Sendable {
         case ("escalate_inquiry_evidence", false): chargeBack(place, &turn)
         default: break
         }
+    }
+
+    mutating func reverse(_ place: Int, _ turn: inout ProcessorTurn) {
+        disputes[place].state = .reversed
+        disputes[place].due = Self.deadline(turn)
+        move(.disputeWon, .chargebackReversed, place, &turn)
+        tell("CHARGEBACK_REVERSED", place, &turn)
+    }
+
+    /// A second chargeback has no defense.
+    mutating func chargeBackAgain(_ place: Int, _ turn: inout ProcessorTurn) {
+        move(.dispute, .secondChargeback, place, &turn)
+        move(.disputeLost, nil, place, &turn)
+        close(place, "SECOND_CHARGEBACK", &turn)
     }
 
     /// The merchant accepts the dispute, or lets its time pass.
@@ -363,6 +416,14 @@ struct AdyenPlatform: Sendable {
 
     private func tell(_ code: String, _ place: Int, _ turn: inout ProcessorTurn) {
         let dispute = disputes[place]
+        if turn.omitsOptionalMembers, Self.eventsWithSetting.contains(code) {
+            let payment = payments[dispute.payment]
+            return AdyenNotification(
+                code: code, pspReference: payment.pspReference,
+                merchantReference: payment.reference, amount: dispute.modification.amount,
+                method: payment.method
+            ).send(to: payment.account, &turn)
+        }
         let kind = dispute.isChargeback ? "chargeback" : "rfi"
         let isCard = payments[dispute.payment].card != nil
         let data: JSONValue = [

@@ -33,7 +33,12 @@ struct AdyenPaymentRecord: Sendable {
     /// The issuer's facts of an approval.
     var approval: JSONValue = [:]
     var refunded: Int64 = 0
-    var isDisputed = false
+    /// The place of its newest dispute.
+    var dispute: Int?
+    /// Whether another acquirer pays it, as American Express does under a contract of its own.
+    var isExternal = false
+
+    var isDisputed: Bool { dispute != nil }
 
     var card: AdyenCard? { if case .card(let card) = source { card } else { nil } }
 
@@ -65,9 +70,10 @@ struct AdyenPaymentRecord: Sendable {
     /// A line of the journal.
     func line(_ kind: ProcessorLine.Kind, _ modification: AdyenModification? = nil) -> ProcessorLine
     {
-        ProcessorLine(
+        let isUnnamed = modification?.isByStaff == true && [.refund, .refundFailed].contains(kind)
+        return ProcessorLine(
             kind, account: account, payment: pspReference,
-            reference: modification?.reference ?? reference,
+            reference: isUnnamed ? "" : modification?.reference ?? reference,
             amount: (modification?.amount ?? amount).value, currency: amount.currency)
     }
 
@@ -88,7 +94,8 @@ struct AdyenPaymentRecord: Sendable {
 struct AdyenModification: Equatable, Sendable {
     let pspReference: String
     let reference: String?
-    let amount: AdyenAmount
+    var amount: AdyenAmount
+    var isByStaff = false
 }
 
 /// A payment link. It takes tries until one is approved.
@@ -116,7 +123,12 @@ struct AdyenLink: Sendable {
 
 /// A request for information, or a chargeback.
 struct AdyenDispute: Sendable {
-    enum State { case open, defended, closed }
+    enum State {
+        case open, defended
+        /// The money is back, and the issuer may still take it again.
+        case reversed
+        case closed
+    }
 
     let payment: Int
     let modification: AdyenModification

@@ -79,7 +79,7 @@ struct AdyenNotification {
             of: Array(signed.utf8), key: Hexadecimal.bytes(account.noticeSecret) ?? [])
         let item: JSONValue = [
             "additionalData": .object(
-                additionalData.members + [
+                (turn.omitsOptionalMembers ? [] : additionalData.members) + [
                     .init("hmacSignature", .string(Base64.encoded(signature)))
                 ]),
             "amount": amount.json, "eventCode": .string(code), "eventDate": turn.clock.adyenDate,

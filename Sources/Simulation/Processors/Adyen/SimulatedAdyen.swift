@@ -76,10 +76,13 @@ public struct SimulatedAdyen: SimulatedProcessor {
         if let first = place.flatMap({ answers[$0] }), Self.lives(first.at, at: turn.now) {
             return first.response
         }
-        let (status, body) =
+        let (status, whole) =
             call.path.starts(with: ["ca", "services", "DisputeService", "v30"])
             ? (200, try AdyenDisputeService.answer(call, &platform, &turn))
             : try AdyenCheckout.answer(call, &platform, &turn)
+        // An account has to choose each item of additional data.
+        let omits = turn.omitsOptionalMembers
+        let body = JSONValue.object(whole.members.filter { !omits || $0.name != "additionalData" })
         let response =
             call.fault == .storedError
             ? AdyenError.internal.response : WebResponse(status, json: body.withoutNulls)
@@ -122,6 +125,13 @@ public struct SimulatedAdyen: SimulatedProcessor {
         day = turn.today
         platform.expire(&turn)
         answers = answers.filter { Self.lives($0.value.at, at: turn.now) }
+    }
+
+    public mutating func onAct(_ act: ProcessorAct, payment: String, _ turn: inout ProcessorTurn)
+        -> Bool
+    {
+        guard let place = platform.payment(payment) else { return false }
+        return AdyenActs.perform(act, on: place, &platform, &turn)
     }
 
     public mutating func onCommand(_ command: ProcessorCommand, _ turn: inout ProcessorTurn) -> Int
