@@ -62,7 +62,7 @@ import WebWire
         #expect(connector.read(LinkMessage([1, 2, 3]), to: operation) == .unknown)
     }
 
-    @Test("only listed refusals are rejections")
+    @Test("only errors in the request itself are rejections")
     func errors() {
         func reading(_ status: Int, _ type: JSONValue, _ code: JSONValue) -> Reading {
             read((["errorType": type, "errorCode": code] as JSONValue).bytes, status)
@@ -73,8 +73,36 @@ import WebWire
         #expect(reading(422, "validation", "101") == .declined(.incorrectNumber, "14"))
         #expect(reading(422, "validation", "704") == .unknown)
         #expect(reading(409, "validation", "704") == .unknown)
-        #expect(reading(422, "validation", "999") == .unknown)
+        #expect(reading(422, "validation", "999") == .rejected)
+        #expect(reading(422, "validation", "000") == .unknown)
+        #expect(reading(500, "validation", "999") == .unknown)
         #expect(reading(500, "internal", "702") == .unknown)
+    }
+
+    @Test("a refusal has its code and field, and no other text of its message")
+    func refusals() {
+        func refusal(
+            _ status: Int, _ code: JSONValue, _ message: JSONValue = .null,
+            of call: String = "payments"
+        ) -> ProcessorRefusal? {
+            let body: JSONValue = [
+                "errorType": "validation", "errorCode": code, "message": message,
+            ]
+            return connector.refusal(
+                in: WebAnswer(to: call, status: status, body: body.bytes).message)
+        }
+        #expect(refusal(422, "130", "Required field 'origin' is missing")?.text == "130 (origin)")
+        #expect(refusal(422, "14_030", "Invalid value 'ada'")?.text == "14_030")
+        #expect(refusal(422, "4242424242424242", "Field '4242424242424242'")?.text == "http_422")
+        #expect(refusal(422, "138")?.cause == .currencyNotSupported)
+        #expect(refusal(429, "705")?.isTemporary == true)
+        #expect(refusal(500, "905_1")?.cause == .account)
+        #expect(refusal(401, .null, of: "report")?.code == "http_401")
+        let usual = [
+            refusal(422, "101"), refusal(409, "704"), refusal(500, "903"),
+            refusal(404, "000", of: "report"), refusal(422, "167", of: "cancels"),
+        ]
+        #expect(usual.allSatisfy { $0 == nil })
     }
 
     @Test("no text of a body reaches a decline, an approval or a summary")
@@ -202,7 +230,7 @@ import WebWire
         #expect(facts(signed(shifted)) == .failure(.forged))
     }
 
-    @Test("an unsigned reason cannot cause a fallback, and a stranger's capture is no close")
+    @Test("an unsigned reason cannot cause a fallback")
     func weakEvents() {
         let refusal = signed(item.with(["success"], "false")).with(["reason"], "Issuer Unavailable")
         #expect(
@@ -210,9 +238,27 @@ import WebWire
                 == .success([.declined(Decline(reason: .issuerNotAvailable, responseCode: "05"))]))
         let blocked = Decline(reason: .doNotHonor, responseCode: "04")
         #expect(facts(refusal.with(["reason"], "Blocked Card")) == .success([.declined(blocked)]))
-        for code in ["CAPTURE", "REFUND", "REFUND_FAILED", "CANCEL_OR_REFUND", "A_NEW_EVENT"] {
-            #expect(facts(signed(item.with(["eventCode"], .string(code)))) == .success([]))
-        }
         #expect(facts(signed(item.with(["success"], "pending"))) == .success([]))
+    }
+
+    @Test("an event that the gateway has not ordered counts only if it has succeeded")
+    func unorderedEvents() throws {
+        let amount = BookAmount(2000, "eur")
+        let made = try #require(ProcessorMovement(id: "PSP1", amount: amount))
+        let events: [(String, ProcessorNotice.Fact)] = [
+            ("CAPTURE", .captured(made)), ("REFUND", .refunded(made)),
+            ("CANCEL_OR_REFUND", .ended(attemptID: nil, isExpiry: false)),
+            ("EXPIRE", .ended(attemptID: "PSP1", isExpiry: true)),
+            ("A_NEW_EVENT", .unknown(type: "A_NEW_EVENT", amount)),
+            ("<b>", .unknown(type: "unreadable", amount)),
+        ]
+        for (code, fact) in events {
+            let event = item.with(["eventCode"], .string(code))
+            #expect(facts(signed(event)) == .success([fact]))
+            #expect(facts(signed(event.with(["success"], "false"))) == .success([]))
+        }
+        let reversal = signed(item.with(["eventCode"], "CANCEL_OR_REFUND"))
+            .with(["additionalData", "modification.action"], "refund")
+        #expect(facts(reversal) == .success([.refunded(made)]))
     }
 }

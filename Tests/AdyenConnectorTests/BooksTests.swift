@@ -165,6 +165,33 @@ import WebWire
         #expect(await read([0xFF, 0xFE] + Self.report.utf8.flatMap { [$0, 0] }) == expected)
     }
 
+    /// Adyen publishes no file of them: these are from its pages on the report and on Sales day
+    /// payout.
+    @Test("every journal type is booked, or is a break")
+    func journalTypes() async throws {
+        let types: [BookLine.Kind: [String]] = [
+            .capture: ["Settled"], .captureReturned: ["SettledReversed", "CaptureFailed"],
+            .refund: ["Refunded"], .refundReturned: ["RefundedReversed", "RefundFailed"],
+            .chargeback: ["Chargeback"], .chargebackReversed: ["ChargebackReversed"],
+            .secondChargeback: ["SecondChargeback"], .payout: ["MerchantPayout"],
+            .reserve: ["DepositCorrection", "ReserveAdjustment"], .carried: ["Balancetransfer"],
+            .fee: [
+                "Fee", "MiscCosts", "PaymentCost", "SettleCost", "InvoiceDeduction",
+                "AuthorisationSchemeFee",
+            ],
+            .other: [
+                "RefundNotCleared", "BankInstructionReturned", "MatchedStatement", "MerchantPayin",
+                "ManualCorrected", "InternalCompanyPayout", "EpaPaid", "PaidOut", "PaidOutReversed",
+            ],
+        ]
+        for (kind, names) in types {
+            for name in names {
+                let batch = try await read(Self.report.replacing("Settled", with: name)).get()
+                #expect(batch?.lines[0].kind == kind, "\(name)")
+            }
+        }
+    }
+
     @Test("a report with other columns, of another batch or cut off is refused by its cause")
     func badReports() async {
         let amount = "expected an amount with up to 2 decimal places, and no other sign"

@@ -9,6 +9,11 @@ import WebWire
 @Suite struct PaymentTests {
     private let challenged = "4000000000003220"
 
+    /// The notice of a cancel by our reference has the payment's.
+    private func canceled(at sandbox: Sandbox) -> ProcessorNotice.Fact {
+        .ended(attemptID: sandbox.lines.last?.payment, isExpiry: false)
+    }
+
     @Test("a capture and a refund are only accepted, until their notices come")
     func sale() throws {
         let purchase = try Purchase()
@@ -23,7 +28,7 @@ import WebWire
         #expect(try purchase.hear().last == .done)
         #expect(purchase.payment.nextEffect == nil)
         try purchase.refund(400)
-        #expect(try purchase.effect() == .accepted())
+        #expect(try purchase.effect().isAccepted)
         #expect(purchase.payment.refunds[0].state == .pending(at: purchase.sandbox.now))
         try purchase.hear()
         #expect(purchase.payment.refunds[0].state == .succeeded(at: purchase.sandbox.now))
@@ -88,7 +93,7 @@ import WebWire
             #expect(try purchase.hold(fault) == .unknown)
             purchase.sandbox.mail = []
             #expect(try purchase.effect() == .accepted())
-            #expect(try purchase.hear() == [.done])
+            #expect(try purchase.hear() == [canceled(at: purchase.sandbox)])
             #expect(
                 purchase.payment.effects.map(\.state) == [.acknowledged(at: purchase.sandbox.now)])
             #expect(purchase.sandbox.story == [.hold, .cancel])
@@ -127,10 +132,21 @@ import WebWire
         #expect(try purchase.send(refund) == .unknown)
         #expect(purchase.sandbox.story.count { $0 == .refund } == 1)
         purchase.sandbox.pass(seconds: 2 * 86_400)
-        #expect(try purchase.send(refund) == .accepted())
+        #expect(try purchase.send(refund).isAccepted)
         #expect(purchase.sandbox.story.count { $0 == .refund } == 2, "the reason for the rule")
         refund.isKeyExpired = true
         #expect(purchase.connector.message(for: refund) == nil)
+    }
+
+    @Test("a refund that the credential may not make is rejected, and has its reason")
+    func refusedRefund() throws {
+        let purchase = try Purchase()
+        try purchase.charge()
+        try purchase.refund(300)
+        let body: JSONValue = ["errorType": "security", "errorCode": "010"]
+        let answer = WebAnswer(to: "refunds", status: 403, body: body.bytes).message
+        #expect(purchase.connector.read(answer, to: try purchase.nextEffect) == .rejected)
+        #expect(purchase.connector.refusal(in: answer)?.code == "010")
     }
 
     @Test("captures and refunds fail by notices, also after their success")
@@ -255,7 +271,8 @@ import WebWire
         purchase.sandbox.mail = []
         try purchase.giveUp()
         #expect(try purchase.effect() == .accepted())
-        #expect(try purchase.hear() == [isPaid ? .done : .refused(code: "05")])
+        let refused = ProcessorNotice.Fact.refused(code: "05")
+        #expect(try purchase.hear() == [isPaid ? canceled(at: purchase.sandbox) : refused])
         #expect(purchase.sandbox.post(url, "result=pay&number=4242424242424242") == nil)
         #expect(purchase.sandbox.story == (isPaid ? [.hold, .cancel] : []))
         #expect(try purchase.send(lookUp) == (isPaid ? .accepted() : .declined(.generic, "17")))

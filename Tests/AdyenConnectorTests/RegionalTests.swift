@@ -39,7 +39,7 @@ import WebWire
         #expect(Set(ids).count == 2)
         #expect(try await lines().map(\.attemptID) == ids)
         bill.draft.processor = ids.last.flatMap { ProcessorFacts(id: $0) }
-        #expect(try bill.send(.refund) == .accepted())
+        #expect(try bill.send(.refund).isAccepted)
         #expect(sandbox.lines.last?.payment == ids.last)
     }
 

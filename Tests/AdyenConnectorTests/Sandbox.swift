@@ -18,6 +18,7 @@ final class Sandbox {
     private(set) var bodies: [JSONValue] = []
     /// The notifications that were not taken yet.
     var mail: [[UInt8]] = []
+    var omitsOptionalMembers = false
     private var seed: UInt64 = 0
 
     static let secret = String(repeating: "5A", count: 32)
@@ -67,6 +68,10 @@ final class Sandbox {
     @discardableResult
     func order(_ command: ProcessorCommand) -> Int { run { $0.onCommand(command, &$1) } }
 
+    func act(_ act: ProcessorAct, on payment: String) -> Bool {
+        run { $0.onAct(act, payment: payment, &$1) }
+    }
+
     func pass(seconds: Int64) {
         now = now.advanced(byMilliseconds: seconds * 1000)
         run { _, _ in }
@@ -92,6 +97,7 @@ final class Sandbox {
     {
         seed += 1
         var turn = ProcessorTurn(now: now, origin: Self.origin, accounts: [account], seed: seed)
+        turn.omitsOptionalMembers = omitsOptionalMembers
         adyen.onTime(&turn)
         let result = input(&adyen, &turn)
         lines += turn.lines
@@ -115,7 +121,8 @@ final class Purchase {
     init(
         _ number: String? = "4242424242424242", at sandbox: Sandbox = Sandbox(),
         amount: Int64 = 2000,
-        currency: String = "eur", presence: ConfirmationContext = present, challenges: Bool = false
+        currency: String = "eur", presence: ConfirmationContext = present, challenges: Bool = false,
+        billing: BillingDetails? = nil
     ) throws {
         self.sandbox = sandbox
         self.number = number ?? ""
@@ -128,11 +135,13 @@ final class Purchase {
             PaymentCreated(
                 id: PaymentID(stem: try #require(IdentifierStem("0001Payment123456"))),
                 merchant: Self.merchant, isLive: false, at: sandbox.now, terms: terms,
-                clientSecret: "secret", method: try Self.method(number)))
+                clientSecret: "secret", method: try Self.method(number, billing)))
         try run(.confirm(method: nil, presence, authenticates: challenges))
     }
 
-    static func method(_ number: String?) throws -> PaymentMethodSnapshot {
+    static func method(_ number: String?, _ given: BillingDetails? = nil) throws
+        -> PaymentMethodSnapshot
+    {
         let card = try number.map { try CardNumber($0.utf8) }.map {
             CardFacts(
                 brand: $0.brand, lastFour: $0.lastFour, expiry: CardExpiry(month: 4, year: 2040)!,
@@ -142,7 +151,7 @@ final class Purchase {
         billing.name = #"Ada","number":"1"#
         return PaymentMethodSnapshot(
             id: PaymentMethodID(stem: try #require(IdentifierStem("0001Method1234567"))),
-            instrument: card.map(Instrument.card) ?? .processorPage, billing: billing)
+            instrument: card.map(Instrument.card) ?? .processorPage, billing: given ?? billing)
     }
 
     var attempt: Attempt { payment.attempts[0] }
@@ -247,6 +256,7 @@ final class Purchase {
 extension Reading {
     var facts: ProcessorFacts? { if case .approved(_, _, let facts) = self { facts } else { nil } }
     var action: CustomerAction? { if case .accepted(_, let action) = self { action } else { nil } }
+    var isAccepted: Bool { if case .accepted = self { true } else { false } }
 
     static func declined(_ reason: Decline.Reason, _ code: String) -> Reading {
         .declined(Decline(reason: reason, responseCode: code))

@@ -102,6 +102,17 @@ struct SpecificationTests {
         #expect(read(recorded["failed_void_response"], of: "cancels", to: asked[3].1) == .notFound)
     }
 
+    @Test("the connector lists exactly the event codes of Adyen's file")
+    func eventCodes() throws {
+        let webhooks = try file("adyen/Webhooks-v1.json")
+        var codes = Set(webhooks["webhooks"].members.map { String($0.name.dropFirst()) })
+        for schema in webhooks["components"]["schemas"].members {
+            let listed = schema.value["properties"]["eventCode"]["enum"]
+            codes.formUnion(listed.elements.compactMap(\.text))
+        }
+        #expect(codes.symmetricDifference(AdyenConnector.eventCodes) == [])
+    }
+
     @Test("the example of every webhook is read, once it has our reference and signature")
     func webhooks() throws {
         let purchase = try Purchase()
@@ -132,20 +143,28 @@ struct SpecificationTests {
         }
         let id = try #require(ProcessorFacts(id: "QFQTPCQ8HXSKGK82"))
         #expect(facts["AUTHORISATION"] == .approved(id, amount: 1000, currency: "EUR", .init()))
-        for code in ["CAPTURE", "CANCELLATION", "TECHNICAL_CANCEL"] {
-            #expect(facts[code] == .done)
+        let dispute = ProcessorDispute(
+            id: id.id, stage: .open, amount: BookAmount(1000, "eur"),
+            evidenceDue: Timestamp(milliseconds: 1_627_693_387_000))
+        #expect(facts["CAPTURE"] == .done)
+        for code in ["CANCELLATION", "CANCEL_OR_REFUND"] {
+            #expect(facts[code] == .ended(attemptID: "9913140798220028", isExpiry: false))
+        }
+        #expect(facts["EXPIRE"] == .ended(attemptID: id.id, isExpiry: true))
+        for code in ["SECOND_CHARGEBACK", "PREARBITRATION_LOST", "PREARBITRATION_WON"] {
+            let stage: ProcessorDispute.Stage = code.hasSuffix("WON") ? .won : .lost
+            let step = ProcessorDispute(
+                id: id.id, stage: stage, amount: dispute.amount, namesCase: false)
+            #expect(facts[code] == .disputed(step))
         }
         #expect(facts["REFUND"] == .refused(code: "05"))
         for code in ["CAPTURE_FAILED", "REFUND_FAILED", "REFUNDED_REVERSED"] {
             #expect(facts[code] == .returned(code: "05"))
         }
-        let dispute = ProcessorDispute(
-            id: id.id, stage: .open, amount: BookAmount(1000, "eur"),
-            evidenceDue: Timestamp(milliseconds: 1_627_693_387_000))
         #expect(facts["CHARGEBACK"] == .disputed(dispute))
         #expect(facts["CHARGEBACK_REVERSED"] == nil && facts["REPORT_AVAILABLE"] == nil)
-        // Ten events of payments, and the eight of disputes that have an example.
-        #expect(facts.count == 18)
+        // Eleven events of payments, the eight of disputes that have an example, and six breaks.
+        #expect(facts.count == 25)
         #expect(facts["OFFER_CLOSED"] == .declined(Decline(reason: .attemptExpired)))
     }
 }

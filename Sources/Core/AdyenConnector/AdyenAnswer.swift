@@ -10,6 +10,16 @@ struct AdyenAnswer {
     /// Null where it is no JSON.
     let body: JSONValue
 
+    /// The code of an error: no payment has this PSP reference.
+    static let unknownPayment = "167"
+    static let invalidIBAN = "161"
+    /// Adyen has failed in a way that it does not know itself, whatever the status.
+    private static let unspecified = ["0", "000"]
+    /// An earlier sending is still at work.
+    private static let keyInUse = "704"
+    /// An invalid number, verification code and expiry, with the card schemes' codes.
+    private static let cardErrors = ["101": "14", "103": "N7", "129": "54"]
+
     init?(_ message: LinkMessage) {
         guard let answer = WebAnswer(message), let call = AdyenCall(rawValue: answer.call) else {
             return nil
@@ -35,20 +45,49 @@ struct AdyenAnswer {
         return status >= 400 && isRefusal ? body["errorCode"].text : nil
     }
 
-    /// Whether the call has certainly done nothing. 704, a key that is in use, is not among these.
+    /// Whether this sending has certainly done nothing. Adyen answers 400, 403 and 422 to a request
+    /// that it cannot read, may not take, or finds invalid.
     var isRejected: Bool {
-        // Not allowed, no amount, no reference, invalid amount, unsupported currency, unreadable
-        // request, invalid merchant account, unsupported payment details.
+        if status == 401 || status == 429 { return body["errorCode"].text != nil }
+        guard let refusal, refusal != Self.keyInUse, !Self.unspecified.contains(refusal) else {
+            return false
+        }
+        // These come as 500 too: not allowed, no amount, no reference, invalid amount, unsupported
+        // currency, unreadable request, invalid merchant account, unsupported payment details.
         let codes = ["010", "100", "130", "137", "138", "702", "901", "905"]
-        return [401, 429].contains(status) && body["errorCode"].text != nil
-            || codes.contains(refusal ?? "") || (refusal ?? "").hasPrefix("905_")
-            // The checks of Checkout's own fields, and of those of 3-D Secure.
-            || status == 422 && ["14_", "15_"].contains(where: (refusal ?? "").hasPrefix)
+        return [400, 403, 422].contains(status) || codes.contains(refusal)
+            || refusal.hasPrefix("905_")
+    }
+
+    /// Nil for an error that is an everyday step, or the decline of a card or an account.
+    var reason: ProcessorRefusal? {
+        let isUsual =
+            switch call {
+            case .report: status == 404
+            case .cancels, .technicalCancel: refusal == Self.unknownPayment
+            case .expireLink: status == 422
+            default: Self.cardErrors[refusal ?? ""] != nil || refusal == Self.invalidIBAN
+            }
+        guard (400..<500).contains(status) || isRejected, !isUsual, refusal != Self.keyInUse else {
+            return nil
+        }
+        let cause: ProcessorRefusal.Cause =
+            [408, 429].contains(status)
+            ? .temporary : refusal == "138" ? .currencyNotSupported : .account
+        return ProcessorRefusal(
+            status: status, code: body["errorCode"].text, parameter: field, cause: cause)
+    }
+
+    /// Only the message names it: "Required field 'reference' is not provided."
+    private var field: String? {
+        let parts = (body["message"].text ?? "").split(separator: "'", maxSplits: 2)
+        return parts.count > 1 && parts[0].lowercased().hasSuffix("field ")
+            ? String(parts[1]) : nil
     }
 
     /// The final refusal of a payment or of its card.
     func decline(brand: CardBrand, _ presence: ConfirmationContext) -> Decline? {
-        if let code = ["101": "14", "103": "N7", "129": "54"][refusal ?? ""] {
+        if let code = Self.cardErrors[refusal ?? ""] {
             return Decline(iso8583: code)
         }
         guard ["Refused", "Error", "Cancelled"].contains(result) else { return nil }

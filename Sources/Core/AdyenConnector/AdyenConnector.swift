@@ -1,5 +1,5 @@
 public import Connectors
-import Payments
+public import Payments
 public import Primitives
 public import WebWire
 
@@ -21,6 +21,9 @@ public import WebWire
 //
 // A regional method is captured with its AUTHORISATION, and has no close: an offer stays open until
 // OFFER_CLOSED, and a debit that fails comes back as a CHARGEBACK.
+//
+// A modification that the gateway has not ordered comes with the payment's reference: see
+// `AdyenEvent`.
 //
 // Adyen has no call that reads a payment. The settlement details report covers a lost notice.
 
@@ -53,6 +56,8 @@ public struct AdyenConnector: WebConnector {
     public func read(_ answer: LinkMessage, to operation: LinkOperation) -> Reading {
         AdyenAnswer(answer).map { AdyenReader(operation, $0).reading } ?? .unknown
     }
+
+    public func refusal(in answer: LinkMessage) -> ProcessorRefusal? { AdyenAnswer(answer)?.reason }
 
     public func name(of message: LinkMessage) -> String { WebCall(message)?.name ?? "" }
 

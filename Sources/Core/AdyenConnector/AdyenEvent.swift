@@ -62,25 +62,72 @@ struct AdyenEvent {
         guard let reference = item["merchantReference"].text.flatMap(ProcessorReference.init),
             isSuccess || item["success"] == "false"
         else { return nil }
-        return fact(isOfAttempt: reference.namesAttempt).map { ProcessorNotice(reference, $0) }
+        let code = AdyenEventCode(item["eventCode"].text ?? "")
+        let fact = reference.namesAttempt ? fact(ofAttempt: code) : fact(ofOrder: code)
+        let isNamed =
+            switch (code, fact) {
+            case (_, .unknown?): true
+            case (.refund, _), (.refundFailed, _): !reference.namesAttempt
+            default: false
+            }
+        return fact.map {
+            ProcessorNotice(reference, $0, id: isNamed ? item["pspReference"].text : nil)
+        }
     }
 
-    /// A modification that the gateway has not ordered has the attempt's reference. With that,
-    /// `done` stands for a close, so a capture or a refund must not say it.
-    private func fact(isOfAttempt: Bool) -> ProcessorNotice.Fact? {
-        let refused = ProcessorNotice.Fact.refused(code: AdyenRefusal.generic)
-        switch (item["eventCode"].text, isOfAttempt) {
-        case ("AUTHORISATION", true): return isSuccess ? approval : .declined(decline)
-        case ("CANCELLATION", _), ("TECHNICAL_CANCEL", _), ("CAPTURE", false), ("REFUND", false):
-            return isSuccess ? .done : refused
-        case ("CAPTURE_FAILED", false), ("REFUND_FAILED", false), ("REFUNDED_REVERSED", false):
-            return isSuccess && !isRetried ? .returned(code: AdyenRefusal.generic) : nil
-        case ("OFFER_CLOSED", true):
-            return isSuccess && isRegional ? .declined(Decline(reason: .attemptExpired)) : nil
-        case ("EXPIRE", true): return isSuccess ? .done : nil
-        case (let code?, _): return isSuccess ? Self.stages[code].flatMap(dispute) : nil
-        case (nil, _): return nil
+    /// The result of a capture, refund or cancel that the gateway has ordered.
+    private func fact(ofOrder code: AdyenEventCode) -> ProcessorNotice.Fact? {
+        switch code {
+        case .cancel, .capture, .refund: isSuccess ? .done : .refused(code: AdyenRefusal.generic)
+        case .captureFailed, .refundFailed:
+            isSuccess && !isRetried ? .returned(code: AdyenRefusal.generic) : nil
+        case .dispute, .unknown: fact(ofAttempt: code)
+        case .cancelOrRefund: fact(ofAttempt: .unknown)
+        case .authorisation, .offerClosed, .expire, .movesNoMoney: nil
         }
+    }
+
+    /// A modification without a reference of its own, as from the Customer Area, has the payment's.
+    private func fact(ofAttempt code: AdyenEventCode) -> ProcessorNotice.Fact? {
+        guard isSuccess else {
+            return switch code {
+            case .authorisation: .declined(decline)
+            case .cancel: .refused(code: AdyenRefusal.generic)
+            default: nil
+            }
+        }
+        switch code {
+        case .authorisation: return approval
+        case .offerClosed: return isRegional ? .declined(Decline(reason: .attemptExpired)) : nil
+        case .expire:
+            return .ended(attemptID: payment ?? ProcessorFacts(adyen: item)?.id, isExpiry: true)
+        // The action is not signed. A wrong one moves no money: a hold has nothing to refund, and
+        // a charge no hold to end. The report then has the refund.
+        case .cancelOrRefund where item["additionalData"]["modification.action"] == "refund",
+            .refund:
+            return movement(.done).map { .refunded($0) }
+        case .cancel, .cancelOrRefund: return .ended(attemptID: payment, isExpiry: false)
+        // The money of a regional payment has come with its AUTHORISATION.
+        case .capture: return isRegional ? nil : movement(.done).map { .captured($0) }
+        case .captureFailed: return isRetried ? nil : movement(.failed).map { .captured($0) }
+        case .refundFailed: return isRetried ? nil : movement(.failed).map { .refunded($0) }
+        case .dispute(let stage, let endsInquiry): return dispute(stage, endsInquiry: endsInquiry)
+        case .movesNoMoney: return nil
+        case .unknown:
+            let type = ProcessorFacts(id: item["eventCode"].text ?? "")?.id ?? "unreadable"
+            return amount == 0 ? nil : .unknown(type: type, BookAmount(amount, currency))
+        }
+    }
+
+    /// The PSP reference of the payment, where the event has one of its own besides.
+    private var payment: String? {
+        item["originalReference"].text.flatMap { ProcessorFacts(id: $0)?.id }
+    }
+
+    private func movement(_ state: ProcessorMovement.State) -> ProcessorMovement? {
+        ProcessorMovement(
+            id: item["pspReference"].text ?? "", amount: BookAmount(amount, currency), state: state,
+            attemptID: payment)
     }
 
     /// Adyen itself repeats a capture or refund that has failed for "a technical issue"
@@ -90,22 +137,6 @@ struct AdyenEvent {
         let words = (item["reason"].text ?? "").lowercased().split { !$0.isLetter }
         return zip(words, words.dropFirst()).contains { $0 == "technical" && $1 == "issue" }
     }
-
-    /// CHARGEBACK_REVERSED is not among these: it only says that the issuer has the defense.
-    private static let stages: [String: ProcessorDispute.Stage] = [
-        "REQUEST_FOR_INFORMATION": .inquiry, "NOTIFICATION_OF_CHARGEBACK": .open,
-        "CHARGEBACK": .open,
-        "ISSUER_RESPONSE_TIMEFRAME_EXPIRED": .won, "PREARBITRATION_WON": .won,
-        "PREARBITRATION_ISSUER_WITHDRAWN": .won, "SCHEME_ARBITRATION_WON": .won,
-        "DISPUTE_DEFENSE_PERIOD_ENDED": .lost, "SECOND_CHARGEBACK": .lost,
-        "PREARBITRATION_ACCEPTED": .lost, "PREARBITRATION_LOST": .lost,
-        "SCHEME_ARBITRATION_LOST": .lost,
-    ]
-
-    /// These also end a request for information.
-    private static let endsOfTime: [JSONValue] = [
-        "ISSUER_RESPONSE_TIMEFRAME_EXPIRED", "DISPUTE_DEFENSE_PERIOD_ENDED",
-    ]
 
     /// The reason codes of Visa, Mastercard, American Express and SEPA.
     private static let reasons: [String: Dispute.Reason] = [
@@ -120,7 +151,11 @@ struct AdyenEvent {
         "MD06": .debitNotAuthorized, "AM05": .duplicate,
     ]
 
-    private func dispute(at stage: ProcessorDispute.Stage) -> ProcessorNotice.Fact? {
+    /// Some events have the dispute's PSP reference and the payment's only if the webhook is set so
+    /// (docs.adyen.com, "Dispute webhooks"). Adyen does not say which one they have otherwise.
+    private func dispute(_ stage: ProcessorDispute.Stage, endsInquiry: Bool)
+        -> ProcessorNotice.Fact?
+    {
         guard amount > 0, let id = ProcessorFacts(adyen: item)?.id else { return nil }
         let data = item["additionalData"]
         let code = (data["chargebackReasonCode"].text ?? data["rfiReasonCode"].text ?? "")
@@ -129,8 +164,8 @@ struct AdyenEvent {
                 id: id, stage: stage, amount: BookAmount(amount, currency),
                 reason: Self.reasons[code.filter { $0 != " " }] ?? .general,
                 evidenceDue: data["defensePeriodEndsAt"].text.flatMap(WebTime.time(rfc3339:)),
-                endsInquiry: Self.endsOfTime.contains(item["eventCode"]),
-                credit: isRegional ? item["originalReference"].text : nil))
+                endsInquiry: endsInquiry, credit: isRegional ? payment : nil,
+                namesCase: payment != nil && payment != id))
     }
 
     /// Nil for a verification.

@@ -6,6 +6,7 @@ import WebWire
 struct AdyenPayment {
     private let operation: LinkOperation
     private var presence: ConfirmationContext { operation.presence }
+    private var shopper: AdyenShopper { AdyenShopper(operation) }
 
     /// The limits of `returnUrl` and `origin`.
     private static let returnURLByteCountMax = 1024
@@ -43,6 +44,7 @@ struct AdyenPayment {
             "shopperInteraction": interaction,
             "recurringProcessingModel": processingModel, "authenticationData": authentication,
             "threeDS2RequestData": challengeRequest, "mpiData": importedResult,
+            "billingAddress": shopper.address,
         ]
         let method: JSONValue = [
             "networkPaymentReference": JSONValue(presence.credential?.networkTransactionID)
@@ -50,7 +52,8 @@ struct AdyenPayment {
         return AdyenCall.payments.post(
             "/payments", members, key: operation.idempotencyKey(),
             more: [
-                AdyenCall.part(continuing: shopper), .text(#","paymentMethod":{"type":"scheme""#),
+                AdyenCall.part(continuing: challengeFacts),
+                .text(#","paymentMethod":{"type":"scheme""#),
                 AdyenCall.part(continuing: method),
             ] + card + [.text("}")])
     }
@@ -79,7 +82,8 @@ struct AdyenPayment {
             "amount": operation.adyenAmount, "reference": "\(operation.reference)",
             "manualCapture": true, "reusable": false, "allowedPaymentMethods": ["scheme"],
             "returnUrl": JSONValue(returnURL), "shopperStatement": statement,
-            "threeDS2RequestData": challengeRequest,
+            "threeDS2RequestData": challengeRequest, "billingAddress": shopper.address,
+            "shopperEmail": shopper.email, "telephoneNumber": shopper.phone,
         ]
         return AdyenCall.createLink.post("/paymentLinks", members, key: operation.idempotencyKey())
     }
@@ -129,13 +133,15 @@ struct AdyenPayment {
         asksForChallenge ? ["threeDSRequestorChallengeInd": "03"] : .null
     }
 
-    /// Visa and JCB authenticate only with a way to contact the cardholder.
-    private var shopper: JSONValue {
+    /// Visa and JCB authenticate only with a way to contact the cardholder. Other payments do
+    /// not need these personal data.
+    private var challengeFacts: JSONValue {
         guard challengeURL != nil else { return [:] }
         return [
             "channel": "Web", "browserInfo": Self.browser,
             "origin": text(presence.redirect?.origin, limit: Self.originByteCountMax),
-            "shopperEmail": text(operation.method.billing.email, limit: 256),
+            "shopperEmail": shopper.email, "telephoneNumber": shopper.phone,
+            "shopperIP": shopper.ipAddress,
         ]
     }
 

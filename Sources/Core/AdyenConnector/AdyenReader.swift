@@ -1,5 +1,6 @@
 import Connectors
 import Payments
+import Primitives
 import WebWire
 
 /// Gives an answer its meaning for one operation.
@@ -9,10 +10,6 @@ struct AdyenReader {
     private var body: JSONValue { answer.body }
     private var calls: AdyenCalls { AdyenCalls(operation) }
     private var method: AdyenMethod? { AdyenMethod(operation) }
-
-    /// The code of an error: no payment has this PSP reference.
-    private static let unknownPayment = "167"
-    private static let invalidIBAN = "161"
 
     init(_ operation: LinkOperation, _ answer: AdyenAnswer) {
         self.operation = operation
@@ -45,7 +42,7 @@ struct AdyenReader {
         case "Authorised" where amount == true && isAbout("merchantReference") == true:
             return approval
         // The signed notification has what such an answer lacks.
-        case "Authorised": return ProcessorFacts(adyen: body).map { .accepted($0) }
+        case "Authorised": return facts.map { .accepted($0) }
         case "Pending" where method != nil && body["action"] != .null, "PresentToShopper":
             return code.map { .accepted(nil, $0) }
         case "Pending", "Received": return .accepted()
@@ -62,9 +59,9 @@ struct AdyenReader {
     }
 
     private var approval: Reading? {
-        guard answer.result == "Authorised", isAbout("merchantReference") == true,
-            let facts = ProcessorFacts(adyen: body)
-        else { return nil }
+        guard answer.result == "Authorised", isAbout("merchantReference") == true, let facts else {
+            return nil
+        }
         guard method == nil else {
             let currency = operation.adyenCurrency.lowercased()
             return .received([
@@ -75,10 +72,24 @@ struct AdyenReader {
         return .approved(code: approved.code, check: approved.check, facts)
     }
 
+    /// Adyen tells no deadline. It keeps a hold for 28 days, but the scheme's own time counts
+    /// (docs.adyen.com, "Authorization adjustment"). Online only one of these is below the
+    /// gateway's seven days: Visa's five for a payment that the merchant initiates.
+    private var facts: ProcessorFacts? {
+        var facts = ProcessorFacts(adyen: body)
+        if operation.kind == .authorize, operation.method.instrument.brand == .visa,
+            operation.presence.isMerchantInitiated
+        {
+            facts?.captureBefore = operation.trace.transmittedAt.advanced(
+                byMilliseconds: 5 * 86_400_000)
+        }
+        return facts
+    }
+
     private var decline: Decline? {
         let decline = answer.decline(brand: operation.method.instrument.brand, operation.presence)
         guard method != nil else { return decline }
-        return answer.refusal == Self.invalidIBAN
+        return answer.refusal == AdyenAnswer.invalidIBAN
             ? Decline(reason: .invalidAccount) : decline.map(AdyenMethod.decline)
     }
 
@@ -143,15 +154,16 @@ struct AdyenReader {
 
     private var modification: Reading? {
         if isReceived, amountFits == true, body["paymentPspReference"].text == calls.pspReference {
-            return .accepted()
+            return .accepted(operation.kind == .refund ? ProcessorFacts(adyen: body) : nil)
         }
-        return [Self.unknownPayment: "25", "137": "13"][answer.refusal ?? ""].map {
+        // Final for all sendings: had an earlier one acted, the key would replay its answer.
+        return [AdyenAnswer.unknownPayment: "25", "137": "13"][answer.refusal ?? ""].map {
             .declined(Decline(iso8583: $0))
         }
     }
 
     private var cancel: Reading? {
-        isReceived ? .accepted() : answer.refusal == Self.unknownPayment ? .notFound : nil
+        isReceived ? .accepted() : answer.refusal == AdyenAnswer.unknownPayment ? .notFound : nil
     }
 
     // MARK: Comparisons, which are nil for a field that is absent

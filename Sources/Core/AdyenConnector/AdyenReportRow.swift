@@ -38,12 +38,16 @@ struct AdyenReportRow {
         "settled": .capture, "settledreversed": .captureReturned, "refunded": .refund,
         "refundedreversed": .refundReturned, "chargeback": .chargeback,
         "chargebackreversed": .chargebackReversed, "secondchargeback": .secondChargeback,
+        "capturefailed": .captureReturned, "refundfailed": .refundReturned,
     ]
 
+    /// Every row moves money, so any other type is a break. Among them are a payout that has come
+    /// back, money that was paid in or corrected by hand, payouts to others, and RefundNotCleared,
+    /// after which the refund may still be paid.
     private static let kindsOfAccounts: [String: BookLine.Kind] = [
         "fee": .fee, "invoicededuction": .fee, "paymentcost": .fee, "misccosts": .fee,
         "depositcorrection": .reserve, "reserveadjustment": .reserve, "merchantpayout": .payout,
-        "balancetransfer": .carried,
+        "balancetransfer": .carried, "authorisationschemefee": .fee, "settlecost": .fee,
     ]
 
     /// The zones whose abbreviations have one meaning, with their hours ahead of UTC.
@@ -76,7 +80,10 @@ struct AdyenReportRow {
             created?.clock == nil ? nil : created?.instant(minutesAhead: $0 * 60)
         }
         guard let kind = Self.kindsOfPayments[type] else {
-            return BookLine(Self.kindsOfAccounts[type] ?? .other, id: id, net: net, at: at)
+            let kind = Self.kindsOfAccounts[type] ?? .other
+            return BookLine(
+                kind, reference: kind == .other ? reference(of: kind) : nil, id: id, net: net,
+                at: at)
         }
         let gross = try amount(.grossCurrency, debit: .grossDebit, credit: .grossCredit)
         // Adyen's rate is rounded, so a converted line tells its fees only by their columns.

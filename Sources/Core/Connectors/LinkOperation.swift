@@ -83,6 +83,12 @@ public struct LinkOperation: Sendable {
     public var profile = MerchantProfile()
     /// The link's page on which a tester plays payers.
     public var payerPage: String?
+    /// The payment's `receipt_email`, or else its customer's; only where 3-D Secure may need it.
+    public var contactEmail: String?
+
+    public var payerEmail: String? {
+        method.billing.email.flatMap { $0.isEmpty ? nil : $0 } ?? contactEmail
+    }
 
     /// Whether the payer sends the money.
     public var isRegional: Bool { method.instrument.regional != nil }

@@ -18,7 +18,7 @@ struct LinkCredentialsCommand: ParsableCommand {
               api_key=…        the key of the processor's API
               notice_secret=…  the secret that signs its notifications
               account=…        Adyen's merchant account
-              report_key=…     the key for reports, where that is another
+              report_key=…     the key for reports: at Adyen, that of a report user
 
             A Pix link has client_id=…, client_secret=… and pix_key=…, and the client certificate \
             of --certificate.

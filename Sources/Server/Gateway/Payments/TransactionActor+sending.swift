@@ -232,6 +232,16 @@ extension TransactionActor {
             operation.trace.assigned?.notBefore == nil
         else { return PaymentInput(.notSent(request)) }
         await shard.describeMerchant(in: &operation)
+        if operation.arrangement != nil, operation.presence.canAuthenticate,
+            operation.payerEmail == nil
+        {
+            operation.contactEmail = payment.terms.receiptEmail
+            // Read now and never copied, so that an erased customer has none.
+            if operation.contactEmail == nil, let customer = payment.terms.details.customer {
+                operation.contactEmail = await shard.replica.customer(customer)?.details?.contact
+                    .email
+            }
+        }
         if operation.kind != .increment {
             guard let presence = operation.presence.restoring(proof) else {
                 return PaymentInput(.notSent(request))

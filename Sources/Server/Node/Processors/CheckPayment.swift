@@ -217,7 +217,7 @@ extension CheckedAccount.Result {
 extension ProcessorNotice {
     fileprivate var outcome: CheckPayment.Outcome? {
         switch fact {
-        case .done: .done
+        case .done, .ended: .done
         case .refused, .returned: .refused("was refused by a notice")
         default: nil
         }
