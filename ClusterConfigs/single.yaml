@@ -141,6 +141,8 @@ links:
   #   paid_to: gateway
   #   # Whether the processor has cleared the account for card numbers.
   #   card_numbers: false
+  #   # Parameters that the processor opens only on request, and has not opened for the account.
+  #   omit_parameters: [mit_exemption]
   #   # The processor's limit for one account.
   #   requests_per_second: 25
 

@@ -182,6 +182,17 @@ final class NoticeLog: Sendable {
                     "link": "\(link)", "merchant": "\(merchant?.description ?? "none")",
                     "service": "\(service)", "trouble": "\(trouble?.name ?? "none")",
                 ])
+        case .callRefused(let link, let merchant, let call, let refusal):
+            // The throttle keeps its keys, and a processor may invent any number of codes.
+            let key = "\(link) \(call) \(refusal.text.utf8.reduce(0 as UInt8, &+))"
+            guard let heldBack = failures.withLock({ $0.admit(key, at: loop.now) }) else { return }
+            logger.warning(
+                "processor refused a call",
+                metadata: [
+                    "link": "\(link)", "merchant": "\(merchant?.description ?? "none")",
+                    "call": "\(call)", "code": "\(refusal.code)",
+                    "param": "\(refusal.parameter ?? "none")", "not_logged": "\(heldBack)",
+                ])
         case .breakerMoved(let link, let state):
             let metadata: Logger.Metadata = ["link": "\(link)", "state": "\(state)"]
             if state == .open {

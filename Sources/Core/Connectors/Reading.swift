@@ -145,6 +145,15 @@ public struct PaymentInput: Hashable, Sendable {
         self.command = command
     }
 
+    /// The same with the reason of a refusal before the outcome of its request.
+    public func explained(
+        by refusal: @autoclosure () -> ProcessorRefusal?, of operation: LinkOperation
+    ) -> PaymentInput {
+        guard first == nil, let command, let refusal = refusal() else { return self }
+        let reason = ProcessorInput.refused(sequence: operation.trace.sequence, refusal)
+        return PaymentInput(first: .processor(reason), then: command)
+    }
+
     init(first: PaymentCommand, then command: PaymentCommand) {
         self.first = first
         self.command = command

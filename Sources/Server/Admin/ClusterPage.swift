@@ -1,4 +1,5 @@
 import Cluster
+import Links
 import Node
 import NodeTLS
 import Primitives
@@ -141,6 +142,8 @@ package struct ClusterPage: Codable, Sendable {
     package let health: String?
     /// Those under way.
     package let splits: [SplitEntry]?
+    /// Left out while every link has the credential that it needs.
+    package var linksWithoutCredential: [String]?
 
     package init(_ served: ServedNode) async {
         let status = await served.node.clusterStatus()
@@ -152,6 +155,8 @@ package struct ClusterPage: Codable, Sendable {
         let reasons = ReadinessText.lines(await served.node.unreadyReasons())
         self.reasons = reasons
         isReady = reasons.isEmpty
+        let lacking = served.node.links.linksWithoutCredential
+        linksWithoutCredential = lacking.isEmpty ? nil : lacking
         clock = ClockText.text(status.clock)
         version = status.topology.version.rawValue
         heldBackBy = status.heldBackBy

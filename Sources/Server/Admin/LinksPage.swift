@@ -11,7 +11,7 @@ package struct LinksPage: Codable, Sendable {
         package let name: String
         /// `live` or `test`.
         package let mode: String
-        /// `up`, `down`, or `opening` while its owner is new.
+        /// `up`, `down`, or `opening` while its owner is new. Without a credential it is `down`.
         package let session: String
         package let inFlight: Int
         /// The breaker's state, such as `closed`.
@@ -39,29 +39,34 @@ package struct LinksPage: Codable, Sendable {
     package init(_ node: Node) async {
         let members = await node.clusterStatus().members
         let credentials = await CredentialStore(node).credentialCounts
+        let lacking = node.links.linksWithoutCredential
         regions = await node.links.statuses().map { region in
             Region(
                 region: region.region, owner: region.owner.flatMap { members[$0]?.name },
-                links: region.links.map { $0.map { Link($0, credentials: credentials[$0.name]) } })
+                links: region.links?.map {
+                    Link(
+                        $0, credentials: credentials[$0.name],
+                        lacksCredential: lacking.contains($0.name))
+                })
         }
     }
 }
 
 extension LinksPage.Link {
-    fileprivate init(_ link: LinkStatus, credentials: Int?) {
+    fileprivate init(_ link: LinkStatus, credentials: Int?, lacksCredential: Bool) {
         self.credentials = credentials
         name = link.name
         mode = link.isLive ? "live" : "test"
         session =
             switch link.connection {
             case .opening: "opening"
-            case .up: "up"
+            case .up: lacksCredential ? "down" : "up"
             case .down: "down"
             }
         inFlight = link.inFlightCount
         breaker = "\(link.breaker)"
         standing = "\(link.standing)"
         epoch = link.epoch
-        trouble = link.trouble?.name
+        trouble = (lacksCredential ? .noCredential : link.trouble)?.name
     }
 }

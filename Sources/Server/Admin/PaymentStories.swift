@@ -216,7 +216,7 @@ extension PaymentEvent {
         case .created(let facts): facts.at
         case .attemptStarted(let start): start.at
         case .processor(.effectAccepted(_, let at)): at
-        case .processor(.reopened(_, _, let at)): at
+        case .processor(.reopened(_, _, let at)), .processor(.refused(_, _, _, let at)): at
         case .processor(.surplus(let event)): event.at
         case .deferral(.begun(let deferral)): deferral.stamp
         case .deferral(.continued(let at)), .deferral(.ended(_, let at)): at
@@ -291,6 +291,11 @@ extension PaymentEvent {
             return "\(request.words) declined with response code \(decline.responseCode)"
         case .notSent(let request, _) where payment.attempts[request.attempt].isBlocked:
             return "\(request.words) was blocked: no acquirer has seen it"
+        case .notSent(let request, _) where payment.attempts[request.attempt].refusal != nil:
+            return "\(request.words) has failed: the processor has done nothing"
+        case .processor(.refused(let attempt, let number, let refusal, _)):
+            let call = number.map { "the \(effect($0))" } ?? "attempt \(attempt)"
+            return "the processor refused \(call): \(refusal.text)"
         case .notSent(let request, _): return "\(request.words) was not sent: no link took it"
         case .lost(let request, .blocked(let check), let reversal):
             return "\(request.words) approved with cvc_check \(check.name ?? "absent"), and "

@@ -11,3 +11,15 @@ public protocol LinkCredentials: Sendable {
     /// The accounts that have a credential at a link, each with the time of its first one.
     func accounts(of link: String) -> [(merchant: MerchantID?, since: Timestamp)]
 }
+
+extension LinkCredentials {
+    /// Whether a link needs a credential and has none: its own, or where merchants are paid, that
+    /// of any merchant.
+    package func lacksAny(for link: LinkOptions) -> Bool {
+        guard link.web != nil else { return false }
+        guard link.payee == .merchant else {
+            return credential(of: link.name, merchant: nil) == nil
+        }
+        return !accounts(of: link.name).contains { $0.merchant != nil }
+    }
+}

@@ -45,6 +45,23 @@ package actor LinkDirectory: LoopActor {
 
     package nonisolated var credentials: any LinkCredentials { parts.credentials }
 
+    /// The links that take no payment until a credential is set. They still connect, so that a new
+    /// cluster gets ready. Loop only.
+    package nonisolated var linksWithoutCredential: [String] {
+        parts.options.filter { parts.credentials.lacksAny(for: $0) }.map(\.name)
+    }
+
+    /// Shows a change of the credentials in the metrics of the links that this node owns.
+    package func updateMetrics() async {
+        let lacking = linksWithoutCredential
+        for links in regions {
+            for status in await links.serving.server?.statuses ?? [] where status.webKind != nil {
+                let isUp = status.connection == .up && !lacking.contains(status.name)
+                parts.metrics.linkIsUp(status.name, links.region, isUp)
+            }
+        }
+    }
+
     package nonisolated var hasRegionalMethods: Bool {
         parts.options.contains { $0.methods.contains { $0.rules != nil } }
     }

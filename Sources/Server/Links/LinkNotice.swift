@@ -17,6 +17,8 @@ public enum LinkNotice: Hashable, Sendable {
     case keyChangeDeclined(link: String, region: String)
     /// The calls of an account fail, or with nil work again; without a merchant, the link's own.
     case troubleChanged(link: String, merchant: MerchantID?, service: String, to: LinkTrouble?)
+    /// The processor has answered a call with an error.
+    case callRefused(link: String, merchant: MerchantID?, call: String, ProcessorRefusal)
     case breakerMoved(link: String, to: CircuitBreaker.StateName)
     /// The link declines more than usual, or has stopped to; without a segment, in all of them.
     case approvalsChanged(link: String, region: String, segment: String?, isDegraded: Bool)

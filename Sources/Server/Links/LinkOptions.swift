@@ -29,6 +29,8 @@ public struct LinkOptions: Sendable {
     public var payee = Payee.gateway
     /// Whether the account is cleared for card numbers, as every ISO 8583 host's is.
     public var takesCardNumbers = true
+    /// Those of `LinkAbilities.parametersOnRequest` that the processor has not opened.
+    public var omittedParameters: [String] = []
     /// The methods that it is sent. Cards include the processor's page.
     public var methods: [Instrument.Kind] = [.card]
     /// The page of a simulated processor on which a tester plays the payer.

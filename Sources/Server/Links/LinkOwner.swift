@@ -56,6 +56,8 @@ package actor LinkOwner: LoopActor {
 
     /// The shards of a cluster, and the checks of links.
     private static let fenceCountMax = Slot.count + 1
+    /// Between the 3 MiB of a payment's answer and the 4 MiB of a frame.
+    private static let answerByteCountMax = 7 << 19
 
     init(
         _ parts: LinkParts, host: ShardHost, term: Term, region: String,
@@ -203,7 +205,13 @@ package actor LinkOwner: LoopActor {
                     paymentKind: needsKind ? link?.connector.kind(of: message) : nil))
         }
         let order = LinkOrder(link: frame.link, message: message, fence: frame.fence, kind: kind)
-        return await send(order, sendBy: frame.sendBy)
+        let reply = await send(order, sendBy: frame.sendBy)
+        // Only a report is too long for a frame, and only a link's check asks for one this way.
+        guard case .answered(let answer, let connection) = reply,
+            answer.bytes.count > Self.answerByteCountMax, let report = WebAnswer(answer)
+        else { return reply }
+        let head = WebAnswer(to: report.call, status: report.status, body: [])
+        return .answered(head.message, connection: connection)
     }
 
     /// Writes an order's message, unless `sendBy` has passed, and waits for the answer.

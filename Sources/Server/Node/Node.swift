@@ -247,7 +247,7 @@ public actor Node: LoopActor {
         await transfers.start()
         await cluster.answer(for: ClusterNode.pageGroup, by: pages)
         await cluster.answer(for: ClusterNode.noticeGroup, by: notices)
-        await credentials.start(isNeeded: !webLinks.isEmpty)
+        await credentials.start(isNeeded: !webLinks.isEmpty, for: links)
         if closedBy == nil {
             await router.start()
             await clearing.start()

@@ -283,6 +283,9 @@ public struct NodeFileTemplate: Sendable {
                 if hasFolders { lines.append("folder: \(link.name).files") }
             case .processor(let kind, let url):
                 lines += ["kind: \(kind)"] + (url.map { ["address: \(yaml($0))"] } ?? []) + [mode]
+                if kind == "stripe" {
+                    lines.append("# Until Stripe has opened it: omit_parameters: [mit_exemption]")
+                }
             }
             return (lines + link.settings).joined(separator: "\n    ")
         }.joined(separator: "\n")

@@ -8,7 +8,10 @@ import WebWire
 
 /// The keys of a link whose processor is reached over HTTPS.
 enum WebLinkPart {
-    static let keys = ["addresses", "authority", "paid_to", "card_numbers", "requests_per_second"]
+    static let keys = [
+        "addresses", "authority", "paid_to", "card_numbers", "omit_parameters",
+        "requests_per_second",
+    ]
 
     private enum PaidTo: String, CaseIterable {
         case gateway, merchant
@@ -39,6 +42,13 @@ enum WebLinkPart {
         let paidTo = try section.choice("paid_to", else: PaidTo.gateway)
         link.payee = paidTo == .merchant ? .merchant : .gateway
         link.takesCardNumbers = try section.flag("card_numbers", else: link.takesCardNumbers)
+        if section.has("omit_parameters") {
+            let known = connector.abilities.parametersOnRequest
+            let names = known.isEmpty ? "\(kind) has none" : known.joined(separator: ", ")
+            link.omittedParameters = try section.list(
+                "omit_parameters", expecting: "parameters that are opened on request (\(names))"
+            ) { known.contains($0) ? $0 : nil }
+        }
         if section.has("requests_per_second") {
             web.requestsPerSecond = try section.integer("requests_per_second", in: 1...1_000_000)
         }
@@ -83,11 +93,13 @@ enum WebLinkPart {
                 ConfigurationTree.Pair(key: service.rawValue, value: .text($0.text))
             }
         }
+        let omitted = link.omittedParameters.map(ConfigurationTree.text)
         let values: [(String, ConfigurationTree?)] = [
             ("kind", .text(kind)), ("addresses", .mapping(others)),
             ("authority", web.authority.map { .text($0) }),
             ("paid_to", .text(link.payee == .merchant ? "merchant" : "gateway")),
             ("card_numbers", .flag(link.takesCardNumbers)),
+            ("omit_parameters", omitted.isEmpty ? nil : .list(omitted)),
             ("requests_per_second", web.requestsPerSecond.map { .number($0) }),
         ]
         return values.compactMap { key, value in value.map { .init(key: key, value: $0) } }

@@ -226,6 +226,11 @@ package actor WebTransport: LinkTransport {
                 completeUntil: call.service == .reports ? completeUntil(response) : nil)
             let health = connector.health(of: answer)
             if call.service != .tokens { accounts.record(health, of: call) }
+            if response.status >= 400, let refusal = connector.refusal(in: answer.message) {
+                parts.onNotice(
+                    .callRefused(
+                        link: options.name, merchant: call.merchant, call: call.name, refusal))
+            }
             // Behind a proxy's error the request may still be under way.
             let isFinished = health != .failing && response.status < 500
             return .answered(
@@ -286,7 +291,8 @@ package actor WebTransport: LinkTransport {
                     : .cannotConnect(link: link, region: region, reason: failure))
         }
         guard state != before else { return }
-        parts.metrics.linkIsUp(link, region, state == .up)
+        parts.metrics.linkIsUp(
+            link, region, state == .up && !parts.credentials.lacksAny(for: options))
         if state == .up { parts.onNotice(.up(link: link, region: region)) }
         backoff.reset()
         scheduleCheck()

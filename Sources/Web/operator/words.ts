@@ -56,9 +56,9 @@ export function linkState(link: AcquirerLink): State {
   const { session, standing, breaker, credentials, trouble } = link;
   if (standing !== "open") return ["info", capital(standing)];
   const why = trouble?.replace(/_/g, " ").replace(/\b(tls|mac)\b/, (word) => word.toUpperCase());
+  if (credentials === 0) return ["bad", "No credential"];
   if (session === "down") return ["bad", why ? `Down: ${why}` : "Down"];
   if (session === "opening") return ["warn", "Signing on"];
-  if (credentials === 0) return ["bad", "No credential"];
   if (why) return ["warn", capital(why)];
   const [tone, words] = breakerState(breaker);
   return tone === "good" ? ["good", "Up"] : [tone, `Breaker ${words.toLowerCase()}`];

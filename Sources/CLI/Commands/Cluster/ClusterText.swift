@@ -47,6 +47,9 @@ enum ClusterText {
         if let holder = page.heldBackBy {
             lines.append("\(holder) runs an older release, and keeps what is new from being used")
         }
+        lines += (page.linksWithoutCredential ?? []).map {
+            "the link \($0) has no credential, and takes no payment: sunny links credentials set"
+        }
         return lines.map { "\n  warning: \($0)" }.joined()
     }
 

@@ -11,7 +11,7 @@ public enum FeatureFlag: String, CaseIterable, Sendable {
         case .compression: "Long answers of the API are compressed for callers that accept gzip."
         case .deferral: "Payments are deferred while all links are down, by the offline terms."
         case .devices: "Offline devices can be registered. Registered ones upload without it too."
-        case .fallbacks: "A failed attempt is tried at another acquirer, by the routing policy."
+        case .fallbacks: "An attempt goes to another acquirer: if not sent, or by the policy."
         case .reportedCards:
             "A card that another merchant has reported as fraud is challenged, and not blocked."
         }

@@ -30,6 +30,17 @@ public struct ProcessorRefusal: Hashable, Sendable {
     /// Whether the same call can succeed later, with nothing changed.
     public var isTemporary: Bool { cause == .temporary }
 
+    /// The failure that the shop is told. Only a temporary one asks for a retry.
+    public var declineReason: Decline.Reason {
+        switch cause {
+        case .temporary: .processingError
+        case .account: .processorRefused
+        case .amountTooSmall: .amountTooSmall
+        case .amountTooLarge: .amountTooLarge
+        case .currencyNotSupported: .currencyNotSupported
+        }
+    }
+
     /// As logs and pages show it: `parameter_unknown (mit_exemption)`.
     public var text: String { parameter.map { "\(code) (\($0))" } ?? code }
 

@@ -266,12 +266,14 @@ extension Attempt: BinaryCodable {
         let routeFlag: UInt8 = start.route == nil ? 0 : Self.routeFlag
         var flags = routeFlag | (arrangement == nil ? 0 : Self.arrangementFlag)
         if hostFacts != nil { flags |= Self.hostFlag }
+        if refusal != nil { flags |= Self.refusalFlag }
         writer.fields(capture.rawValue | (scale == .same ? 0 : Self.scaleFlag) | flags)
         if scale != .same { writer.fields(scale) }
         if let route = start.route { writer.fields(route) }
         if let arrangement { writer.fields(arrangement, processor, wasChallenged) }
         if let hostFacts { writer.fields(hostFacts) }
         writer.fields(presence, created, state)
+        if let refusal { writer.fields(refusal) }
     }
 
     /// Flag in the byte of the capture method: a scale follows.
@@ -282,6 +284,8 @@ extension Attempt: BinaryCodable {
     private static let arrangementFlag: UInt8 = 0x20
     /// The same for the facts of an ISO 8583 host.
     private static let hostFlag: UInt8 = 0x10
+    /// A processor's refusal follows at the end.
+    private static let refusalFlag: UInt8 = 0x08
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let number = try reader.readIndex()
@@ -291,7 +295,7 @@ extension Attempt: BinaryCodable {
         let captureStart = reader.offset
         let flags = try reader.readByte()
         let known = Self.scaleFlag | Self.routeFlag | Self.arrangementFlag | Self.hostFlag
-        guard let capture = CaptureMethod(rawValue: flags & ~known) else {
+        guard let capture = CaptureMethod(rawValue: flags & ~(known | Self.refusalFlag)) else {
             throw .invalid(what: "enumeration", offset: captureStart)
         }
         var scale = AcquirerScale.same
@@ -314,5 +318,6 @@ extension Attempt: BinaryCodable {
         self.init(start, amount: amount, capture: capture, state: try reader.field())
         processor = facts
         wasChallenged = arranged?.wasChallenged ?? false
+        if flags & Self.refusalFlag != 0 { refusal = try reader.field(ProcessorRefusal.self) }
     }
 }

@@ -344,6 +344,14 @@ public struct Attempt: Hashable, Sendable {
     public internal(set) var processor: ProcessorFacts?
     /// Whether that processor has asked the cardholder to authenticate, or the payer to act.
     public internal(set) var wasChallenged = false
+    /// At most one, in an array to keep the many attempts without one small.
+    private var refusals: [ProcessorRefusal] = []
+
+    /// The reason why that processor has refused its request. From version 20 of the cluster on.
+    public internal(set) var refusal: ProcessorRefusal? {
+        get { refusals.first }
+        set { refusals = newValue.map { [$0] } ?? [] }
+    }
 
     /// The state without its hold, which is stored beside it to be changed in place. States that
     /// have a hold always have one here; others never do.
@@ -479,7 +487,7 @@ public struct Attempt: Hashable, Sendable {
             Decline(reason: check == .fail ? .incorrectCVC : .fraudulent)
         case .notSent where isBlocked: Decline(reason: unmetRule?.declineReason ?? .fraudulent)
         case .reversed(.abandoned) where isRegional: Decline(reason: .attemptExpired)
-        case .notSent, .reversed: Decline(reason: .processingError)
+        case .notSent, .reversed: Decline(reason: refusal?.declineReason ?? .processingError)
         case .captured where collectible == 0:
             Decline(reason: .processingError, responseCode: hold?.captures.last?.refusalCode ?? "")
         case .pending, .accepted, .authorized, .captured, .reversing, .voided: nil

@@ -10,6 +10,8 @@ public struct Decline: Hashable, Sendable {
         case issuerNotAvailable, authenticationRequired, invalidAmount, fraudulent
         // Of regional methods. From version 12 of the cluster on.
         case attemptExpired, customerDeclined, accountClosed, debitNotAuthorized, invalidAccount
+        // Of a `ProcessorRefusal`. From version 20 on.
+        case processorRefused, amountTooSmall, amountTooLarge, currencyNotSupported
     }
 
     public let reason: Reason
@@ -36,6 +38,10 @@ extension Decline.Reason {
         case .accountClosed: "account_closed"
         case .debitNotAuthorized: "debit_not_authorized"
         case .invalidAccount: "account_number_invalid"
+        case .processorRefused: "processor_refused"
+        case .amountTooSmall: "amount_too_small"
+        case .amountTooLarge: "amount_too_large"
+        case .currencyNotSupported: "payment_method_currency_mismatch"
         case .generic, .doNotHonor, .insufficientFunds, .lostCard, .stolenCard, .velocityExceeded,
             .transactionNotAllowed, .issuerNotAvailable, .invalidAmount, .fraudulent:
             "card_declined"
@@ -46,7 +52,8 @@ extension Decline.Reason {
     public var hasDeclineCode: Bool {
         switch self {
         case .expiredCard, .incorrectCVC, .incorrectNumber, .processingError, .attemptExpired,
-            .customerDeclined, .accountClosed, .debitNotAuthorized, .invalidAccount:
+            .customerDeclined, .accountClosed, .debitNotAuthorized, .invalidAccount,
+            .processorRefused, .amountTooSmall, .amountTooLarge, .currencyNotSupported:
             false
         case .authenticationRequired, .generic, .doNotHonor, .insufficientFunds, .lostCard,
             .stolenCard, .velocityExceeded, .transactionNotAllowed, .issuerNotAvailable,
@@ -74,7 +81,8 @@ extension Decline.Reason {
         case .invalidAmount: "invalid_amount"
         case .fraudulent: "fraudulent"
         case .attemptExpired, .customerDeclined, .accountClosed, .debitNotAuthorized,
-            .invalidAccount:
+            .invalidAccount, .processorRefused, .amountTooSmall, .amountTooLarge,
+            .currencyNotSupported:
             code
         }
     }
@@ -103,6 +111,12 @@ extension Decline.Reason {
         case .accountClosed: "The account has been closed."
         case .debitNotAuthorized: "The account holder has not authorized this debit."
         case .invalidAccount: "The account number is invalid."
+        case .processorRefused:
+            "The payment processor has refused this request. Nothing was charged, and a retry "
+                + "will not help: the payment provider has to change its settings."
+        case .amountTooSmall: "The amount is below the minimum of the payment processor."
+        case .amountTooLarge: "The amount is above the maximum of the payment processor."
+        case .currencyNotSupported: "The payment processor does not take this currency."
         }
     }
 
@@ -111,7 +125,8 @@ extension Decline.Reason {
         guard kind.rules != nil else { return message }
         return switch self {
         case .attemptExpired, .customerDeclined, .accountClosed, .debitNotAuthorized,
-            .invalidAccount:
+            .invalidAccount, .processorRefused, .amountTooSmall, .amountTooLarge,
+            .currencyNotSupported:
             message
         case .insufficientFunds: "The account has insufficient funds."
         case .processingError, .issuerNotAvailable:

@@ -27,6 +27,8 @@ public enum ProcessorInput: Hashable, Sendable {
     /// shard asks the processor.
     case returned(result: String)
     indirect case payer(PayerInput)
+    /// The reason in an error's answer to the message with this sequence. It decides nothing.
+    indirect case refused(sequence: UInt64, ProcessorRefusal)
 }
 
 /// The fact of a `ProcessorInput`. From version 9 of the cluster on.
@@ -38,6 +40,9 @@ public enum ProcessorEvent: Hashable, Sendable {
     /// entry. This and later cases need version 12.
     case reopened(attempt: Int, Acceptance?, at: Timestamp)
     case surplus(SurplusEvent)
+    /// The reason why the processor has refused the attempt's request, or with `effect` that
+    /// message. The outcome is another event. From version 20 on.
+    indirect case refused(attempt: Int, effect: Int?, ProcessorRefusal, at: Timestamp)
 }
 
 extension Payment {
@@ -86,6 +91,12 @@ extension Payment {
             event = .effectAccepted(number: number, at: context.now)
         case .payer(let input):
             return decidePayer(input, context, &traces)
+        case .refused(let sequence, let refusal):
+            let effect = effects.last { $0.trace.sequence == sequence }
+            guard context.clusterVersion.supports(.refusalReasons), let last = attempts.last,
+                effect != nil || last.trace.sequence == sequence
+            else { return [] }
+            event = .refused(attempt: last.number, effect: effect?.number, refusal, at: context.now)
         case .returned:
             return []
         }
@@ -119,6 +130,9 @@ extension Payment {
             return if case .refund = effect.kind { false } else { true }
         case .reopened(let number, _, _): return isClosing(number)
         case .surplus(let event): return admits(event)
+        case .refused(let number, let effect, _, _):
+            guard attempts.indices.contains(number) else { return false }
+            return effect.map(effects.indices.contains) ?? attempts[number].isPending
         }
     }
 
@@ -135,6 +149,8 @@ extension Payment {
             effects[number].state = .accepted(at: at)
         case .reopened(let number, let acceptance, let at): reopen(number, acceptance, at)
         case .surplus(let event): take(event)
+        case .refused(let number, let effect, let refusal, _):
+            if effect == nil { attempts[number].refusal = refusal }
         }
     }
 }
@@ -149,6 +165,7 @@ extension ProcessorInput: BinaryCodable {
         case .effectAccepted(let number): writer.fields(2, number)
         case .returned(let result): writer.fields(3, result)
         case .payer(let input): writer.fields(5, input)
+        case .refused(let sequence, let refusal): writer.fields(20, sequence, refusal)
         }
     }
 
@@ -166,6 +183,7 @@ extension ProcessorInput: BinaryCodable {
                 attempt: try reader.readIndex(), try reader.field(), seconds: try reader.field(),
                 testPage: try reader.field(String.self))
         case 5: self = .payer(try reader.field())
+        case 20: self = .refused(sequence: try reader.field(), try reader.field())
         default: throw .invalid(what: "processor's input", offset: start)
         }
     }
@@ -180,6 +198,9 @@ extension ProcessorEvent: BinaryCodable {
         case .reopened(let attempt, let acceptance, let at):
             writer.fields(3, attempt, acceptance, at)
         case .surplus(let event): writer.fields(4, event)
+        case .refused(let attempt, let effect, let refusal, let at):
+            writer.fields(effect == nil ? 20 : 21, attempt, refusal, at)
+            if let effect { writer.fields(effect) }
         }
     }
 
@@ -193,6 +214,12 @@ extension ProcessorEvent: BinaryCodable {
             self = .reopened(
                 attempt: try reader.readIndex(), try reader.field(), at: try reader.field())
         case 4: self = .surplus(try reader.field())
+        case let tag where tag == 20 || tag == 21:
+            let attempt = try reader.readIndex()
+            let refusal: ProcessorRefusal = try reader.field()
+            let at: Timestamp = try reader.field()
+            let effect = tag == 21 ? try reader.readIndex() : nil
+            self = .refused(attempt: attempt, effect: effect, refusal, at: at)
         default: throw .invalid(what: "processor's event", offset: start)
         }
     }

@@ -16,7 +16,8 @@ public import Primitives
 //  processing             verified                 succeeded              decideAnswer
 //  processing             declined                 requiresPaymentMethod  decideAnswer
 //  processing             declined, issuer asks    requiresAction         decideAnswer
-//  processing             not sent, unanswered     requiresPaymentMethod  decideFailure
+//  processing             not sent, unanswered     requiresPaymentMethod  decide
+//  processing             not sent, another link   processing             decideUnsent
 //  requires…              cancel                   canceled               decideCancel
 //
 // A verification requests no money (its amount is zero), so that an unanswered one has
@@ -107,8 +108,11 @@ public enum SetupCommand: Hashable, Sendable {
     /// The issuer verified the card; later payments refer to `networkTransactionID`.
     case verified(number: Int, networkTransactionID: String?)
     case declined(number: Int, Decline)
-    /// Not sent, or not answered.
+    /// Without a usable answer.
     case failed(number: Int)
+    /// Certainly not processed. With `tried`, the links that were asked, it goes on at the
+    /// context's link if there is one. From version 20 of the cluster on.
+    case notSent(number: Int, Decline.Reason, tried: [String]?)
     case cancel(reason: CancellationReason?)
     case expire
 }
@@ -262,6 +266,8 @@ public struct SetupIntent: Hashable, Sendable {
             .success(
                 isProcessing(number)
                     ? [.declined(Decline(reason: .processingError), at: context.now)] : [])
+        case .notSent(let number, let reason, let tried):
+            .success(decideUnsent(number, reason, tried, context, &traces))
         case .cancel(let reason):
             decideCancel(reason, context)
         case .expire:
@@ -326,6 +332,16 @@ public struct SetupIntent: Hashable, Sendable {
                     trace: traces.allocate(link: link, at: context.now, as: context.identity),
                     method: method, presence: presence.stored, at: context.now))
         ])
+    }
+
+    private func decideUnsent(
+        _ number: Int, _ reason: Decline.Reason, _ tried: [String]?, _ context: DecisionContext,
+        _ traces: inout TraceAllocator
+    ) -> [SetupEvent] {
+        guard case .processing(let last) = status, last.number == number else { return [] }
+        let failure = [SetupEvent.declined(Decline(reason: reason), at: context.now)]
+        guard let link = context.link, tried?.contains(link) == false else { return failure }
+        return failure + ((try? start(last.method, last.presence, context, &traces).get()) ?? [])
     }
 
     private func decideDecline(

@@ -113,7 +113,9 @@ extension Route {
             case .reversed?: "fallback after an acknowledged reversal,"
             }
         guard policy != "-" else {
-            return ["routed to \(link), the first link that could take it"]
+            // A retry stays at its link, and has the reason `only`.
+            let how = reason == .order ? after : "routed"
+            return ["\(how) to \(link), the first link that could take it"]
                 + candidates.filter { !$0.standing.isUsable }
                 .map { "  \($0.link): \($0.standing.words)" }
         }

@@ -33,6 +33,8 @@ extension Payment {
 }
 
 extension PaymentEvent {
+    var isUnsent: Bool { if case .notSent = self { true } else { false } }
+
     /// Whether a notice is awaited from now on.
     var isAcceptance: Bool {
         switch self {
@@ -86,6 +88,7 @@ extension PaymentEvent {
         case .processor(.accepted): "attempt_accepted"
         case .processor(.effectAccepted): "effect_accepted"
         case .processor(.reopened): "close_withdrawn"
+        case .processor(.refused): "call_refused"
         case .processor(.surplus(let event)): event.step.name
         case .cleared(.sold): "sale_in_file"
         case .cleared(.unsold): "sale_not_in_file"

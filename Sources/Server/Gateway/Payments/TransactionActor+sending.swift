@@ -180,7 +180,7 @@ extension TransactionActor {
         if mayRetry(payment), let start = shard.decider.onLoop({ $0.decideRetry(of: payment) }) {
             return start
         }
-        guard fallbackDeadline != nil else { return nil }
+        guard attemptDeadline(needsCaller: true) != nil else { return nil }
         if let way = wayToCardholder, payment.softlyDeclinedAttempt != nil {
             return shard.decider.onLoop { $0.decideChallenge(afterDeclineOf: payment, way) }
         }
@@ -250,6 +250,7 @@ extension TransactionActor {
         }
         operation.mayCarryNumber =
             operation.isRegional || links.options(of: link)?.takesCardNumbers ?? true
+        operation.omittedParameters = links.options(of: link)?.omittedParameters ?? []
         if operation.isRegional { operation.payerPage = links.options(of: link)?.payerPage }
         let hasNumber = !operation.isRegional || method.instrument.hasSealedNumber
         let connector = links.connector(of: link)
@@ -275,16 +276,21 @@ extension TransactionActor {
             interruption = Interruption(attempt)
             if attempt.isPreparing { await untilOwned(link) }
         }
-        if code != nil, (fallbackDeadline ?? retryDeadline) != nil {
-            keptCode = method.id
-        } else if code != nil {
-            await shard.codes.drop(of: method.id)
-        }
-        return outcome(of: reply, to: request, term.map { (links, $0) }, sendBy: sendBy) { answer in
+        let input = outcome(of: reply, to: request, term.map { (links, $0) }, sendBy: sendBy) {
+            answer in
             connector.read(answer, to: operation).input(
                 for: request, operation, sentVerificationCode: code != nil,
-                acceptedFor: connector.abilities.acceptedLifetime)
+                acceptedFor: connector.abilities.acceptedLifetime
+            ).explained(by: connector.refusal(in: answer), of: operation)
         }
+        guard code != nil else { return input }
+        let wasRejected = if case .notSent? = input.command { true } else { false }
+        if (fallbackDeadline(isUnsent: wasRejected) ?? retryDeadline) != nil {
+            keptCode = method.id
+        } else {
+            await shard.codes.drop(of: method.id)
+        }
+        return input
     }
 
     private func outcome(

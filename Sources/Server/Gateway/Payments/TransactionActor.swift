@@ -384,7 +384,9 @@ package actor TransactionActor: LoopActor {
         if payment.isDeferred, let request = after.pendingRequests.last {
             let end = loop.now + shard.options.sendWithin
             begun = (request, SendWindow(end, end + shard.options.sendWithin))
-        } else if !events.isEmpty, let deadline = fallbackDeadline ?? retryDeadline {
+        } else if let last = events.last,
+            let deadline = fallbackDeadline(isUnsent: last.isUnsent) ?? retryDeadline
+        {
             let window = SendWindow(loop.now + shard.options.sendWithin, deadline)
             if let start = nextAttempt(of: after) {
                 begun = (.authorization(attempt: after.attempts.count), window)
@@ -493,8 +495,9 @@ package actor TransactionActor: LoopActor {
 
     /// The deadline of the caller that waits for an attempt, if there is time for a fallback. A
     /// caller that was told `processing`, or is gone, gets the outcome of the attempt it knows.
-    var fallbackDeadline: MonotonicInstant? {
-        shard.options.routing == nil && wayToCardholder == nil
+    /// Without a policy only an attempt that was certainly not sent has a fallback.
+    func fallbackDeadline(isUnsent: Bool) -> MonotonicInstant? {
+        shard.options.routing == nil && wayToCardholder == nil && !isUnsent
             ? nil : attemptDeadline(needsCaller: true)
     }
 
@@ -505,7 +508,7 @@ package actor TransactionActor: LoopActor {
 
     var isAwaited: Bool { !pendingCommands.isEmpty }
 
-    private func attemptDeadline(needsCaller: Bool) -> MonotonicInstant? {
+    func attemptDeadline(needsCaller: Bool) -> MonotonicInstant? {
         guard orderedFault == nil else { return nil }
         for pending in pendingCommands where pending.hasCaller || !needsCaller {
             guard case .attempt = pending.awaited else { continue }

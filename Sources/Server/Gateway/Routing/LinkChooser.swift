@@ -84,6 +84,11 @@ package struct LinkChooser {
             needs.permitted = presence.law?.permittedLinks
         } else if case .requiresAction(let challenge) = intent.status {
             needs.permitted = challenge.presence.law?.permittedLinks
+        } else if case .notSent(_, _, let tried?) = command,
+            case .processing(let last) = intent.status
+        {
+            needs.permitted = last.presence.law?.permittedLinks
+            for link in tried { needs.obstacles[link] = .tried }
         }
         return needs
     }

@@ -163,6 +163,8 @@ struct ConcludeSetup: RecordCommand {
         if !events.isEmpty {
             next = intent.committing(events)
             facts.append(.recordChanged(.setupIntent(next), told: next.announcement))
+            // The caller waits on for the next link.
+            if case .processing = next.status { return .begin(facts, showing: .setupIntent(next)) }
         }
         if case .succeeded(let method, let networkTransactionID, _) = next.status,
             let stored = await shard.replica.method(method.id), !events.isEmpty,

@@ -5,12 +5,15 @@ import Links
 import Payments
 import Primitives
 import Risk
+import Routing
 import Vault
 
 // Setup intents: a card is verified by its issuer, without money, and is the customer's then.
 //
 //   ChangeSetup ─┬─▶ nothing to ask ─────────────────▶ answered
 //                └─▶ issuer asked ─▶ ConcludeSetup ──▶ answered
+//                         ▲               │ not sent
+//                         └── next link ◀─┘
 //
 // No lane is held while waiting for the issuer. A verification that a node left behind has failed:
 // no money was held.
@@ -32,17 +35,34 @@ struct SetupFlow {
         }
         if let id = order.intent { await expireChallenge(of: id) }
         let id = order.intent ?? newID(for: request.claim)
-        let reply = await context.commit(ChangeSetup(order: order, id: id))
-        guard case .setupIntent(let intent)? = reply.record,
-            case .processing(let verification) = intent.status
-        else { return reply }
-        let result = await verifyUnlessTesting(
-            verification, of: intent, proof: order.presence?.authentication)
-        let concluded = await context.withoutDeadline.commit(ConcludeSetup(id: id, result: result))
-        if concluded.record != nil, case .declined = result {
-            await shard.declines.add(verification.method.instrument, of: context.merchant)
+        var reply = await context.commit(ChangeSetup(order: order, id: id))
+        var tried: [String] = []
+        while case .setupIntent(let intent)? = reply.record,
+            case .processing(let verification) = intent.status,
+            !tried.contains(verification.trace.link)
+        {
+            var result = await verifyUnlessTesting(
+                verification, of: intent, proof: order.presence?.authentication,
+                isFallback: !tried.isEmpty)
+            tried.append(verification.trace.link)
+            if case .notSent(let number, let reason, _) = result,
+                mayFallBack(after: tried, by: request.deadline)
+            {
+                result = .notSent(number: number, reason, tried: tried)
+            }
+            reply = await context.withoutDeadline.commit(ConcludeSetup(id: id, result: result))
+            if reply.record != nil, case .declined = result {
+                await shard.declines.add(verification.method.instrument, of: context.merchant)
+            }
         }
-        return concluded
+        return reply
+    }
+
+    /// Under the same conditions as a payment that was not sent.
+    private func mayFallBack(after tried: [String], by deadline: MonotonicInstant) -> Bool {
+        tried.count <= shard.options.routing?.policy.fallbackCountMax ?? .max
+            && shard.options.isOn(.fallbacks, context.merchant) && shard.routing.canOpenCards
+            && deadline - shard.loop.now > .seconds(1)
     }
 
     private func instrument(of order: SetupOrder) async -> Instrument? {
@@ -73,7 +93,8 @@ struct SetupFlow {
 
     /// The issuer's answer, or a decline without asking if the card continues a run of testing.
     private func verifyUnlessTesting(
-        _ verification: Verification, of intent: SetupIntent, proof: CardholderAuthentication?
+        _ verification: Verification, of intent: SetupIntent, proof: CardholderAuthentication?,
+        isFallback: Bool
     ) async -> SetupCommand {
         guard shard.host.clusterVersion.supports(.sharedRisk) else {
             return await verify(verification, of: intent, proof: proof)
@@ -88,7 +109,7 @@ struct SetupFlow {
             of: intent.header.owner, instrument: method.instrument,
             customer: intent.facts.customer, payer: payer ?? Payer(),
             email: ScreenedPayment.email(nil, method, customerEmail))
-        guard !(await shard.screener.blocks(setup: trail)) else {
+        if !isFallback, await shard.screener.blocks(setup: trail) {
             return .declined(number: verification.number, Decline(reason: .fraudulent))
         }
         let result = await verify(verification, of: intent, proof: proof)
@@ -103,6 +124,13 @@ struct SetupFlow {
         _ verification: Verification, of intent: SetupIntent, proof: CardholderAuthentication?
     ) async -> SetupCommand {
         let failure = SetupCommand.failed(number: verification.number)
+        func unsent(_ refusal: ProcessorRefusal? = nil) -> SetupCommand {
+            guard shard.host.clusterVersion.supports(.refusalReasons) else { return failure }
+            // A verification has no amount that the shop could mend.
+            let reason: Decline.Reason =
+                refusal?.isTemporary == false ? .processorRefused : .processingError
+            return .notSent(number: verification.number, reason, tried: nil)
+        }
         var operation = LinkOperation(
             verification, of: intent.facts.merchant, isLive: intent.facts.isLive)
         guard let presence = operation.presence.restoring(proof) else { return failure }
@@ -111,12 +139,13 @@ struct SetupFlow {
         let link = verification.trace.link
         if let options = shard.routing.links?.options(of: link) {
             operation.mayCarryNumber = options.takesCardNumbers
+            operation.omittedParameters = options.omittedParameters
             operation.account = options.payee == .merchant ? intent.facts.merchant : nil
         }
         guard let links = shard.routing.links,
             let method = await shard.replica.method(verification.method.id),
             let message = links.connector(of: link).message(for: operation)
-        else { return failure }
+        else { return unsent() }
         var code = await shard.codes.code(of: method.id)
         defer { code?.wipe() }
         // No payment has this id: a late answer finds nothing to reverse.
@@ -131,10 +160,12 @@ struct SetupFlow {
         let reply = await links.send(order, sendBy: shard.loop.now + shard.options.sendWithin) {
             [shard] in shard.mayAct
         }
-        guard case .answered(let answer, _) = reply,
-            let command = links.connector(of: link).read(answer, to: operation)
-                .command(for: verification)
-        else { return failure }
+        if case .notSent = reply { return unsent() }
+        guard case .answered(let answer, _) = reply else { return failure }
+        let connector = links.connector(of: link)
+        let reading = connector.read(answer, to: operation)
+        if reading == .rejected { return unsent(connector.refusal(in: answer)) }
+        guard let command = reading.command(for: verification) else { return failure }
         if code != nil { await shard.codes.drop(of: method.id) }
         return command
     }

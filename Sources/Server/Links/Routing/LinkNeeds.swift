@@ -11,7 +11,7 @@ package struct LinkNeeds: Sendable {
     /// Whether the processor has to authenticate the cardholder.
     let challenge: Bool
     /// The links at which the merchant lacks an identity or a free STAN, as its shard knows.
-    package let obstacles: [String: Route.Standing]
+    package var obstacles: [String: Route.Standing]
     /// The links that a rule pack permits; nil for all.
     package var permitted: [String]?
 

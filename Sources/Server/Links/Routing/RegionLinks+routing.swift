@@ -1,3 +1,4 @@
+import Cluster
 import Environment
 package import Payments
 package import Primitives
@@ -77,15 +78,18 @@ extension RegionLinks {
     package func fallback(
         of payment: Payment, at now: Timestamp, obstacles: [String: Route.Standing]
     ) -> (link: String, route: Route)? {
-        guard let policy = parts.routing?.policy(of: payment.id),
-            let cause = payment.permittedFallbackCause, let last = payment.attempts.last
-        else { return nil }
+        guard let cause = payment.permittedFallbackCause, let last = payment.attempts.last else {
+            return nil
+        }
         let tried = payment.latestLinks
         var needs = LinkNeeds(
             of: payment.merchant, isLive: payment.isLive,
             method: last.method.instrument.kind,
             challenge: last.arrangement?.asksForChallenge ?? false, obstacles: obstacles)
         needs.permitted = last.presence.law?.permittedLinks
+        guard let policy = parts.routing?.policy(of: payment.id) else {
+            return cause == .notSent ? nextLink(for: payment, needs: needs, tried: tried) : nil
+        }
         guard tried.count <= policy.fallbackCountMax,
             cause != .declined || policy.fallbackCodes.contains(last.failure?.responseCode ?? ""),
             var found = route(
@@ -105,6 +109,29 @@ extension RegionLinks {
         routing?.fallbackCount += 1
         found.route.fallback = cause
         return found
+    }
+
+    /// The fallback without a policy: the first usable link that was not asked.
+    private func nextLink(
+        for payment: Payment, needs: LinkNeeds, tried: [String]
+    ) -> (link: String, route: Route)? {
+        guard node.version.supports(.refusalReasons), tried.count < Route.candidateCountMax,
+            let statuses
+        else { return nil }
+        let amount = payment.terms.amount
+        let others = statuses.filter { status in
+            let currencies = options(of: status.name)?.currencies ?? .standard
+            return !tried.contains(status.name) && status.connection == .up
+                && (try? currencies.scale(of: amount.currency).units(of: amount.minorUnits)) != nil
+        }
+        guard case .link(let link) = choice(among: others, for: needs) else { return nil }
+        var chosen = Route.Candidate(link: link, standing: .usable)
+        chosen.share = Route.whole
+        let asked = tried.reversed().map { Route.Candidate(link: $0, standing: .tried) }
+        let route = Route(
+            policy: "-", rule: nil, reason: .order, candidates: asked + [chosen], fallback: .notSent
+        )
+        return (link, route)
     }
 
     private func segment(_ attempt: Attempt, of payment: Payment) -> Segment {

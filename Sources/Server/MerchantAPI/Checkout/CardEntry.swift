@@ -38,6 +38,8 @@ enum PageProblem: String, Error, Sendable {
         case .incorrectCVC: self = .code
         case .incorrectNumber: self = .number
         case .processingError, .issuerNotAvailable: self = .retry
+        case .processorRefused, .amountTooSmall, .amountTooLarge, .currencyNotSupported:
+            self = .unavailable
         case .generic, .doNotHonor, .lostCard, .stolenCard, .velocityExceeded,
             .transactionNotAllowed, .authenticationRequired, .invalidAmount, .fraudulent,
             .customerDeclined, .accountClosed, .debitNotAuthorized, .invalidAccount:

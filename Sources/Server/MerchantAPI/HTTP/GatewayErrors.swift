@@ -36,9 +36,11 @@ extension APIError {
         shouldRetry: true)
 
     static func declined(_ payment: Payment, by request: AcquirerRequest) -> APIError {
+        let hasAttempt = payment.attempts.indices.contains(request.attempt)
+        let kind = (hasAttempt ? payment.failure(of: request) : nil)?.reason.errorKind ?? .cardError
         // The members of the error come from the request; these are for one without a reason.
-        APIError(
-            status: 402, kind: .cardError, code: "card_declined",
+        return APIError(
+            status: kind == .cardError ? 402 : 400, kind: kind, code: "card_declined",
             declineCode: "generic_decline", message: "Your card was declined.", payment: payment,
             request: request)
     }

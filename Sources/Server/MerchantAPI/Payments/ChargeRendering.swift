@@ -164,7 +164,9 @@ extension JSONWriter {
                 message: facts.decline == nil
                     ? attempt.isPendingCharge ? "Payment pending." : "Payment complete."
                     : facts.outcomeType == "issuer_declined"
-                        ? "The bank declined the payment." : "The payment was not completed.",
+                        ? "The bank declined the payment."
+                        : attempt.refusal.map { "The processor refused the request: \($0.text)." }
+                            ?? "The payment was not completed.",
                 expansion)
         }
     }

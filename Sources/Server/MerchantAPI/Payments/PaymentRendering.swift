@@ -180,12 +180,12 @@ extension JSONWriter {
         let code = reason.code(for: attempt.method.instrument.kind)
         member("code", code)
         if reason.hasDeclineCode { declineCode(reason.declineCode) }
-        member("doc_url", documentationAddress(code: code))
+        if !ownErrorCodes.contains(code) { member("doc_url", documentationAddress(code: code)) }
         member("message", reason.message(for: attempt.method.instrument.kind))
         if let param = reason.param { member("param", param) }
         if includesPayment { embed(payment) }
         embed(attempt.method, of: payment)
-        member("type", APIError.Kind.cardError.rawValue)
+        member("type", reason.errorKind.rawValue)
     }
 
     /// The envelope of an error. Absent members are left out, as are objects that the viewer
@@ -243,7 +243,9 @@ extension ObjectSchema {
 }
 
 /// The codes that Stripe does not have, and has no page for.
-private let ownErrorCodes = ["duplicate_of_adopted_payment", "vault_unavailable"]
+private let ownErrorCodes = [
+    "duplicate_of_adopted_payment", "processor_refused", "vault_unavailable",
+]
 
 /// Where the public documentation explains an error code.
 private func documentationAddress(code: String) -> String {
@@ -280,7 +282,7 @@ extension Payment {
     }
 
     /// Why a request brought nothing; nil when it did, or is not known yet.
-    fileprivate func failure(of request: AcquirerRequest) -> Decline? {
+    func failure(of request: AcquirerRequest) -> Decline? {
         switch request {
         case .authorization(let attempt):
             return attempts[attempt].failure
@@ -312,16 +314,25 @@ extension Decline.Reason {
         return self == .insufficientFunds ? declineCode : "payment_method_provider_decline"
     }
 
-    /// The part of the card that the decline is about; nil when it is about none.
+    /// A refusal that the shop can mend is a mistake in its request, as at Stripe.
+    var errorKind: APIError.Kind {
+        [.amountTooSmall, .amountTooLarge, .currencyNotSupported].contains(self)
+            ? .invalidRequest : .cardError
+    }
+
+    /// The part of the card or payment that the decline is about; nil when it is about none.
     fileprivate var param: String? {
         switch self {
         case .expiredCard: "exp_month"
         case .incorrectCVC: "cvc"
         case .incorrectNumber: "number"
+        case .amountTooSmall, .amountTooLarge: "amount"
+        case .currencyNotSupported: "currency"
         case .generic, .doNotHonor, .insufficientFunds, .lostCard, .stolenCard, .processingError,
             .velocityExceeded, .transactionNotAllowed, .issuerNotAvailable,
             .authenticationRequired, .invalidAmount, .fraudulent, .attemptExpired,
-            .customerDeclined, .accountClosed, .debitNotAuthorized, .invalidAccount:
+            .customerDeclined, .accountClosed, .debitNotAuthorized, .invalidAccount,
+            .processorRefused:
             nil
         }
     }

@@ -89,18 +89,12 @@ actor CheckPayment: LoopActor {
     func hold() async throws(CheckFailure) {
         try await prepare()
         let result = try await authorize()
-        guard case .approved(_, _, .some) = result.reading else { throw explain(result, "hold") }
+        guard case .approved(_, _, .some) = result.reading else { throw result.failure(of: "hold") }
     }
 
     func verify() async throws(CheckFailure) {
         let result = try await perform(.verify, draft.authorization, 0)
-        guard case .approved = result.reading else { throw explain(result, "verification") }
-    }
-
-    private func explain(_ result: CheckedAccount.Result, _ step: String) -> CheckFailure {
-        let failure = result.failure(of: step)
-        guard result.reading == .rejected, draft.mayCarryNumber else { return failure }
-        return CheckFailure(failure.reason + "; is the account cleared for card_numbers?")
+        guard case .approved = result.reading else { throw result.failure(of: "verification") }
     }
 
     // MARK: Effects
@@ -196,7 +190,12 @@ extension CheckPayment.Outcome {
 }
 
 extension CheckedAccount.Result {
-    func failure(of step: String) -> CheckFailure { CheckFailure("the \(step) \(words)") }
+    func failure(of step: String) -> CheckFailure {
+        var failure = CheckFailure("the \(step) \(words)")
+        failure.isUnexplained =
+            reading == .rejected && refusal?.parameter == nil && refusal?.isTemporary != true
+        return failure
+    }
 
     fileprivate var words: String {
         let verdict =
@@ -208,9 +207,13 @@ extension CheckedAccount.Result {
             case .received: "was paid"
             case .rejected: "was rejected"
             case .notFound: "has found nothing to close"
+            case .unknown where refusal != nil: "has failed"
             case .unknown, .prepared, .follow: "has an answer that the connector cannot read"
             }
-        return "\(verdict) (HTTP \(status))"
+        let remedy = omissible.map {
+            "; ask the processor to open it, or give the link omit_parameters: [\($0)]"
+        }
+        return "\(verdict) \(CheckedAccount.facts(status: status, refusal))\(remedy ?? "")"
     }
 }
 

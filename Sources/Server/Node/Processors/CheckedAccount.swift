@@ -5,10 +5,12 @@ import MerchantAPI
 import Payments
 import Primitives
 
-/// The reason why a case of a link's check has failed, in words for an operator. It has nothing of
-/// a processor's body.
+/// The reason why a case of a link's check has failed, in words for an operator. Of a processor's
+/// body it has only the tokens of a `ProcessorRefusal`.
 struct CheckFailure: Error {
     let reason: String
+    /// Whether the processor has refused a request without naming a parameter.
+    var isUnexplained = false
 
     init(_ reason: String) { self.reason = reason }
 }
@@ -22,6 +24,9 @@ struct CheckedAccount: Sendable {
         let status: Int
         /// Further facts in the answer to a look-up.
         var notices: [ProcessorNotice] = []
+        var refusal: ProcessorRefusal?
+        /// The parameter of the refusal, if the link's settings can leave it out.
+        var omissible: String?
     }
 
     let link: WebLink
@@ -67,13 +72,64 @@ struct CheckedAccount: Sendable {
             case .rateLimited: "the account is over its rate limit"
             case .failing, .fine: "the processor has not taken the call"
             }
-        throw CheckFailure("\(reason) (HTTP \(answer.status))")
+        throw CheckFailure("\(reason) \(facts(of: answer))")
+    }
+
+    private func facts(of answer: WebAnswer) -> String {
+        Self.facts(status: answer.status, link.connector.refusal(in: answer.message))
+    }
+
+    static func facts(status: Int, _ refusal: ProcessorRefusal?) -> String {
+        guard let refusal, refusal.text != "http_\(status)" else { return "(HTTP \(status))" }
+        return "(HTTP \(status), \(refusal.code)\(refusal.parameter.map { ", \($0)" } ?? ""))"
+    }
+
+    /// Asks for the next batch as the books do, up to the first answer that is a success.
+    func tryReports(of books: any ProcessorBooks) async -> CheckResult {
+        var (last, failure): (WebAnswer?, CheckFailure?) = (nil, nil)
+        func ask(_ given: WebCall) async throws(BooksFault) -> WebAnswer {
+            var call = given
+            call.merchant = merchant
+            do throws(CheckFailure) {
+                last = WebAnswer(try await send(call.message, .advice(undoes: nil, card: nil)))
+            } catch { failure = error }
+            guard failure == nil, let last, last.status == 404 else { throw .unavailable("") }
+            return last
+        }
+        var isAbsenceUsual = true
+        do { _ = try await books.batch(after: nil, since: loop.wallTime, send: ask) } catch {
+            isAbsenceUsual = false
+        }
+        func result(_ verdict: CheckResult.Verdict, _ detail: String) -> CheckResult {
+            CheckResult("reports", verdict, detail)
+        }
+        guard failure == nil, let answer = last else {
+            return result(.failed, failure?.reason ?? "the answer cannot be read")
+        }
+        let facts = facts(of: answer)
+        switch answer.status {
+        case 200..<300: return result(.passed, "the processor gives them to this credential")
+        case 401, 403:
+            return result(
+                .failed,
+                "the key may not read them \(facts): set report_key to one that may, at Adyen "
+                    + "that of a report user")
+        case 404 where isAbsenceUsual:
+            return result(
+                .skipped,
+                "the first report is not there \(facts): no batch is closed yet, or the report is "
+                    + "not switched on, or its name has more than the batch's number")
+        case 404: return result(.failed, "nothing is at addresses.reports \(facts)")
+        default: return result(.failed, "the processor has not taken the call \(facts)")
+        }
     }
 
     /// Sends an operation's message, and those that its answers ask for.
     func perform(
-        _ operation: LinkOperation, card: SealedCard?, code: String?
+        _ given: LinkOperation, card: SealedCard?, code: String?
     ) async throws(CheckFailure) -> Result {
+        var operation = given
+        operation.omittedParameters = link.options.omittedParameters
         guard var message = link.connector.message(for: operation) else {
             throw CheckFailure("the connector has no call for this step")
         }
@@ -93,9 +149,15 @@ struct CheckedAccount: Sendable {
             let reading = link.connector.read(answer, to: operation)
             guard card == nil, case .follow(let next) = reading else {
                 let whole = WebAnswer(answer)
+                let refusal = link.connector.refusal(in: answer)
+                let path = refusal?.parameter?.split { "[].".contains($0) } ?? []
                 return Result(
                     reading: reading, status: whole?.status ?? 0,
-                    notices: whole.map { link.connector.notices(in: $0, to: operation) } ?? [])
+                    notices: whole.map { link.connector.notices(in: $0, to: operation) } ?? [],
+                    refusal: refusal,
+                    omissible: link.connector.abilities.parametersOnRequest.first {
+                        path.contains($0[...])
+                    })
             }
             (message, kind) = (next, .advice(undoes: nil, card: nil))
         }

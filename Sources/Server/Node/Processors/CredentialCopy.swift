@@ -30,6 +30,8 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
     private(set) var book = CredentialBook(created: Timestamp(milliseconds: 0))
     private var entries: [Key: CredentialBook.Entry] = [:]
     private var isStopped = false
+    /// Weak, as the links hold this copy.
+    private weak var links: LinkDirectory?
 
     /// A node that has missed a change has it within so many times the number of its peers.
     private static let interval = Duration.seconds(1)
@@ -55,7 +57,8 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
     }
 
     /// - Parameter isNeeded: whether a link of this node has credentials.
-    func start(isNeeded: Bool) async {
+    func start(isNeeded: Bool, for links: LinkDirectory) async {
+        self.links = links
         await cluster.answer(for: ClusterNode.credentialGroup, by: self)
         if isNeeded { _ = Task { await self.follow() } }
     }
@@ -131,6 +134,7 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
         for entry in other.entries {
             entries[Key(link: entry.link, merchant: entry.merchant)] = entry
         }
+        if let links { _ = Task { await links.updateMetrics() } }
     }
 
     private func answer(_ payload: [UInt8]) async -> AskAnswer {

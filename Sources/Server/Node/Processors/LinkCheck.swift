@@ -13,7 +13,7 @@ package struct CheckResult: Sendable {
 
     package let name: String
     package let verdict: Verdict
-    package let detail: String
+    package fileprivate(set) var detail: String
     /// Of its payments, as the processor shows them.
     package var references: [String] = []
 
@@ -40,10 +40,16 @@ actor LinkCheck: LoopActor {
     }
 
     private let account: CheckedAccount
+    /// Nil where the reports cannot be tried.
+    private let books: (any ProcessorBooks)?
     private var payments: [Case: [CheckPayment]] = [:]
+    private var isSaleUnexplained = false
 
-    init(_ account: CheckedAccount) {
+    init(_ account: CheckedAccount, in version: ClusterVersion) {
         self.account = account
+        // An older owner would put a whole report into a frame.
+        books =
+            version.supports(.refusalReasons) ? account.link.connector as? any ProcessorBooks : nil
         loop = account.loop
     }
 
@@ -51,8 +57,11 @@ actor LinkCheck: LoopActor {
         do { try await account.probe() } catch {
             return [CheckResult("credentials", .failed, error.reason)]
         }
+        var reports: [CheckResult] = []
+        if let books { reports = [await account.tryReports(of: books)] }
         guard !account.link.options.isLive else {
             return [CheckResult("credentials", .passed, "a live link gets no test payments")]
+                + reports
         }
         var results = [CheckResult("credentials", .passed, "the processor takes the key")]
         // Side by side, as each may wait for notices.
@@ -66,7 +75,18 @@ actor LinkCheck: LoopActor {
             }
         }
         for task in tasks { results.append(await task.value) }
-        return results + [await notification(after: results)]
+        explainSale(in: &results)
+        return results + reports + [await notification(after: results)]
+    }
+
+    /// The card that has to be declined goes as a test token, and the others as numbers.
+    private func explainSale(in results: inout [CheckResult]) {
+        guard isSaleUnexplained, account.link.options.takesCardNumbers,
+            results.contains(where: { $0.name == Case.decline.rawValue && $0.verdict == .passed }),
+            let sale = results.firstIndex(where: { $0.name == Case.sale.rawValue })
+        else { return }
+        results[sale].detail +=
+            "; a test token is taken, so the account is not cleared for card_numbers"
     }
 
     private func result(of one: Case) async -> CheckResult {
@@ -76,6 +96,7 @@ actor LinkCheck: LoopActor {
         var (verdict, detail): (CheckResult.Verdict, String)
         do { (verdict, detail) = (.passed, try await play(one)) } catch {
             (verdict, detail) = (.failed, error.reason)
+            if one == .sale { isSaleUnexplained = error.isUnexplained }
         }
         for payment in payments[one] ?? [] where await !payment.undo() {
             verdict = .failed

@@ -1,3 +1,4 @@
+import Cluster
 package import Environment
 import Links
 import MerchantAPI
@@ -53,7 +54,7 @@ package actor LinkChecker: LoopActor {
                         random: node.random,
                         onPrompt: { text in
                             self.onLoop { $0.runs[name]?.prompts.append(text) }
-                        }), node.credentials)
+                        }), node.credentials, node.cluster.version)
             } else {
                 results = await checkHost(name, in: region.region, node.links)
             }
@@ -62,7 +63,9 @@ package actor LinkChecker: LoopActor {
         return id
     }
 
-    private func check(_ account: CheckedAccount, _ credentials: CredentialCopy) async
+    private func check(
+        _ account: CheckedAccount, _ credentials: CredentialCopy, _ version: ClusterVersion
+    ) async
         -> [CheckResult]
     {
         let (options, merchant) = (account.link.options, account.merchant)
@@ -73,7 +76,7 @@ package actor LinkChecker: LoopActor {
                 ? "name an account by --merchant" : "sunny links credentials set"
             return [CheckResult("credentials", .failed, "none is set: \(remedy)")]
         }
-        return await LinkCheck(account).run()
+        return await LinkCheck(account, in: version).run()
     }
 
     /// An ISO 8583 host has no common test cards, and would settle the payments as breaks.

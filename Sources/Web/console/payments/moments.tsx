@@ -11,7 +11,9 @@ function ofCharge(charge: PostedCharge): Moment[] {
   const isCard = !isRegional(charge.payment_method_details);
   if (charge.status === "failed") {
     const reason = charge.outcome.reason && `(${charge.outcome.reason})`;
-    const detail = [charge.failure_message, reason].filter(Boolean).join(" ");
+    // Only this message has the code and parameter of a processor's refusal.
+    const cause = charge.outcome.type === "invalid" && charge.outcome.seller_message;
+    const detail = [charge.failure_message, reason, cause].filter(Boolean).join(" ");
     const title = charge.authorization_code
       ? `The capture on ${card} was refused`
       : `${card} ${isCard ? "was declined" : "has failed"}`;
