@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import re
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
@@ -9,7 +10,7 @@ from typing import Any
 
 import pytest
 from support.cluster import pay
-from support.demo import binary, run
+from support.demo import binary, read_page, run
 from support.processors import (
     ACCOUNTS,
     KINDS,
@@ -102,6 +103,8 @@ def balances(shop: ProcessorDemo, kind: str, cases: dict[str, Any]) -> dict[str,
 def test_a_check_passes_and_leaves_nothing_behind(shop: ProcessorDemo, kind: str) -> None:
     before = shop.get("/v1/payment_intents").json, shop.get("/v1/balance").json
     code, cases = check(shop, shop.processor(kind).id, "--wait", 20)
+    # Adyen's first report may not be there yet.
+    assert cases.pop("reports")["result"] in ("passed", "skipped" if kind == "adyen" else "passed")
     assert [(name, case["result"]) for name, case in cases.items()] == [
         (name, "passed") for name in CASES
     ], cases
@@ -141,10 +144,10 @@ def test_a_check_misses_notices_that_are_signed_otherwise(changing: ProcessorDem
 def test_a_check_names_a_wrong_key_and_a_missing_one(changing: ProcessorDemo) -> None:
     where = ["--dir", changing.folder]
     assert b"notifications are refused" in give("api_key=sk_test_x", "set", STRIPE, *where).stderr
-    assert refused(1, "links", "check", STRIPE, *where).splitlines() == [
-        "CASE         RESULT  DETAIL",
-        "credentials  failed  the key is wrong, revoked, or lacks a permission (HTTP 401)",
-    ]
+    head, line = refused(1, "links", "check", STRIPE, *where).splitlines()
+    assert head == "CASE         RESULT  DETAIL"
+    assert line.startswith("credentials  failed  the key is wrong, revoked, or lacks a permission")
+    assert "(HTTP 401, " in line and "sk_test_x" not in line
     assert must("links", "credentials", "remove", STRIPE, *where)["removed"]
     assert "none is set" in refused(1, "links", "check", STRIPE, *where)
     assert "no such credential" in refused(64, "links", "credentials", "remove", STRIPE, *where)
@@ -152,6 +155,22 @@ def test_a_check_names_a_wrong_key_and_a_missing_one(changing: ProcessorDemo) ->
 
 
 # Credentials
+
+
+def test_a_link_without_a_credential_is_not_up(changing: ProcessorDemo) -> None:
+    def up_count() -> int:
+        pages = [read_page(node["admin"] + "/metrics")[2] for node in changing.nodes]
+        return len(re.findall(rf'(?m)^sunny_link_up{{link="{STRIPE}".* 1$', "\n".join(pages)))
+
+    before = eventually(up_count)
+    changing.tell("links", "credentials", "remove", STRIPE)
+    rows = [it for it in changing.tell("links", "list").splitlines() if STRIPE in it]
+    assert rows and all("down (no_credential)" in it for it in rows)
+    assert f"the link {STRIPE} has no credential" in changing.tell("cluster", "status")
+    eventually(lambda: up_count() == 0)
+    give(LINES, "set", STRIPE, "--dir", changing.folder)
+    eventually(lambda: up_count() >= before)
+    assert "down" not in changing.tell("links", "list")
 
 
 def test_a_roll_holds_at_every_node_and_shows_no_secret(changing: ProcessorDemo) -> None:
@@ -304,7 +323,7 @@ def test_a_credential_outlives_a_rotation_a_lost_quorum_and_a_restore(
         cases = must("links", "check", link, *original.asked)["cases"]
         return [(case["name"], case["result"]) for case in cases]
 
-    assert results(STRIPE) == [("credentials", "passed")]
+    assert results(STRIPE) == [("credentials", "passed"), ("reports", "passed")]
     assert {one.method for one in live.traffic()} == {"GET"}
     assert results("acquirer") == [("connection", "passed"), ("payments", "skipped")]
 

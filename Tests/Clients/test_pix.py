@@ -204,7 +204,7 @@ def test_a_callback_proves_nothing(
 def test_a_check_passes_and_keeps_no_money(own_demo: ProcessorDemo, bank: Processor) -> None:
     status, cases = check(own_demo, LINK, "--wait", 20)
     assert {name: case["result"] for name, case in cases.items()} == dict.fromkeys(
-        ["credentials", "pix", "pix_cancel", "notification"], "passed"
+        ["credentials", "pix", "pix_cancel", "reports", "notification"], "passed"
     )
     own = [it for it in bank.lines() if it.reference[:12] == cases["pix"]["references"][0][:12]]
     assert (status, [it.amount for it in own]) == (0, [2000, 2000, 1000, 1000])

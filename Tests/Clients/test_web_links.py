@@ -131,6 +131,7 @@ def test_a_refused_key_is_named_and_only_the_links_own_opens_its_breaker(
 ) -> None:
     with started(ProcessorDemo(tmp_path / "demo", account)) as demo:
         processor = demo.processor("stripe")
+        assert "down" not in demo.tell("links", "list") and demo.metric("sunny_link_up") == 1
         processor.control("401 all")
         for _ in range(10):
             with pytest.raises(stripe.StripeError):

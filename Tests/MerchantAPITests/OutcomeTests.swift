@@ -16,6 +16,25 @@ struct OutcomeTests {
         return await world.post(path, body)
     }
 
+    @Test(
+        "a processor's refusal is the shop's mistake only where the shop can mend it",
+        arguments: [
+            (.amountTooSmall, 400, "amount_too_small"), (.account, 402, "processor_refused"),
+            (.temporary, 402, "processing_error"),
+        ] as [(ProcessorRefusal.Cause, Int, String)])
+    func refusedByProcessor(cause: ProcessorRefusal.Cause, status: Int, code: String) async {
+        let sent = Samples.after(Samples.created(), [.confirm(method: nil)])
+        let refusal = ProcessorRefusal(status: 400, code: "their_code", cause: cause)
+        let reason = ProcessorInput.refused(sequence: sent.attempts[0].trace.sequence, refusal)
+        let failed = Samples.after(
+            sent, [.processor(reason), .notSent(.authorization(attempt: 0))])
+        let response = await answer(.declined(failed, attempt: 0), Self.path + "/confirm")
+        #expect(response.status == status && response.member("code") == code)
+        let type = status == 400 ? "invalid_request_error" : "card_error"
+        #expect(response.text.hasSuffix("\"type\": \"\(type)\"\n  }\n}\n"))
+        #expect(!response.text.contains("their_code"))
+    }
+
     @Test("a decline is a card error with the payment inside")
     func declined() async {
         let response = await answer(

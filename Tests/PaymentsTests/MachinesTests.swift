@@ -26,6 +26,18 @@ struct SetupIntentTests {
     private static let confirm = SetupCommand.confirm(
         method: nil, ConfirmationContext(), authenticates: false)
 
+    @Test("goes on at another link if it was not sent, and never at the same")
+    func notSent() throws {
+        var run = Run()
+        try run(Self.confirm)
+        try run(.notSent(number: 0, .processingError, tried: ["west"]))
+        #expect(run.intent.status.name == .processing && run.intent.verificationCount == 2)
+        #expect(try run(.notSent(number: 0, .processingError, tried: ["west"])) == [])
+        try run(.notSent(number: 1, .processorRefused, tried: ["west", "east"]))
+        let failure = SetupIntent.Failure.declined(Decline(reason: .processorRefused))
+        #expect(run.intent.status == .requiresPaymentMethod(lastFailure: failure))
+    }
+
     @Test("is ready once the issuer says that the card is good")
     func verified() throws {
         var run = Run()

@@ -78,6 +78,41 @@ import Testing
         #expect(told.types == [.chargeSucceeded, .paymentSucceeded])
     }
 
+    @Test(
+        "a refusal stays with its attempt, and only a temporary one asks for a retry",
+        arguments: ProcessorRefusal.Cause.allCases)
+    func refused(cause: ProcessorRefusal.Cause) throws {
+        var told = Told(.automatic)
+        let refusal = ProcessorRefusal(status: 400, code: "905_1", parameter: "a[b]", cause: cause)
+        let sequence = told.payment.attempts[0].trace.sequence
+        let input = ProcessorInput.refused(sequence: sequence, refusal)
+        #expect(try ProcessorInput(encoded: input.encoded) == input)
+        told.run(.processor(.refused(sequence: sequence + 1, refusal)))
+        #expect(told.payment.attempts[0].refusal == nil)
+        told.run(.processor(input))
+        told.run(.notSent(Self.request))
+        let attempt = told.payment.attempts[0]
+        #expect(try Attempt(encoded: attempt.encoded) == attempt)
+        #expect(attempt.refusal == refusal && told.payment.fallbackCause == .notSent)
+        #expect(attempt.failure?.reason.message.contains("Try again") == (cause == .temporary))
+        for effect in [nil, 3] as [Int?] {
+            let event = ProcessorEvent.refused(
+                attempt: 1, effect: effect, refusal, at: attempt.created)
+            #expect(try ProcessorEvent(encoded: event.encoded) == event)
+        }
+    }
+
+    @Test(
+        "a refusal keeps no text that could be a card number or a message",
+        arguments: [
+            "4242424242424242", "card[4242-4242-4242-4242]", "Invalid API Key: sk_test_x", "a\nb",
+            "", String(repeating: "a", count: 101),
+        ])
+    func refusalTokens(text: String) {
+        let refusal = ProcessorRefusal(status: 400, code: text, parameter: text, cause: .account)
+        #expect(refusal.text == "http_400")
+    }
+
     @Test("a lost preparation has nothing to close")
     func lostPreparation() {
         var told = Told(.automatic, prepares: true)

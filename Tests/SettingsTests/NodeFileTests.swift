@@ -128,7 +128,9 @@ func showsMethods(keys: String, methods: [String]) throws {
 
 @Test("The settings of a link over HTTPS are shown, and read again")
 func showsWebLink() throws {
-    let keys = "kind: stripe; mode: test; paid_to: merchant; card_numbers: true"
+    let keys =
+        "kind: stripe; mode: test; paid_to: merchant; card_numbers: true; "
+        + "omit_parameters: [mit_exemption]"
     let shown = try NodeFile(path: "/etc/node.yaml", text: withLink(keys)).effective.yaml
     let again = try NodeFile(
         path: "/etc/node.yaml",
@@ -137,6 +139,7 @@ func showsWebLink() throws {
             .replacing("    publishable_key: \"\"\n", with: ""))
     let link = again.configuration.links[0]
     #expect(link.payee == .merchant && link.takesCardNumbers && link.web?.requestsPerSecond == 25)
+    #expect(link.omittedParameters == ["mit_exemption"])
     #expect(link.quietPeriod == .seconds(5) && again.effective.yaml == shown)
 }
 
@@ -147,6 +150,7 @@ func showsWebLink() throws {
         ("kind: stripe; mode: live; payer_page: http://127.0.0.1:9", "not simulated"),
         ("\(debits); creditor: {id: DE97ZZZ09999999999}", "check digits"),
         ("kind: paypal; mode: test", "iso8583 or stripe or adyen"),
+        ("kind: stripe; mode: test; omit_parameters: [amount]", "mit_exemption"),
         ("kind: adyen; mode: live", "its own address"),
         ("kind: stripe; mode: test; address: http://api.example", "unencrypted"),
         ("kind: stripe; mode: test; address: api.example:443", "no URL"),
