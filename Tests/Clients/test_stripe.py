@@ -2,13 +2,16 @@
 
 import io
 import json
+import re
 from collections.abc import Iterator
+from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import Any
+from typing import Any, get_args
 from urllib.parse import urlsplit
 
 import pytest
 import stripe
+from stripe.params.reporting import ReportRunCreateParamsParameters
 from support import cards, checkout, sdk_parameters, sdk_types
 from support.amounts import next_amount
 from support.demo import Demo
@@ -56,6 +59,29 @@ def test_the_check_finds_wrong_parameters() -> None:
     assert faults(f"{valid}&captur_method=manual") == ["captur_method is unknown"]
     assert faults(f"{valid}&capture_method=later") == ["capture_method cannot be 'later'"]
     assert faults(f"{valid}&payment_method_options[card][three_d_secure][version]=2.2.0")
+
+
+def literals(hint: Any) -> set[str]:
+    """The words of the `Literal` in a type."""
+    if isinstance(hint, str):
+        return {hint}
+    return {word for part in get_args(hint) for word in literals(part)}
+
+
+@pytest.mark.parametrize("table", ["events", "transactions"])
+def test_every_type_of_the_sdk_has_one_meaning(table: str) -> None:
+    source = Path(__file__).parents[2] / "Sources/Core/StripeConnector/StripeTypes.swift"
+    rows = source.read_text().split(f"static let {table}:")[1].split("\n    ]\n")[0]
+    patterns = re.findall(r'"(.+?)"', rows)
+    names = literals(stripe.Event.__annotations__["type"])
+    if table == "transactions":
+        names = literals(stripe.BalanceTransaction.__annotations__["type"])
+        category, _ = sdk_parameters.members(ReportRunCreateParamsParameters)["reporting_category"]
+        assert "partial_capture_reversal" in literals(category)
+        names |= literals(category)
+    assert len(names) > 50
+    assert [it for it in names if sum(fnmatchcase(it, one) for one in patterns) != 1] == []
+    assert [one for one in patterns if not any(fnmatchcase(it, one) for it in names)] == []
 
 
 # The SDK as the simulation's client

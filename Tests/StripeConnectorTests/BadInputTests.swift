@@ -134,16 +134,21 @@ import WebWire
         let (sandbox, attempt) = (purchase.sandbox, purchase.nextRequest.attemptReference)
         try purchase.refund(300)
         let refund = try purchase.nextEffect.reference
-        try purchase.effect()
+        guard case .approved(_, _, let made?) = try purchase.effect() else {
+            Issue.record("no refund")
+            return
+        }
         sandbox.order(.returnRefunds(count: 1))
         let other =
             "/payment_intents?amount=99&currency=usd&confirm=true&payment_method=pm_card_visa"
         #expect(
             sandbox.send(WebCall("other", "POST", other + "&capture_method=manual")).status == 200)
+        let told = try sandbox.told()
+        #expect(told.map(\.reference) == [attempt, attempt, refund, refund])
         #expect(
-            try sandbox.events.flatMap { try sandbox.notices(in: sandbox.delivery(of: $0)) } == [
-                ProcessorNotice(attempt, .changed), ProcessorNotice(refund, .done),
-                ProcessorNotice(refund, .returned(code: "54")),
+            told.suffix(2) == [
+                ProcessorNotice(refund, .done, id: made.id),
+                ProcessorNotice(refund, .returned(code: "54"), id: made.id),
             ])
     }
 

@@ -59,12 +59,51 @@ import WebWire
             _ = sandbox.send(WebCall("other", "POST", "/payment_intents?" + form))
             sandbox.order(.settle)
         }
-        let lines = try await connector.lines(since: start) { sandbox.send($0) }
+        let lines = try await connector.listing(of: BookPeriod(start: start)) { sandbox.send($0) }?
+            .lines
         #expect(lines?.map(\.gross.units) == amounts)
         #expect(lines?.allSatisfy { $0.reference == nil } == true)
         let first = try #require(try await batch())
         #expect(first.lines[0].gross.units == 100)
         #expect(try await batch(after: first.name)?.lines[0].gross.units == 101)
+    }
+
+    @Test("a period is listed in parts, however many pages one second has")
+    func parts() async throws {
+        let count = BookListing.pageCountMax + 20
+        var (period, units) = (BookPeriod?.some(BookPeriod(start: start)), [[Int64]]())
+        while let asked = period {
+            let listing = try await connector.listing(of: asked) { call in
+                let number = (Int(call.target.split(separator: "txn_").last ?? "") ?? 0) + 1
+                let charge: JSONValue = [
+                    "id": .string("txn_\(number)"), "type": "charge", "currency": "usd",
+                    "amount": JSONValue(number), "net": JSONValue(number), "fee": 0, "created": 1,
+                ]
+                let page: JSONValue = [
+                    "object": "list", "data": [charge], "has_more": .bool(number < count),
+                ]
+                return WebAnswer(to: call.name, status: 200, body: page.bytes)
+            }
+            units.append(listing?.lines.map(\.gross.units) ?? [])
+            period = listing?.rest
+        }
+        #expect(units.map(\.count) == [BookListing.pageCountMax, 20])
+        #expect(units.joined().sorted() == Array(1...Int64(count)))
+    }
+
+    @Test("a period has its start, and not its end")
+    func periods() async throws {
+        try Purchase(at: sandbox, amount: 1000).charge()
+        sandbox.pass(days: 1)
+        try Purchase(at: sandbox, amount: 2000).charge()
+        let cases: [(BookPeriod, Int64)] = [
+            (BookPeriod(start: start, end: sandbox.now), 1000),
+            (BookPeriod(start: sandbox.now), 2000),
+        ]
+        for (period, units) in cases {
+            let listing = try await connector.listing(of: period) { sandbox.send($0) }
+            #expect(listing?.lines.map(\.gross.units) == [units])
+        }
     }
 
     @Test("a payout whose transactions are cut, changed or no JSON is not read")

@@ -22,7 +22,7 @@ import Testing
         try purchase.run(.capture(amount: 1500))
         #expect(try purchase.effect() == .approved())
         try purchase.refund(400)
-        #expect(try purchase.effect() == .approved())
+        #expect(try purchase.effect().isApproval)
         #expect(sandbox.story == [.hold, .capture, .refund])
         #expect(sandbox.lines.map(\.amount) == [2000, 1500, 400])
         #expect(sandbox.calls.map(\.isUrgent) == [false, false, true, true])
@@ -120,11 +120,12 @@ import Testing
             let first = purchase.connector.message(for: operation)
             #expect(try purchase.effect(.rateLimited) == .rejected)
             #expect(purchase.connector.message(for: try purchase.nextEffect) == first)
-            #expect(try purchase.effect(fault) == .approved())
-            #expect(try purchase.send(operation) == .approved())
+            let approval = try purchase.effect(fault)
+            #expect(approval.isApproval)
+            #expect(try purchase.send(operation) == approval)
             purchase.sandbox.order(.expireKeys)
             operation.isKeyExpired = true
-            #expect(try purchase.send(operation) == .approved())
+            #expect(try purchase.send(operation) == approval)
         }
         #expect(purchase.sandbox.story == [.hold, .capture, .refund])
     }
@@ -136,7 +137,7 @@ import Testing
         try purchase.run(.capture(amount: nil))
         #expect(try purchase.effect(isKeyExpired: true) == .approved())
         try purchase.refund(300)
-        #expect(try purchase.effect(isKeyExpired: true) == .approved())
+        #expect(try purchase.effect(isKeyExpired: true).isApproval)
         #expect(purchase.sandbox.story == [.hold, .capture, .refund])
     }
 
@@ -151,7 +152,7 @@ import Testing
                 WebCall("other", "POST", "/refunds?amount=1&payment_intent=\(intent)"))
         }
         purchase.sandbox.order(.expireKeys)
-        #expect(try purchase.effect(isKeyExpired: true) == .approved())
+        #expect(try purchase.effect(isKeyExpired: true).isApproval)
         #expect(purchase.sandbox.lines.count { $0.kind == .refund } == 101)
     }
 

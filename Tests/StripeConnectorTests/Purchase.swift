@@ -16,7 +16,9 @@ final class Sandbox {
     private(set) var calls: [WebCall] = []
     private(set) var lines: [ProcessorLine] = []
     private(set) var events: [[UInt8]] = []
+    private var toldCount = 0
     private var seed: UInt64 = 0
+    var omitsOptionalMembers = false
     var traces = TraceAllocator(shard: 3, next: 1)
 
     var story: [ProcessorLine.Kind] { lines.map(\.kind) }
@@ -62,6 +64,24 @@ final class Sandbox {
     @discardableResult
     func order(_ command: ProcessorCommand) -> Int { run { $0.onCommand(command, &$1) } }
 
+    @discardableResult
+    func act(_ act: ProcessorAct, on payment: String) -> Bool {
+        run { $0.onAct(act, payment: payment, &$1) }
+    }
+
+    /// The notices of all events since the last call, with the look-ups that a node makes.
+    func told() throws -> [ProcessorNotice] {
+        defer { toldCount = events.count }
+        return try events[toldCount...].flatMap { try told($0) }
+    }
+
+    func told(_ event: [UInt8]) throws -> [ProcessorNotice] {
+        let (connector, request) = (StripeConnector(), delivery(of: event))
+        let direct = try notices(in: request)
+        guard direct.isEmpty, let call = connector.lookUp(for: request) else { return direct }
+        return try #require(connector.notices(in: request, lookedUp: send(call)))
+    }
+
     func pass(days: Int64) {
         now = now.advanced(byMilliseconds: days * CivilDay.milliseconds)
         run { _, _ in }
@@ -83,6 +103,7 @@ final class Sandbox {
     ) -> Result {
         seed += 1
         var turn = ProcessorTurn(now: now, origin: Self.origin, accounts: [account], seed: seed)
+        turn.omitsOptionalMembers = omitsOptionalMembers
         stripe.onTime(&turn)
         let result = input(&stripe, &turn)
         lines += turn.lines
@@ -147,6 +168,9 @@ final class Purchase {
             try payment.evolve(event)
         }
     }
+
+    /// Stripe's id of the intent.
+    var intent: String { payment.attempts[0].processor?.id ?? "" }
 
     /// The preparation, and after it the hold.
     var nextRequest: LinkOperation {

@@ -43,7 +43,11 @@ import WebWire
         #expect(try facts() == [.received(credit)])
         sandbox.pass(days: 1)
         #expect(try await batch().map(\.attemptID) == [id, nil])
-        #expect(try bill.send(.refund) == .deferred)
+        guard case .accepted(let refund?, nil) = try bill.send(.refund) else {
+            Issue.record("the refund is not pending")
+            return
+        }
+        #expect(refund.id.hasPrefix("pyr_"))
     }
 
     @Test("a code expires, and a canceled one cannot be paid")
@@ -63,7 +67,9 @@ import WebWire
         #expect(try bill.send(.authorize) == .accepted(bill.draft.processor))
         sandbox.pass(days: 4)
         #expect(try bill.send(bill.close) == .accepted())
-        #expect(try await StripeConnector().lines(since: start) { sandbox.send($0) } == [])
+        let period = BookPeriod(start: start)
+        let listing = try await StripeConnector().listing(of: period) { sandbox.send($0) }
+        #expect(listing == BookListing([]))
         #expect(try await batch() == [])
         sandbox.pass(days: 1)
         #expect(try await batch().map(\.kind) == [.capture, .payout])
@@ -81,7 +87,7 @@ import WebWire
         let alone = try await batch("payment_failure_refund", as: "stripe_fee")
         #expect(alone.first?.kind == .other)
         // The card's success is no credit either.
-        #expect(try Set(facts()) == [.changed])
+        #expect(try !facts().contains { if case .received = $0 { true } else { false } })
     }
 
     @Test("an answer that does not fit is unknown, and a wrong account is declined")

@@ -51,6 +51,38 @@ struct StripeAnswer {
                 && code.map { $0.hasPrefix("parameter") || Self.rejections.contains($0) } ?? true
     }
 
+    /// A rejection that is about the account or the call's form, and not about the payment's state.
+    var isAccountError: Bool { isRejection && error["code"].text?.hasPrefix("amount_") == false }
+
+    /// Nil for a decline, and for the errors that are everyday steps of an operation.
+    var refusal: ProcessorRefusal? {
+        let code = error["code"].text
+        let asksForMoney = [.confirm, .verify, .capture, .recapture, .refund].contains(call)
+        guard (400..<500).contains(status), decline == nil, status != 402 || isRejection,
+            code != "payment_intent_unexpected_state", code != "idempotency_key_in_use",
+            !isMissing || asksForMoney, call != .expire || status != 400
+        else { return nil }
+        // Only its message tells the refusal of an account that may not send card numbers.
+        let isUncleared = error["message"].text?.contains("card numbers directly") == true
+        let parameter = isUncleared ? "payment_method_data[card][number]" : error["param"].text
+        let cause: ProcessorRefusal.Cause =
+            switch code {
+            case "amount_too_small": .amountTooSmall
+            case "amount_too_large": .amountTooLarge
+            case "lock_timeout", "rate_limit": .temporary
+            case _ where ["currency", "line_items[0][price_data][currency]"].contains(parameter):
+                .currencyNotSupported
+            default: Self.cause(ofStatus: status)
+            }
+        return ProcessorRefusal(
+            status: status, code: code ?? error["type"].text, parameter: parameter, cause: cause)
+    }
+
+    /// A timeout, a conflict, a failed dependency and the rate limit pass by themselves.
+    static func cause(ofStatus status: Int) -> ProcessorRefusal.Cause {
+        [408, 409, 424, 429].contains(status) ? .temporary : .account
+    }
+
     private static let rejections: Set = [
         "account_invalid", "amount_too_large", "amount_too_small", "country_code_invalid",
         "invalid_characters", "livemode_mismatch", "payment_intent_invalid_parameter",

@@ -1,5 +1,6 @@
 import Connectors
 import Payments
+import Primitives
 import WebWire
 
 typealias Form = [(String, String?)]
@@ -10,6 +11,7 @@ enum StripeCall: String {
     case readIntent = "read_intent"
     case createSession = "create_session"
     case readSession = "read_session"
+    case readRefund = "read_refund"
     case listRefunds = "list_refunds"
     /// A capture without a key, after the intent was read.
     case recapture
@@ -42,6 +44,35 @@ extension JSONValue {
     /// Our reference in the metadata of one of Stripe's objects.
     var reference: ProcessorReference? {
         self["metadata"][StripeCall.referenceKey].text.flatMap { ProcessorReference($0) }
+    }
+
+    var merchant: MerchantID? {
+        self["metadata"][StripeCall.merchantKey].text.flatMap { MerchantID($0) }
+    }
+
+    /// Nil for an unknown status.
+    var refundState: ProcessorMovement.State? {
+        switch self["status"].text {
+        case "succeeded": .done
+        case "pending", "requires_action": .pending
+        case "failed", "canceled": .failed
+        default: nil
+        }
+    }
+
+    /// A member in the object's currency. Its bound keeps sums and negations within Int64.
+    func amount(_ name: String) -> BookAmount? {
+        guard let units = self[name].integer, units.magnitude < 1 << 60,
+            let currency = self["currency"].code(of: 3...3)
+        else { return nil }
+        return BookAmount(units, currency)
+    }
+
+    /// Nil for 0, which stands for no deadline, and beyond the year 3000.
+    func time(_ name: String) -> Timestamp? {
+        self[name].integer.flatMap {
+            (1..<1 << 35).contains($0) ? Timestamp(milliseconds: $0 * 1000) : nil
+        }
     }
 
     /// The id of an object, or of a reference to one, if it is safe in a path.

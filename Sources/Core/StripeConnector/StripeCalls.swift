@@ -129,12 +129,13 @@ struct StripeCalls {
         // Stripe opens this parameter on request, to accounts that may send card numbers.
         let firstPayment =
             isOffSession && operation.mayCarryNumber
+                && !operation.omittedParameters.contains(Self.exemptionParameter)
             ? presence.credential?.networkTransactionID : nil
         let form: Form = [
             ("expand[]", "latest_charge"), ("return_url", returnURL),
             ("error_on_requires_action", returnURL == nil ? "true" : nil),
             ("off_session", isOffSession ? "true" : nil),
-            ("\(Self.options)[mit_exemption][network_transaction_id]", firstPayment),
+            ("\(Self.options)[\(Self.exemptionParameter)][network_transaction_id]", firstPayment),
         ]
         return (form + authentication + card.form, card.gaps)
     }
@@ -231,6 +232,7 @@ struct StripeCalls {
     private var amount: String { "\(operation.amount)" }
     private var key: String { operation.idempotencyKey() }
 
+    static let exemptionParameter = "mit_exemption"
     private static let options = "payment_method_options[card]"
     private static let cardsOnly: (String, String?) = ("allowed_payment_method_types[]", "card")
 }

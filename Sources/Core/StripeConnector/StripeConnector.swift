@@ -1,5 +1,5 @@
 public import Connectors
-import Payments
+public import Payments
 public import Primitives
 public import WebWire
 
@@ -32,6 +32,7 @@ public struct StripeConnector: WebConnector {
         abilities.prepares = true
         abilities.challenges = true
         abilities.hostsPage = true
+        abilities.parametersOnRequest = [StripeCalls.exemptionParameter]
         abilities.currencies = Self.currencies
         // Keys live at least 24 hours. One is left for queues and clocks.
         abilities.keyLifetime = .seconds(23 * 3600)
@@ -52,6 +53,15 @@ public struct StripeConnector: WebConnector {
 
     public func read(_ answer: LinkMessage, to operation: LinkOperation) -> Reading {
         StripeAnswer(answer).map { StripeReader(operation, $0).reading } ?? .unknown
+    }
+
+    public func refusal(in answer: LinkMessage) -> ProcessorRefusal? {
+        if let answer = StripeAnswer(answer) { return answer.refusal }
+        guard let status = WebAnswer(answer)?.status, (400..<500).contains(status) else {
+            return nil
+        }
+        return ProcessorRefusal(
+            status: status, code: nil, cause: StripeAnswer.cause(ofStatus: status))
     }
 
     public func name(of message: LinkMessage) -> String { WebCall(message)?.name ?? "" }
@@ -108,6 +118,20 @@ public struct StripeConnector: WebConnector {
         in request: WebRequest, credential: LinkCredential, isLive: Bool, now: Timestamp
     ) throws(NoticeFault) -> [ProcessorNotice] {
         try StripeEvent(request, credential: credential, isLive: isLive, now: now).notices
+    }
+
+    public func lookUp(for request: WebRequest) -> WebCall? {
+        StripeEvent(verified: request)?.lookUp
+    }
+
+    public func notices(in request: WebRequest, lookedUp answer: WebAnswer) -> [ProcessorNotice]? {
+        StripeAnswer(answer.message).flatMap {
+            StripeEvent(verified: request)?.notices(lookedUp: $0)
+        }
+    }
+
+    public func notices(in answer: WebAnswer, to operation: LinkOperation) -> [ProcessorNotice] {
+        StripeAnswer(answer.message).map { StripeReader(operation, $0).notices } ?? []
     }
 
     public var acknowledgement: WebResponse { WebResponse(200, json: ["received": true]) }

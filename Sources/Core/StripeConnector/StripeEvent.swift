@@ -6,8 +6,9 @@ import WebWire
 
 /// An event that Stripe has signed (docs.stripe.com/webhooks, "Verify manually").
 struct StripeEvent {
+    private let event: JSONValue
     private let type: String
-    private let object: JSONValue
+    private var object: JSONValue { event["data"]["object"] }
 
     /// The tolerance of Stripe's SDKs. Each delivery is signed anew.
     private static let toleranceSeconds: Int64 = 300
@@ -31,37 +32,73 @@ struct StripeEvent {
         guard isSigned else { throw .forged }
         guard (now.seconds - Self.toleranceSeconds...now.seconds + Self.toleranceSeconds) ~= seconds
         else { throw .stale }
-        guard let event = JSONValue(parsing: request.body), let type = event["type"].text,
-            let livemode = event["livemode"].flag
+        guard let read = StripeEvent(verified: request), let livemode = read.event["livemode"].flag
         else { throw .unreadable }
         // Only the events of a platform's connected accounts name an account.
-        guard livemode == isLive, event["account"] == .null else { throw .foreign }
+        guard livemode == isLive, read.event["account"] == .null else { throw .foreign }
+        self = read
+    }
+
+    init?(verified request: WebRequest) {
+        guard let event = JSONValue(parsing: request.body), let type = event["type"].text else {
+            return nil
+        }
+        self.event = event
         self.type = type
-        object = event["data"]["object"]
     }
 
     /// An event has the form of its webhook's version, lacks the charge, and may be overtaken. So
-    /// those of an attempt only cause a look-up, but for a success, which is final.
+    /// those of an attempt only cause a look-up, but for its end, which is final.
     var notices: [ProcessorNotice] {
         guard let reference = object.reference else { return [] }
-        let fact: ProcessorNotice.Fact
-        switch (type, object["status"].text) {
-        case ("payment_intent.amount_capturable_updated", _), ("payment_intent.canceled", _),
-            ("payment_intent.payment_failed", _), ("checkout.session.completed", _),
-            ("checkout.session.expired", _):
-            fact = .changed
-        case ("payment_intent.succeeded", _):
-            guard let credit = PayerCredit(stripe: object) else { return [] }
-            fact = .received(credit)
-        case (_, "succeeded") where object["object"] == "refund":
-            fact = .done
-        case (_, let status?)
-        where object["object"] == "refund" && ["failed", "canceled"].contains(status):
-            let code = Decline(stripeRefund: object["failure_reason"].text).responseCode
-            fact = .returned(code: code)
-        default: return []
+        return switch StripeTypes.event(type) {
+        case .change: [ProcessorNotice(reference, .changed)]
+        case .cancellation: [ProcessorNotice(reference, .changed)] + StripeNotices.end(of: object)
+        case .success: StripeNotices.end(of: object)
+        case .refund: StripeNotices.own(refund: object)
+        case .dispute, .ignored: []
+        case nil: [unknown(reference)]
         }
-        return [ProcessorNotice(reference, fact)]
+    }
+
+    /// Disputes, and refunds that we did not order, lack our reference: their intent has it.
+    var lookUp: WebCall? {
+        guard let intent = object["payment_intent"].objectID else { return nil }
+        let expansion: Form = [("expand[]", "payment_intent")]
+        var call: WebCall
+        switch (StripeTypes.event(type), object.objectID) {
+        case (.refund, let id?) where object.reference == nil:
+            call = StripeCall.readRefund.get(
+                "/refunds/\(id)", expansion + [("expand[]", "balance_transaction")])
+            // A restricted key for payments need not read the balance.
+            call.service = .reports
+        case (.dispute, let id?):
+            call = StripeCall.readDispute.get("/disputes/\(id)", expansion)
+            call.service = .disputes
+        case (nil, _): call = StripeCall.readIntent.get("/payment_intents/\(intent)", [])
+        default: return nil
+        }
+        return call
+    }
+
+    /// Nil when the answer to `lookUp` does not tell.
+    func notices(lookedUp answer: StripeAnswer) -> [ProcessorNotice]? {
+        guard answer.isSuccess else { return answer.isMissing ? [] : nil }
+        return switch answer.call {
+        case .readRefund: StripeNotices.foreign(refund: answer.object("refund"))
+        case .readDispute: StripeNotices.dispute(answer.object("dispute")).map { [$0] } ?? []
+        default: answer.object("payment_intent").reference.map { [unknown($0)] } ?? []
+        }
+    }
+
+    private func unknown(_ reference: ProcessorReference) -> ProcessorNotice {
+        // A break shows the type. Without digits it has no card number.
+        let name = type.filter { $0.isASCII && ($0.isLetter || $0 == "." || $0 == "_") }
+        let amount = object.amount("amount").flatMap {
+            (1...Money.movementMaximum).contains($0.units) ? $0 : nil
+        }
+        return ProcessorNotice(
+            reference, .unknown(type: String(name.prefix(64)), amount), id: event.objectID)
     }
 
     /// Nil for anything but the 64 hexadecimal digits of a signature.

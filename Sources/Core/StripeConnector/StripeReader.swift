@@ -1,5 +1,6 @@
 import Connectors
 import Payments
+import Primitives
 import WebWire
 
 /// Gives one answer its meaning for one operation.
@@ -29,6 +30,17 @@ struct StripeReader {
         case (.reverse, .expire), (.reverse, .readSession): expiry
         default: .unknown
         }
+    }
+
+    /// The capture or cancel that a look-up of a card's attempt has found.
+    var notices: [ProcessorNotice] {
+        let intent = answer.call == .readSession ? session["payment_intent"] : intent
+        guard isLookUp, method == nil, isOwn(intent), matches(intent) else { return [] }
+        return StripeNotices.end(of: intent)
+    }
+
+    private var isLookUp: Bool {
+        if case .resume = operation.kind { true } else { operation.kind == .lookUp }
     }
 
     private var method: StripeMethod? { StripeMethod(operation) }
@@ -100,11 +112,16 @@ struct StripeReader {
     private func hold(_ intent: JSONValue) -> Reading {
         if let method { return collection(intent, by: method) }
         let card = intent["latest_charge"]["payment_method_details"]["card"]
-        guard isOwn(intent), matches(intent), let facts = facts(of: intent, card: card) else {
+        guard isOwn(intent), matches(intent), var facts = facts(of: intent, card: card) else {
             return .unknown
         }
         switch intent["status"].text {
         case "requires_capture" where intent["amount_capturable"].integer == operation.amount:
+            // A sale is captured at once, and need not store a deadline.
+            if operation.capture == .manual { facts.captureBefore = deadline(of: card) }
+            return approval(facts, card: card)
+        // It was held, and captured at Stripe before this look-up: `notices` has the capture.
+        case "succeeded" where isLookUp && intent["capture_method"] == "manual":
             return approval(facts, card: card)
         case "requires_action":
             let url = intent["next_action"]["redirect_to_url"]["url"].text
@@ -115,6 +132,16 @@ struct StripeReader {
         case "canceled": return .declined(Decline(reason: .generic))
         default: return .unknown
         }
+    }
+
+    /// Stripe's own, or else its documented one where that is below seven days: Visa holds a
+    /// payment that the merchant initiates for 4 days and 18 hours.
+    private func deadline(of card: JSONValue) -> Timestamp? {
+        if let told = card.time("capture_before") { return told }
+        guard operation.presence.isMerchantInitiated,
+            operation.method.instrument.card?.brand == .visa
+        else { return nil }
+        return operation.trace.transmittedAt.advanced(byMilliseconds: 114 * 3_600_000)
     }
 
     /// While a page is open, its customer may try another card.
@@ -168,7 +195,7 @@ struct StripeReader {
         }
         if let decline = answer.decline { return .declined(decline) }
         switch (answer.call, status) {
-        case (.capture, _): return follow(calls.lookUp)
+        case (.capture, _): return answer.isAccountError ? .rejected : follow(calls.lookUp)
         case (.readIntent, "requires_capture"): return follow(calls.capture(.recapture))
         case (.readIntent, "canceled"): return .declined(.invalidTransaction)
         case (.recapture, _) where answer.error["code"] == "amount_too_large":
@@ -180,8 +207,11 @@ struct StripeReader {
 
     private var refund: Reading {
         if let decline = answer.decline { return .declined(decline) }
-        // An intent that is missing may be one of the account whose key the link had before.
-        if answer.isInvalid, answer.error["code"] != "resource_missing", answer.status != 404 {
+        if answer.isInvalid {
+            // An intent that is missing may be one of the account whose key the link had before.
+            let isMissing = answer.error["code"] == "resource_missing" || answer.status == 404
+            // The key would replay an earlier success, but not before the account is checked.
+            if isMissing || operation.isRepeat && answer.isAccountError { return .rejected }
             return .declined(Decline(stripeRefund: answer.error["code"].text))
         }
         let reading = state(ofRefund: answer.object("refund"))
@@ -209,16 +239,18 @@ struct StripeReader {
         guard matches(refund), refund["payment_intent"].objectID == calls.intent else {
             return .unknown
         }
-        return switch refund["status"].text {
-        case "succeeded": .approved()
-        case "pending": .deferred
-        case "failed", "canceled": .declined(Decline(stripeRefund: refund["failure_reason"].text))
-        default: .unknown
+        let facts = refund.objectID.flatMap { ProcessorFacts(id: $0) }
+        return switch refund.refundState {
+        case .done: .approved(facts)
+        case .pending: .accepted(facts)
+        case .failed: .declined(Decline(stripeRefund: refund["failure_reason"].text))
+        case nil: .unknown
         }
     }
 
     private var cancellation: Reading {
         if answer.isMissing { return .notFound }
+        if answer.isAccountError { return .rejected }
         return close(answer.isSuccess ? intent : answer.error["payment_intent"])
             ?? (answer.call == .cancel ? follow(calls.lookUp) : .unknown)
     }

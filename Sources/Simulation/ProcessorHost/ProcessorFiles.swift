@@ -74,7 +74,7 @@ extension Processors.ProcessorAccount {
         [
             "name": .string(name), "api_key": .string(apiKey),
             "notice_secret": .string(noticeSecret), "live": .bool(isLive),
-            "card_numbers": .bool(takesCardNumbers),
+            "card_numbers": .bool(takesCardNumbers), "mit_exemption": .bool(takesMITExemption),
             "notice_urls": .array(noticeURLs.map(JSONValue.string)),
             "settlement_currency": JSONValue(settlementCurrency),
             "reserve_percent": JSONValue(reservePercent),
@@ -102,6 +102,7 @@ extension Processors.ProcessorAccount {
             noticeURLs: json["notice_urls"].elements.compactMap(\.text),
             settlementCurrency: json["settlement_currency"].text?.uppercased(),
             reservePercent: json["reserve_percent"].integer ?? 0)
+        takesMITExemption = json["mit_exemption"].flag ?? true
         guard 0...100 ~= reservePercent else { throw ProcessorError("reserve_percent is 0 to 100") }
         let read = self.json
         guard json.members.allSatisfy({ read[$0.name] == $0.value }) else {

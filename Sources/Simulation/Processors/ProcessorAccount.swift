@@ -9,6 +9,8 @@ public struct ProcessorAccount: Hashable, Sendable {
     public var isLive: Bool
     /// Whether it is cleared to send card numbers.
     public var takesCardNumbers: Bool
+    /// Whether Stripe has opened the parameter `mit_exemption` to it.
+    public var takesMITExemption = true
     /// The URLs that take its notifications; any one of them is enough.
     public var noticeURLs: [String]
     /// The currency into which all others are converted, in upper case; nil pays out each one.

@@ -33,7 +33,7 @@ struct AcquirerCommand: ParsableCommand {
 
               [{"name": "SimulatedShop", "api_key": "…", "notice_secret": "…",
                 "notice_urls": ["http://127.0.0.1:12111/notices/LINK"],
-                "live": false, "card_numbers": true,
+                "live": false, "card_numbers": true, "mit_exemption": true,
                 "settlement_currency": "EUR", "reserve_percent": 0}]
             """)
 

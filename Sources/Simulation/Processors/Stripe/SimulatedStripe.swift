@@ -114,6 +114,14 @@ public struct SimulatedStripe: SimulatedProcessor {
         }
     }
 
+    public mutating func onAct(_ act: ProcessorAct, payment: String, _ turn: inout ProcessorTurn)
+        -> Bool
+    {
+        let owner = books.first { $0.intents[payment] != nil }?.account
+        guard let account = owner.flatMap({ turn.account(named: $0.name) }) else { return false }
+        return withBook(of: account, &turn) { StripeActs.play(act, on: payment, &$0) }
+    }
+
     public static func headers(
         of notification: [UInt8], for account: ProcessorAccount, at now: Timestamp
     ) -> WebHeaders {

@@ -52,7 +52,7 @@ enum StripeAPI {
             let expansions = try form.expansions()
             var object = try route(request, path, &form, &book)
             for path in expansions { object = book.expanding(object, path[...]) }
-            response = WebResponse(200, json: distorted(object, by: fault))
+            response = WebResponse(200, json: distorted(book.shown(object), by: fault))
         } catch {
             response = error.response
         }
@@ -91,7 +91,7 @@ enum StripeAPI {
             return try book.disputes.list(url, &form) { intent == nil || $0.intent == intent }
         case "GET balance_transactions":
             let (payout, type) = (form.text("payout"), form.text("type"))
-            if let payout { _ = try book.payouts.get(payout) }
+            if let payout, try !book.payouts.get(payout).isAutomatic { throw .invalid("payout") }
             return try book.transactions.list(url, &form) {
                 (payout == nil || $0.payout == payout) && (type == nil || $0.type == type)
             }

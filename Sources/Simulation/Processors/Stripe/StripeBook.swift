@@ -32,6 +32,7 @@ struct StripeTable<Object: StripeObject>: Sendable {
     ) throws(StripeError) -> JSONValue {
         let limit = Int(try form.integer("limit", in: 1...100) ?? 10)
         let since = try form.integer("created[gte]", in: 0...Int64.max) ?? 0
+        let until = try form.integer("created[lt]", in: 0...Int64.max) ?? Int64.max
         let (after, before) = (form.text("starting_after"), form.text("ending_before"))
         guard after == nil || before == nil else { throw .invalid("ending_before") }
         try form.finish()
@@ -39,7 +40,8 @@ struct StripeTable<Object: StripeObject>: Sendable {
         if let after { candidates = stride(from: try place(after) - 1, to: -1, by: -1) }
         if let before { candidates = stride(from: try place(before) + 1, to: all.count, by: 1) }
         var found: [Int] = []
-        for place in candidates where all[place].created >= since && isListed(all[place]) {
+        for place in candidates
+        where all[place].created >= since && all[place].created < until && isListed(all[place]) {
             found.append(place)
             if found.count > limit { break }
         }
@@ -106,23 +108,38 @@ struct StripeBook: Sendable {
             })
     }
 
+    /// The value as it is sent: on demand without nulls, and without members that may be missing.
+    func shown(_ value: JSONValue) -> JSONValue {
+        guard turn.omitsOptionalMembers else { return value }
+        if case .array(let all) = value { return .array(all.map(shown)) }
+        guard case .object(let members) = value else { return value }
+        return .object(
+            members.filter { $0.value != .null && !Self.optionalMembers.contains($0.name) }
+                .map { .init($0.name, shown($0.value)) })
+    }
+
+    private static let optionalMembers: Set = [
+        "authorization_code", "cancellation_reason", "capture_before", "checks", "exchange_rate",
+        "failure_reason", "network_transaction_id", "three_d_secure",
+    ]
+
     mutating func notify(_ type: String, _ object: some StripeObject) {
         let id = newID("evt_")
         let event: JSONValue = [
             "id": .string(id), "object": "event", "api_version": .string(SimulatedStripe.version),
-            "created": JSONValue(now), "data": ["object": object.json],
+            "created": JSONValue(now), "data": ["object": shown(object.json)],
             "livemode": .bool(account.isLive), "pending_webhooks": 1,
             "request": ["id": .null, "idempotency_key": .null], "type": .string(type),
         ]
         turn.notify(account.name, event.bytes)
     }
 
-    /// The caller's reference is the first value of the metadata.
+    /// The caller's reference is the first value of the metadata, by default of the intent's.
     mutating func journal(
-        _ kind: ProcessorLine.Kind, _ intent: String, _ amount: Int64, metadata: JSONValue = .null
+        _ kind: ProcessorLine.Kind, _ intent: String, _ amount: Int64, metadata: JSONValue? = nil
     ) {
         guard let intent = intents[intent] else { return }
-        let reference = (metadata.members + intent.terms.metadata.members).first?.value.text
+        let reference = (metadata ?? intent.terms.metadata).members.first?.value.text
         turn.lines.append(
             ProcessorLine(
                 kind, account: account.name, payment: intent.id, reference: reference ?? "",

@@ -24,6 +24,11 @@ struct StripeConfirmation: Sendable {
                 namesFirstPayment: namesFirstPayment)
     }
 
+    /// Visa holds a payment that the merchant initiates for 4 days and 18 hours.
+    var holdSeconds: Int64 {
+        isOffSession && card.brand == "visa" ? 114 * 3600 : ProcessorTerms.holdDayCount * 86_400
+    }
+
     /// `payment_method_details.card`.
     var details: [JSONValue.Member] {
         let check: String =
@@ -51,7 +56,7 @@ struct StripeConfirmation: Sendable {
         confirmation.failsOnAction = try form.flag("error_on_requires_action") ?? false
         confirmation.asksForChallenge = try readChallenge(&form)
         _ = try form.flag("\(options)[moto]")
-        if account.takesCardNumbers {
+        if account.takesCardNumbers, account.takesMITExemption {
             confirmation.namesFirstPayment =
                 form.text("\(options)[mit_exemption][network_transaction_id]") != nil
         }

@@ -41,16 +41,18 @@ struct StripeDispute: StripeObject {
 /// The calls and transitions of disputes. As in Stripe's test mode, `uncategorized_text` decides:
 /// `winning_evidence`, `losing_evidence` or `escalate_inquiry_evidence`. Only a card's can be won.
 enum StripeDisputes {
+    /// - Parameter amount: by default all that was captured.
     static func open(
-        _ chargeID: String, reason: String, isInquiry: Bool = false, _ book: inout StripeBook
+        _ chargeID: String, reason: String, isInquiry: Bool = false, amount: Int64? = nil,
+        _ book: inout StripeBook
     ) {
         guard var charge = book.charges[chargeID] else { return }
-        charge.isDisputed = true
-        book.charges.put(charge)
         var dispute = StripeDispute(
             id: book.newID("du_"), created: book.turn.clock.seconds, isLive: charge.isLive,
-            intent: charge.intent, charge: charge.id, amount: charge.captured,
+            intent: charge.intent, charge: charge.id, amount: amount ?? charge.captured,
             currency: charge.terms.currency, reason: reason, due: deadline(book))
+        charge.disputes.append(dispute.id)
+        book.charges.put(charge)
         if !isInquiry { move(&dispute, to: .needsResponse, &book) }
         if charge.card == nil { move(&dispute, to: .lost, &book) }
         book.disputes.put(dispute)
@@ -98,6 +100,12 @@ enum StripeDisputes {
         }
         save(dispute, &book)
         return answer
+    }
+
+    static func win(_ dispute: StripeDispute, _ book: inout StripeBook) {
+        var dispute = dispute
+        move(&dispute, to: .won, &book)
+        save(dispute, &book)
     }
 
     static func closeOverdue(_ book: inout StripeBook) {

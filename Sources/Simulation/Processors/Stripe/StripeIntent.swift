@@ -141,16 +141,22 @@ struct StripeCharge: StripeObject {
     var approval: (code: String, networkID: String)?
     var captured: Int64 = 0
     var refunded: Int64 = 0
+    /// Also failed ones.
+    var hasRefunds = false
     var transaction: String?
-    var isDisputed = false
+    /// The end of its hold, by the test clock.
+    var captureBefore: Int64?
+    var disputes: [String] = []
     /// A chargeback has its money, for now or for good.
     var isChargedBack = false
 
+    var isDisputed: Bool { !disputes.isEmpty }
     var card: SimulatedCard? { if case .card(let used) = source { used.card } else { nil } }
 
     var json: JSONValue {
         let issuer: JSONValue = [
             "authorization_code": JSONValue(approval?.code),
+            "capture_before": captureBefore.map { JSONValue($0) } ?? .null,
             "network_transaction_id": JSONValue(approval?.networkID),
         ]
         let details: JSONValue =

@@ -135,7 +135,7 @@ enum StripeIntents {
             guard case .held(let until) = intent.state, until <= book.turn.clock.seconds else {
                 continue
             }
-            cancel(intent, reason: "automatic", &book)
+            expire(intent, &book)
         }
     }
 
@@ -179,8 +179,7 @@ enum StripeIntents {
         }
         book.journal(.hold, intent.id, intent.terms.amount)
         if intent.terms.isManual {
-            intent.state = .held(
-                until: book.turn.clock.seconds + ProcessorTerms.holdDayCount * 86_400)
+            intent.state = .held(until: book.turn.clock.seconds + confirmation.holdSeconds)
             save(intent, "amount_capturable_updated", &book)
         } else {
             capture(&intent, intent.terms.amount, &book)
@@ -207,7 +206,7 @@ enum StripeIntents {
     ) -> StripeIntent {
         if intent.waitsForPayer { book.journal(.cancel, intent.id, intent.terms.amount) }
         if case .held = intent.state {
-            book.journal(reason == "automatic" ? .expiry : .cancel, intent.id, intent.terms.amount)
+            book.journal(reason == "expired" ? .expiry : .cancel, intent.id, intent.terms.amount)
         }
         var intent = intent
         intent.state = .canceled(at: book.now, reason: reason)
@@ -215,7 +214,14 @@ enum StripeIntents {
         return intent
     }
 
-    private static func capture(
+    static func expire(_ hold: StripeIntent, _ book: inout StripeBook) {
+        cancel(hold, reason: "expired", &book)
+        if let charge = hold.latest.flatMap({ book.charges[$0] }) {
+            book.notify("charge.expired", charge)
+        }
+    }
+
+    static func capture(
         _ intent: inout StripeIntent, _ amount: Int64, _ book: inout StripeBook
     ) {
         guard var charge = intent.latest.flatMap({ book.charges[$0] }) else { return }
@@ -257,12 +263,14 @@ enum StripeIntents {
         }
         let digits = "0123456789"
         let approval = (book.turn.token(6, of: digits), book.turn.token(15, of: digits))
+        let end = book.turn.clock.seconds + confirmation.holdSeconds
         book.charges.put(
             StripeCharge(
                 id: id, created: book.now, isLive: intent.isLive, intent: intent.id,
                 terms: intent.terms, source: .card(confirmation),
                 status: isApproved ? .succeeded : .failed,
-                approval: isApproved ? approval : nil))
+                approval: isApproved ? approval : nil,
+                captureBefore: isApproved && intent.terms.isManual ? end : nil))
         return id
     }
 

@@ -92,7 +92,7 @@ enum StripePayers {
             ])
     }
 
-    private static func decide(
+    static func decide(
         _ intent: StripeIntent, _ outcome: TestPayer.Outcome, _ book: inout StripeBook
     ) {
         guard let method = intent.regional?.method else { return }

@@ -40,14 +40,17 @@ struct StripePayout: StripeObject {
     let amount: Int64
     let currency: String
     let transaction: String
+    var isAutomatic = true
 
     var json: JSONValue {
-        [
+        let reconciliation = isAutomatic ? "completed" : "not_applicable"
+        return [
             "id": .string(id), "object": "payout", "amount": JSONValue(amount),
-            "arrival_date": JSONValue(created), "automatic": true,
+            "arrival_date": JSONValue(created), "automatic": .bool(isAutomatic),
             "balance_transaction": .string(transaction), "created": JSONValue(created),
             "currency": .string(currency), "livemode": .bool(isLive), "method": "standard",
-            "reconciliation_status": "completed", "source_type": "card", "status": "paid",
+            "reconciliation_status": .string(reconciliation), "source_type": "card",
+            "status": "paid",
             "type": "bank_account",
         ]
     }
@@ -68,10 +71,15 @@ enum StripePayouts {
     }
 
     static func announce(_ index: Int, _ book: inout StripeBook) -> Int {
-        guard book.payouts.all.indices.contains(index) else { return 0 }
-        let payout = book.payouts.all[index]
-        book.notify("payout.reconciliation_completed", payout)
+        let payouts = book.payouts.all.filter(\.isAutomatic)
+        guard payouts.indices.contains(index) else { return 0 }
+        book.notify("payout.reconciliation_completed", payouts[index])
         return 1
+    }
+
+    /// Pays one transaction out by hand, so that no automatic payout has it.
+    static func payByHand(_ line: StripeTransaction, _ book: inout StripeBook) {
+        book.notify("payout.paid", pay([line], in: line.currency, isAutomatic: false, &book))
     }
 
     private static func payOut(_ currency: String, _ book: inout StripeBook) {
@@ -85,21 +93,29 @@ enum StripePayouts {
             lines.append(reserve(-held, currency, &book))
             book.reserves.append((currency, held))
         }
-        let id = book.newID("po_")
+        let payout = pay(lines, in: currency, isAutomatic: true, &book)
+        book.turn.lines.append(
+            ProcessorLine(
+                .payout, account: book.account.name, payment: payout.id, reference: "",
+                amount: amount, currency: currency))
+        book.notify("payout.reconciliation_completed", payout)
+    }
+
+    private static func pay(
+        _ lines: [StripeTransaction], in currency: String, isAutomatic: Bool,
+        _ book: inout StripeBook
+    ) -> StripePayout {
+        let (id, amount) = (book.newID("po_"), lines.reduce(0) { $0 + $1.amount - $1.fee })
         let own = book.post("payout", "payout", -amount, currency, source: id)
         for var line in lines + [own] {
             line.payout = id
             book.transactions.put(line)
         }
-        book.payouts.put(
-            StripePayout(
-                id: id, created: book.turn.clock.seconds, isLive: book.account.isLive,
-                amount: amount, currency: currency, transaction: own.id))
-        book.turn.lines.append(
-            ProcessorLine(
-                .payout, account: book.account.name, payment: id, reference: "", amount: amount,
-                currency: currency))
-        _ = announce(book.payouts.all.count - 1, &book)
+        let payout = StripePayout(
+            id: id, created: book.turn.clock.seconds, isLive: book.account.isLive, amount: amount,
+            currency: currency, transaction: own.id, isAutomatic: isAutomatic)
+        book.payouts.put(payout)
+        return payout
     }
 
     @discardableResult

@@ -35,6 +35,13 @@ enum StripeRefunds {
         let metadata = try form.metadata()
         _ = try form.choice("reason", of: ["duplicate", "fraudulent", "requested_by_customer"])
         try form.finish()
+        return try make(of: intent, asked, metadata: metadata, &book).json
+    }
+
+    /// - Parameter asked: nil is all that is left.
+    static func make(
+        of intent: String, _ asked: Int64?, metadata: JSONValue, _ book: inout StripeBook
+    ) throws(StripeError) -> StripeRefund {
         guard let latest = book.intents[intent].map(\.latest) else {
             throw .invalid("payment_intent", code: "resource_missing")
         }
@@ -51,6 +58,7 @@ enum StripeRefunds {
         let amount = asked ?? rest
         guard amount <= rest else { throw .invalid("amount", code: "amount_too_large") }
         charge.refunded += amount
+        charge.hasRefunds = true
         book.charges.put(charge)
         let isRegional = charge.card == nil
         let isPending = isRegional || charge.card?.aftermath == .refundIsPending
@@ -65,7 +73,7 @@ enum StripeRefunds {
         book.refunds.put(refund)
         book.journal(.refund, intent, amount, metadata: metadata)
         book.notify("refund.created", refund)
-        return refund.json
+        return refund
     }
 
     /// Ends the refunds of the test cards whose result comes later.
