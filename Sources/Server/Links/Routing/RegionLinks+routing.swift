@@ -119,8 +119,12 @@ extension RegionLinks {
             let statuses
         else { return nil }
         let amount = payment.terms.amount
+        let creditor = tried.first.flatMap { options(of: $0)?.creditor }
         let others = statuses.filter { status in
-            let currencies = options(of: status.name)?.currencies ?? .standard
+            let link = options(of: status.name)
+            // The payer has given the mandate to one creditor.
+            guard needs.method != .sepaDebit || link?.creditor == creditor else { return false }
+            let currencies = link?.currencies ?? .standard
             return !tried.contains(status.name) && status.connection == .up
                 && (try? currencies.scale(of: amount.currency).units(of: amount.minorUnits)) != nil
         }
