@@ -81,6 +81,24 @@ struct OrderTests {
         #expect(later.ranges(of: "Id>\(Sample.reference)<").count == 3)
     }
 
+    @Test("the initiating party and the debtor have the ids that the bank has given")
+    func ids() throws {
+        var profile = try Sample.profile()
+        profile.initiatorID = try PartyID("B12345678000", scheme: "SEPA", issuer: "CBI")
+        profile.debtorID = try PartyID("4711", scheme: "CUST", isPrivate: true)
+        let order = try CreditTransfer(
+            Sample.payout(), from: profile, address: nil, at: Sample.day.start)
+        let text = String(decoding: order.bytes, as: UTF8.self).replacing(/\n\s*/, with: "")
+        #expect(
+            text.contains(
+                "</Nm><Id><OrgId><Othr><Id>B12345678000</Id><SchmeNm><Prtry>SEPA</Prtry></SchmeNm>"
+                    + "<Issr>CBI</Issr></Othr></OrgId></Id></InitgPty>"))
+        #expect(text.contains("</PstlAdr><Id><PrvtId><Othr><Id>4711</Id><SchmeNm><Cd>CUST</Cd>"))
+        for id in ["", " 1", "ä", String(repeating: "1", count: 36)] {
+            #expect(throws: BankProfile.Fault.self) { try PartyID(id) }
+        }
+    }
+
     @Test("wrong settings name their key")
     func settings() {
         func key(

@@ -110,8 +110,8 @@ def test_an_order_is_the_one_that_sepaxml_writes(bank: Demo) -> None:
             "endtoend_id": by_name["MsgId"],
         }
     )
-    # It makes ids and the time up, repeats the creditor's id, and knows no ultimate creditor.
-    differing = ("MsgId", "CreDtTm", "PmtInfId", "InitgPty/Id", "UltmtCdtr")
+    # It makes ids and the time up, and knows no ultimate creditor.
+    differing = ("MsgId", "CreDtTm", "PmtInfId", "UltmtCdtr")
 
     def common(file: bytes) -> list[tuple[str, str]]:
         return [it for it in leaves(file) if not any(word in it[0] for word in differing)]

@@ -44,6 +44,14 @@ public struct BankProfile: Hashable, Sendable {
     public let payers: [Payer]
     /// Set for a link that collects debits. Its files are read for those alone.
     public var creditorID: String?
+    public var initiatorID: PartyID?
+    /// The holder's id in credit transfers.
+    public var debtorID: PartyID?
+
+    /// The `InitgPty` of an order.
+    func initiator(else usual: PartyID? = nil) -> XMLElement {
+        XMLElement("InitgPty", [XMLElement("Nm", name), (initiatorID ?? usual)?.element])
+    }
 
     var address: TownAndCountry? { town.map { TownAndCountry(town: $0, country: country ?? "") } }
 

@@ -9,7 +9,9 @@ enum BankPart {
     private enum Format: String, CaseIterable { case sunny, iso20022 }
 
     private static let isoKeys = ["account", "order_version", "transfers"]
-    private static let accountKeys = ["name", "iban", "bic", "town", "country", "currencies"]
+    private static let accountKeys = [
+        "name", "iban", "bic", "town", "country", "currencies", "initiating_party", "debtor",
+    ]
     static let keys = ["name", "mode", "folder", "format"] + isoKeys
 
     /// Nil for a bank that speaks Sunny's own format.
@@ -44,14 +46,30 @@ enum BankPart {
             try text(account, "bic"), try text(account, "town"), try text(account, "country")
         )
         let others = try otherAccounts(account)
+        let ids = (try party(account, "initiating_party"), try party(account, "debtor"))
         do {
-            return try BankProfile(
+            var profile = try BankProfile(
                 name: name, account: number, accounts: others, bic: bic, town: town,
                 country: country, version: version, payers: payers)
+            (profile.initiatorID, profile.debtorID) = ids
+            return profile
         } catch {
             let key = error.key == "accounts" ? "currencies" : error.key
             throw (key == "transfers" ? bank : account).failure(
                 key, error.problem, remedy: error.remedy)
+        }
+    }
+
+    private static func party(_ account: ConfigurationSection, _ key: String) throws(CommandFailure)
+        -> PartyID?
+    {
+        guard account.has(key) else { return nil }
+        let section = try account.section(key, keys: ["id", "scheme", "issuer", "private"])
+        let id = try section.value("id", expecting: "the id that the bank has given") { $0 }
+        let (scheme, issuer) = (try text(section, "scheme"), try text(section, "issuer"))
+        let isPrivate = try section.flag("private", else: false)
+        do { return try PartyID(id, scheme: scheme, issuer: issuer, isPrivate: isPrivate) } catch {
+            throw section.failure(error.key, error.problem, remedy: error.remedy)
         }
     }
 
@@ -90,11 +108,19 @@ enum BankPart {
 
     static func effective(account profile: BankProfile) -> ConfigurationTree {
         let others = ConfigurationTree.texts(Currency.all.map { ($0.code, profile.accounts[$0]) })
-        return .texts(
+        var tree = ConfigurationTree.texts(
             [
                 ("name", profile.name), ("iban", profile.account), ("bic", profile.bic),
                 ("town", profile.town), ("country", profile.country),
             ], and: profile.accounts.isEmpty ? [:] : ["currencies": others])
+        for case (let key, let party?) in [
+            ("initiating_party", profile.initiatorID), ("debtor", profile.debtorID),
+        ] {
+            tree[key] = .texts(
+                [("id", party.id), ("scheme", party.scheme), ("issuer", party.issuer)],
+                and: ["private": .flag(party.isPrivate)])
+        }
+        return tree
     }
 
     static func effective(_ bank: ClearingSource) -> ConfigurationTree {

@@ -18,12 +18,21 @@ struct OrderReader {
                 "\(name)/FinInstnId/\($0)"
             }
         }
-        let header = ["MsgId", "CreDtTm", "NbOfTxs", "CtrlSum", "InitgPty/Nm"]
+        func id(_ name: String) -> [String] {
+            ["OrgId", "PrvtId"].flatMap { kind in
+                ["Id", "SchmeNm/Cd", "SchmeNm/Prtry", "Issr"].map {
+                    "\(name)/Id/\(kind)/Othr/\($0)"
+                }
+            }
+        }
+        let header = ["MsgId", "CreDtTm", "NbOfTxs", "CtrlSum", "InitgPty/Nm"] + id("InitgPty")
         let terms = [
             "PmtInfId", "PmtMtd", "BtchBookg", "NbOfTxs", "CtrlSum", "PmtTpInf/SvcLvl/Cd",
             "ReqdExctnDt", "ReqdExctnDt/Dt",
         ]
-        let batch = [terms, party("Dbtr"), account("DbtrAcct"), agent("DbtrAgt"), ["ChrgBr"]]
+        let batch = [
+            terms, party("Dbtr"), id("Dbtr"), account("DbtrAcct"), agent("DbtrAgt"), ["ChrgBr"],
+        ]
         let transfer = [
             ["PmtId/EndToEndId", "Amt/InstdAmt"], agent("CdtrAgt"), party("Cdtr"),
             account("CdtrAcct"), ["RmtInf/Ustrd"],

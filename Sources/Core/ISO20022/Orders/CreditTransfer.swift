@@ -69,14 +69,14 @@ public struct CreditTransfer: Sendable {
             + [XMLElement("BtchBookg", "false")] + totals + [
                 isSEPA ? XMLElement("PmtTpInf/SvcLvl/Cd", "SEPA") : nil,
                 XMLElement(isOld ? "ReqdExctnDt" : "ReqdExctnDt/Dt", "\(day)"),
-                Self.party("Dbtr", profile.name, profile.address),
+                Self.party("Dbtr", profile.name, profile.address, id: profile.debtorID),
                 XMLElement("DbtrAcct", [XMLElement(idOf: source)]),
                 Self.agent("DbtrAgt", of: source, profile),
                 XMLElement("ChrgBr", isSEPA ? "SLEV" : "SHAR"), transaction,
             ]
         let header =
             [XMLElement("MsgId", reference), XMLElement("CreDtTm", now)] + totals
-            + [XMLElement("InitgPty/Nm", profile.name)]
+            + [profile.initiator()]
         return XMLElement(
             "CstmrCdtTrfInitn", [XMLElement("GrpHdr", header), XMLElement("PmtInf", batch)]
         ).document(version: profile.version.rawValue)
@@ -105,7 +105,9 @@ public struct CreditTransfer: Sendable {
     }
 
     /// An address is optional: one that banks cannot carry is left out.
-    static func party(_ role: String, _ name: String, _ address: TownAndCountry?)
+    static func party(
+        _ role: String, _ name: String, _ address: TownAndCountry?, id: PartyID? = nil
+    )
         -> XMLElement
     {
         var parts = [XMLElement("Nm", name)]
@@ -115,7 +117,7 @@ public struct CreditTransfer: Sendable {
             let place = [XMLElement("TwnNm", String(town)), XMLElement("Ctry", address.country)]
             parts.append(XMLElement("PstlAdr", place))
         }
-        return XMLElement(role, parts)
+        return XMLElement(role, parts + [id?.element])
     }
 
     static func agent(_ role: String, of account: String, _ profile: BankProfile) -> XMLElement {

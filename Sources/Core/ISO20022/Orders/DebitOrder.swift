@@ -74,7 +74,7 @@ public struct DebitOrder: Hashable, Sendable {
         ]
         let header =
             [XMLElement("MsgId", "\(id)"), XMLElement("CreDtTm", now)] + totals
-            + [XMLElement("InitgPty/Nm", profile.name)]
+            + [profile.initiator(else: profile.creditorID.flatMap { try? PartyID($0) })]
         let batch =
             head(mandate, profile, CivilDay(now)) + [XMLElement("DrctDbtTxInf", transaction)]
         return XMLElement(
