@@ -189,3 +189,43 @@ def test_each_statement_acts_once_however_it_arrives(demo: Demo) -> None:
     assert missing == {("missing_with_them", sales[3].id), ("missing_with_them", "transfer")}
     deliver("late.csv", text(903, references[3]))
     assert {it["subject"] for it in breaks(demo)} == {"transfer"}
+
+
+@pytest.mark.long
+def test_a_row_that_two_files_have_counts_once(
+    tmp_path: Path, request: pytest.FixtureRequest
+) -> None:
+    demo = Demo(tmp_path / "demo", acquirers=2)
+    demo.shape += ["--settlement", "csv"]
+    demo.start()
+    request.addfinalizer(demo.stop)
+    shops = [Merchant(demo, "manual") for _ in range(3)]
+    sales = [it.pay(1030, currency="eur", expand=["latest_charge"]) for it in shops]
+    demo.kill_acquirer()
+    day = time.strftime("%F", time.gmtime())
+    cards = [it.latest_charge.payment_method_details.card for it in sales]
+    one, two, three = (f"1000,30,1030,EUR,Sale,{it.acquirer_reference}" for it in cards)
+    fee = "-7,0,-7,EUR,Fee,"
+
+    def deliver(name: str, batches: dict[int, list[str]]) -> int:
+        rows = [f"{row},{batch},{day},,," for batch, rows in batches.items() for row in rows]
+        header = "Net,Fee,Gross,Currency,Type,RRN,Batch,Date,Case,Reason,Reply By"
+        (demo.folder / "acquirer-1.files/in" / name).write_text("\n".join([header, *rows, "End\n"]))
+        return eventually(
+            lambda: [
+                it
+                for it in listing(demo)["files"]
+                if (it.get("name"), it["is_read"], it["lines"]) == (name, True, len(rows))
+            ]
+        )[0]["applied"]
+
+    assert deliver("a.csv", {901: [fee], 902: [one], 903: [two, fee, fee]}) == 5
+    demo.kill_node()
+    demo.restart_node()
+    later = {902: [one], 903: [fee, two, fee, fee, three]}
+    assert deliver("b.csv", later) == 2
+    assert deliver("b.csv", later | {904: [fee]}) == 3
+    found = sums(demo, "eur")
+    assert (found["payments"], found["unexplained"], found["fees"]) == (3090, 0, 90 + 5 * 7)
+    assert sorted(it["amount"] for it in listing(demo)["transfers"]) == [-7, -7, 986, 993, 1000]
+    assert breaks(demo) == []

@@ -31,7 +31,7 @@ struct InboxListing {
                         SettlementPage.Transfer(
                             id: one.id, day: "\(one.day)", amount: one.amount.units,
                             currency: one.amount.currency, isConfirmed: one.match != nil))
-                case .mark, .seen, .refused: break
+                case .mark, .seen, .refused, .tally, .repeated: break
                 }
             }
         }

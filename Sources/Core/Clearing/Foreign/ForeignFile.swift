@@ -4,7 +4,9 @@ public import Primitives
 
 /// 128 bits of SHA-256, in hexadecimal digits. Names and ids are stored only as these.
 enum ForeignDigest {
-    static func of(_ text: String) -> String { self.text(SHA256.hash(data: Array(text.utf8))) }
+    static func of(_ text: String) -> String { of(Array(text.utf8)) }
+
+    static func of(_ bytes: [UInt8]) -> String { text(SHA256.hash(data: bytes)) }
 
     static func number(_ digest: SHA256.Digest) -> UInt128 {
         digest.prefix(16).reduce(0) { $0 << 8 | UInt128($1) }
@@ -53,9 +55,20 @@ public struct ForeignFile: Hashable, Sendable {
     /// As many as a register has asked for.
     let prefix: LinePrefix?
     public let transfers: [BookAmount]
+    /// Known only to the node that has read the file.
+    var emptyTransfers: [Int] = []
 
     /// Names it for operators, in every copy.
     public var label: String { String(content.prefix(12)) }
+
+    /// The mark with its transfer's place in `transfers`. Those of zero are numbered behind them.
+    public func renumbered(_ given: RowMark) -> RowMark {
+        var mark = given
+        mark.transfer =
+            emptyTransfers.firstIndex(of: given.transfer).map { transfers.count + $0 + 1 }
+            ?? given.transfer - emptyTransfers.count { $0 < given.transfer }
+        return mark
+    }
 }
 
 /// The first pass over a foreign file, which finds its identity.
@@ -119,7 +132,7 @@ public struct ForeignScan: Sendable {
             id: facts.id.map(ForeignDigest.of) ?? firstLine, day: day,
             closesDay: facts.closesDay && day != nil, lines: lines, ignoredCount: ignoredCount,
             prefix: prefix,
-            transfers: facts.transfers)
+            transfers: facts.transfers, emptyTransfers: facts.emptyTransfers)
     }
 }
 

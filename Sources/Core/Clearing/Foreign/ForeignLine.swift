@@ -24,6 +24,8 @@ public struct ForeignFacts: Hashable, Sendable {
     public var closesDay: Bool
     /// The transfers that an acquirer announces; negative where it collects.
     public var transfers: [BookAmount] = []
+    /// The numbers, as in `RowMark.transfer`, of those that are left out since they are zero.
+    var emptyTransfers: [Int] = []
 
     public init(format: String, id: String? = nil, day: CivilDay? = nil, closesDay: Bool = false) {
         self.format = format
@@ -49,8 +51,11 @@ public struct ForeignLine: Hashable, Sendable {
     /// As an editor counts.
     public let row: Int
     public let content: Content
+    /// Nil unless it is an acquirer's row with a date or a batch.
+    public var mark: RowMark?
 
-    public init(row: Int, _ content: Content) {
+    public init(row: Int, _ content: Content, mark: RowMark? = nil) {
+        self.mark = mark
         self.row = min(row, Int(Int32.max))
         self.content = content
     }

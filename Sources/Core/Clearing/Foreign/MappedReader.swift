@@ -39,8 +39,7 @@ public struct MappedReader: ForeignReader {
                 continue
             }
             guard table.firstFilled() != nil else { continue }
-            let content = try read(MappedRow(table: table, header: header, mapping: mapping))
-            lines.append(ForeignLine(row: table.line, content))
+            lines.append(try read(MappedRow(table: table, header: header, mapping: mapping)))
         }
         if bytes.isEmpty { try end() }
         return lines
@@ -80,7 +79,7 @@ public struct MappedReader: ForeignReader {
         return found
     }
 
-    private mutating func read(_ row: MappedRow) throws(ClearingError) -> ForeignLine.Content {
+    private mutating func read(_ row: MappedRow) throws(ClearingError) -> ForeignLine {
         let value = row[.kind]
         var found = kind(of: value)
         // Totals and footers have their own columns.
@@ -90,12 +89,12 @@ public struct MappedReader: ForeignReader {
             found = first
         }
         switch found {
-        case .ignored: return .ignored("its kind is ignored")
+        case .ignored: return ForeignLine(row: table.line, .ignored("its kind is ignored"))
         case .total:
             var total = row
             total.marker = kind(of: value) == nil ? table.firstFilled() : nil
             try check(total: total)
-            return .ignored("a total")
+            return ForeignLine(row: table.line, .ignored("a total"))
         case .line(let kind):
             try check(shapeOf: row)
             return try note(row.line(of: kind), row)
@@ -127,7 +126,7 @@ public struct MappedReader: ForeignReader {
     }
 
     private mutating func note(_ line: AcquirerLine, _ row: MappedRow) throws(ClearingError)
-        -> ForeignLine.Content
+        -> ForeignLine
     {
         let (batch, net) = (row.batch, line.net)
         endsWithTotal = false
@@ -135,22 +134,27 @@ public struct MappedReader: ForeignReader {
         if let day = line.day { facts.day = max(day, facts.day ?? day) }
         // The least, which is the same in any order of rows.
         if !batch.isEmpty { facts.id = min(batch, facts.id ?? batch) }
+        var (number, share) = (0, Int64(0))
         if mapping.paysEachBatch {
             let place = transfers.lastIndex { $0.batch == batch && $0.currency == net.currency }
             if place == nil {
                 transfers.append(Announced(batch: batch, currency: net.currency, sum: 0))
             }
-            transfers[place ?? transfers.count - 1].sum += Int128(net.units)
+            (number, share) = (place.map { $0 + 1 } ?? transfers.count, net.units)
+            transfers[number - 1].sum += Int128(share)
         } else if line.kind == .payout {
-            let sum = -Int128(net.units + line.fee)
-            transfers.append(Announced(batch: "", currency: net.currency, sum: sum))
+            (number, share) = (transfers.count + 1, -(net.units + line.fee))
+            transfers.append(Announced(batch: "", currency: net.currency, sum: Int128(share)))
         }
         guard transfers.count <= Self.transferCountMax, batch.utf8.count <= 256 else {
             throw row.fault(
                 "more than \(Self.transferCountMax) batches or payouts, or a long name of one; "
                     + "check the column batch")
         }
-        return .acquirer(line)
+        let mark = row.key(of: line).map {
+            RowMark(key: $0, transfer: number, share: BookAmount(share, net.currency))
+        }
+        return ForeignLine(row: table.line, .acquirer(line), mark: mark)
     }
 
     /// A total has the sum of its section or of the file, with either sign.
@@ -180,6 +184,7 @@ public struct MappedReader: ForeignReader {
                 "its net amounts add up to \(rest.value) minor units of \(rest.key), and not to "
                     + "zero: rows are missing; ask for it again")
         }
+        facts.emptyTransfers = transfers.indices.filter { transfers[$0].sum == 0 }.map { $0 + 1 }
         facts.transfers = transfers.filter { $0.sum != 0 }.map {
             BookAmount(Int64(clamping: $0.sum), $0.currency)
         }

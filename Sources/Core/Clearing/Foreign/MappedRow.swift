@@ -73,6 +73,19 @@ struct MappedRow {
             .filter { !$0.isEmpty }.joined(separator: " ")
     }
 
+    /// The digest of a line with the row's other mapped values. Nil without a date and a batch: the
+    /// same fee may then be charged in every file.
+    func key(of line: AcquirerLine) -> String? {
+        let batch = batch
+        guard line.day != nil || !batch.isEmpty else { return nil }
+        let time = (try? WrittenTime(self[.date], order: mapping.dateOrder))?
+            .instant(minutesAhead: mapping.minutesAhead)
+        var writer = ByteWriter()
+        writer.fields(line, batch, time, SettlementMapping.compared(self[.kind]))
+        writer.fields(Self.number(self[.reference], width: 1), self[.caseNumber])
+        return ForeignDigest.of(writer.bytes)
+    }
+
     /// A whole number without `.0`, and with zeros only up to the width; other texts as they are.
     private static func number(_ text: String, width: Int) -> String {
         let digits = text.utf8.dropLast(text.hasSuffix(".0") ? 2 : 0)

@@ -7,14 +7,14 @@ public struct Transfer: Hashable, Sendable {
     public let id: String
     public let link: String
     /// In the API's units; negative where the acquirer collects.
-    public let amount: BookAmount
+    public private(set) var amount: BookAmount
     /// The day on which it was read.
     public let day: CivilDay
     /// Nil for the acquirer's side.
     public let bank: String?
     /// The id of the other side.
     public var match: String?
-    /// False once it is matched, or given up.
+    /// False once it is matched or given up, and while its amount is zero.
     public var isOpen = true
 
     /// A transfer takes up to three working days.
@@ -35,6 +35,15 @@ public struct Transfer: Hashable, Sendable {
         id = "\(bank):\(digest.prefix(16))"
         (link, self.amount) = (line.reference, BookAmount(amount, line.currency))
         (self.day, self.bank) = (day, bank)
+    }
+
+    /// Whether it was matched, or given up.
+    public var isOver: Bool { !isOpen && amount.units != 0 }
+
+    /// Takes out a part that another file has announced.
+    public mutating func reduce(by units: Int64) {
+        amount.units &-= units
+        isOpen = amount.units != 0
     }
 
     /// Those with the same link and amount, the oldest first, matched and closed.

@@ -13,10 +13,16 @@ public enum InboxRow: Hashable, Sendable {
     case books(BookAccount)
     /// In the first shard.
     case transfer(Transfer)
+    /// This and the next case need version 20.
+    case tally(source: String, key: String, RowTally)
+    /// In the first shard: the part of a transfer, with this id, that other files have announced.
+    case repeated(transfer: String, Int64)
 
     package static let transferList = "/transfers"
 
     package static func list(of source: String) -> String { "\(source)/files" }
+
+    package static func tallies(of source: String) -> String { "\(source)/rows" }
 
     /// Among the rows of progress, whose other ids have no slash.
     package var id: String {
@@ -29,6 +35,8 @@ public enum InboxRow: Hashable, Sendable {
         case .refused(let source, _): Self.id("refused", of: source)
         case .books(let account): Self.id("books", of: account.cursor.source)
         case .transfer(let transfer): "/\(transfer.id)"
+        case .tally(let source, let key, _): Self.id("row:\(key)", of: source)
+        case .repeated(let transfer, _): "/\(transfer):repeated"
         }
     }
 
@@ -39,7 +47,8 @@ public enum InboxRow: Hashable, Sendable {
         case .arrival(let file): (Self.list(of: file.source), file.seen.milliseconds, !file.isDone)
         case .transfer(let one):
             (one.bank == nil ? Self.transferList : "", one.day.number, one.isOpen)
-        case .mark, .seen, .refused, .books: ("", 0, false)
+        case .tally(let source, _, let tally): (Self.tallies(of: source), tally.day.number, false)
+        case .mark, .seen, .refused, .books, .repeated: ("", 0, false)
         }
     }
 }
@@ -53,6 +62,8 @@ extension InboxRow: BinaryCodable {
         case .refused(let source, let ids): writer.fields(3, source, ids)
         case .books(let account): writer.fields(4, account)
         case .transfer(let transfer): writer.fields(5, transfer)
+        case .tally(let source, let key, let tally): writer.fields(6, source, key, tally)
+        case .repeated(let transfer, let units): writer.fields(7, transfer, units)
         }
     }
 
@@ -67,6 +78,9 @@ extension InboxRow: BinaryCodable {
         case 3: self = .refused(source: try reader.field(), try reader.field())
         case 4: self = .books(try reader.field())
         case 5: self = .transfer(try reader.field())
+        case 6:
+            self = .tally(source: try reader.field(), key: try reader.field(), try reader.field())
+        case 7: self = .repeated(transfer: try reader.field(), try reader.field())
         default: throw .invalid(what: "row about a foreign file", offset: start)
         }
     }

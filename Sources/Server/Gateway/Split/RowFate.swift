@@ -68,9 +68,10 @@ package enum RowFate: Hashable, Sendable {
                 BookSource(account.cursor.source)?.merchant?.stem,
                 else: .shared(.money(.account(account.inherited))))
         case .inbox(.arrival(let file)): self = .shared(.money(.inbox(.arrival(file.inherited))))
-        case .terminal, .inbox(.mark), .inbox(.seen), .inbox(.refused): self = .shared(.money(row))
+        case .terminal, .inbox(.mark), .inbox(.seen), .inbox(.refused), .inbox(.tally):
+            self = .shared(.money(row))
         // Pages add these up over all shards.
-        case .inbox(.books), .inbox(.transfer): self = .stays
+        case .inbox(.books), .inbox(.transfer), .inbox(.repeated): self = .stays
         // Each shard refuses a file by itself.
         case .break(let found) where found.kind == .file: self = .shared(.money(row))
         // A payment, transaction or payout finds its break by its own id. That of a line stays.

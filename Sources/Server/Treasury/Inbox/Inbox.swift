@@ -47,7 +47,7 @@ struct Inbox {
             var rows = await replica.inboxRows(InboxRow.list(of: source.name), count: count)
             for case .transfer(let one) in await replica.inboxRows(
                 InboxRow.transferList, count: count * treasury.sources.count)
-            where one.link == source.name { rows.append(.transfer(one)) }
+            where one.link == source.name && one.amount.units != 0 { rows.append(.transfer(one)) }
             return .rows(rows + [await row("books")].compactMap { $0 })
         }
     }
@@ -161,13 +161,18 @@ struct Inbox {
         guard books.hasRoom else { return }
         var intake = Intake(source: source, file: file.name, now: now)
         var (end, appliedCount, rows) = (portion.end, 0, [MoneyRow]())
-        for entry in portion.entries where entry.place >= file.place {
+        let entries = portion.entries.filter { $0.place >= file.place }
+        var counter = await RowCounter(
+            entries.compactMap(\.line.mark), file: file.label, of: source, treasury)
+        for entry in entries {
+            guard counter.isNew(entry.line.mark), entry.isOwn else { continue }
             do throws(LineFault) {
                 try await take(entry.line.content, &intake, &books)
                 appliedCount += 1
             } catch {
                 guard case .broken(let kind, let detail) = error else {
                     end = entry.place
+                    counter.putBack(entry.line.mark)
                     break
                 }
                 rows.append(
@@ -183,7 +188,7 @@ struct Inbox {
             var cursor = await replica.cursor(of: source.name)
             file.advance(
                 to: end, applied: appliedCount, broken: rows.count, at: intake.now, &cursor)
-            rows += [.cursor(cursor), .inbox(.arrival(file))]
+            rows += [.cursor(cursor), .inbox(.arrival(file))] + (await counter.rows())
             if !source.isBank { rows.append(.inbox(.books(books))) }
             if file.isDone {
                 rows.append(.inbox(.seen(source: source.name, portion.version)))

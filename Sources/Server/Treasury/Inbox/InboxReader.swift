@@ -257,17 +257,27 @@ actor InboxReader: LoopActor {
     private func feed(_ file: ForeignFile, named name: String) async {
         var feeds = await offer(file, named: name)
         var (pass, count) = (pass(over: name), 0)
+        let countsRows = feeds.keys.allSatisfy {
+            view.shards[$0].host.clusterVersion.supports(.breakActions)
+        }
         while !pass.hasEnded, !feeds.isEmpty {
             guard let lines = try? await pass.next(exchange) else { return scans[name] = nil }
             guard let places = await places(of: lines) else { return }
-            for (line, place) in zip(lines, places) {
+            for (read, home) in zip(lines, places) {
                 count += 1
-                guard let start = feeds[place]?.start, start < count else { continue }
-                feeds[place]?.entries.append(InboxPortion.Entry(place: count - 1, line: line))
-                guard let feed = feeds[place], feed.entries.count >= pace.batchSize else {
-                    continue
+                let mark = countsRows ? read.mark.map(file.renumbered) : nil
+                // The first shard has the transfers, so it counts each row that is a part of one.
+                let isShare = home != 0 && mark.map { $0.share.units != 0 } == true
+                for place in isShare ? [home, 0] : [home] {
+                    guard let start = feeds[place]?.start, start < count else { continue }
+                    let line = ForeignLine(
+                        row: read.row, place == home ? read.content : .ignored(""), mark: mark)
+                    feeds[place]?.entries.append(InboxPortion.Entry(place: count - 1, line: line))
+                    guard let feed = feeds[place], feed.entries.count >= pace.batchSize else {
+                        continue
+                    }
+                    feeds[place] = await give(feed, upTo: count, of: file, named: name, to: place)
                 }
-                feeds[place] = await give(feed, upTo: count, of: file, named: name, to: place)
             }
             let own = Set(served())
             feeds = feeds.filter { own.contains($0.key) }
@@ -315,7 +325,8 @@ actor InboxReader: LoopActor {
             // The shard is busy, or waits for the answer to a request.
             let pause =
                 next == start
-                ? .milliseconds(20) : pace.pause(after: feed.entries.count, at: loop.now)
+                ? .milliseconds(20)
+                : pace.pause(after: feed.entries.count(where: \.isOwn), at: loop.now)
             if next != start { (start, movedAt) = (next, loop.now) }
             if pause > .zero { await loop.sleep(for: pause) }
             guard loop.now - movedAt < Self.retryInterval else { return nil }

@@ -29,7 +29,10 @@ package enum InboxAnswer: Hashable, Sendable {
 package struct InboxPortion: Hashable, Sendable {
     struct Entry: Hashable, Sendable {
         let place: Int
-        let line: ForeignLine
+        var line: ForeignLine
+
+        /// False for the mark of a row that another shard books.
+        var isOwn: Bool { line.content != .ignored("") }
     }
 
     let label: String
@@ -38,7 +41,7 @@ package struct InboxPortion: Hashable, Sendable {
     /// The range, without its end.
     let start: Int
     let end: Int
-    let entries: [Entry]
+    var entries: [Entry]
 }
 
 package struct FileRefusal: Hashable, Sendable {
@@ -57,6 +60,9 @@ extension InboxAsk: BinaryCodable {
         switch self {
         case .unseen(let versions): writer.fields(0, versions)
         case .offer(let file): writer.fields(1, file)
+        // From version 20 on.
+        case .portion(let portion) where portion.entries.contains(where: { $0.line.mark != nil }):
+            writer.fields(6, portion, portion.entries.map(\.line.mark))
         case .portion(let portion): writer.fields(2, portion)
         case .refusals(let refusals): writer.fields(3, refusals)
         case .announce(let file, let amounts): writer.fields(4, file, amounts)
@@ -73,6 +79,12 @@ extension InboxAsk: BinaryCodable {
         case 3: self = .refusals(try reader.field())
         case 4: self = .announce(file: try reader.field(), try reader.field())
         case 5: self = .rows(count: try reader.field())
+        case 6:
+            var portion: InboxPortion = try reader.field()
+            for (place, mark) in zip(portion.entries.indices, try reader.field([RowMark?].self)) {
+                portion.entries[place].line.mark = mark
+            }
+            self = .portion(portion)
         default: throw .invalid(what: "ask about foreign files", offset: start)
         }
     }

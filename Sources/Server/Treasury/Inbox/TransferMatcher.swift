@@ -34,17 +34,45 @@ struct TransferMatcher {
         }
         var rows: [MoneyRow] = []
         for (place, amount) in amounts.enumerated() {
-            let new = Transfer(
+            var new = Transfer(
                 amount, number: place + 1, of: link.name, file: file, on: today(of: link))
-            let id = InboxRow.transfer(new).id
-            if case .transfer(let old)? = await treasury.replica.inboxRow(id),
-                !old.isOpen || old.amount == amount
-            {
-                continue
-            }
+            new.reduce(by: await repeatedPart(of: new))
+            if let old = await stored(new), old.isOver || old.amount == new.amount { continue }
             rows.append(.inbox(.transfer(new)))
         }
         return rows
+    }
+
+    /// In the lane. Takes rows that earlier files have announced out of a file's transfers.
+    func rows(without repeats: [RowMark], file: String, of link: ClearingSource) async -> [MoneyRow]
+    {
+        guard treasury.group.rawValue == 0, link.isConfirmed(among: treasury.sources) else {
+            return []
+        }
+        var rows: [MoneyRow] = []
+        let groups = Dictionary(grouping: repeats, by: \.transfer).sorted { $0.key < $1.key }
+        for (number, marks) in groups {
+            let none = Transfer(
+                BookAmount(0, marks[0].share.currency), number: number, of: link.name, file: file,
+                on: today(of: link))
+            var transfer = await stored(none) ?? none
+            guard !transfer.isOver else { continue }
+            let units = marks.reduce(Int64(0)) { $0 &+ $1.share.units }
+            transfer.reduce(by: units)
+            let sum = await repeatedPart(of: transfer) &+ units
+            rows += [.inbox(.transfer(transfer)), .inbox(.repeated(transfer: transfer.id, sum))]
+        }
+        return rows
+    }
+
+    private func stored(_ transfer: Transfer) async -> Transfer? {
+        let row = await treasury.replica.inboxRow(InboxRow.transfer(transfer).id)
+        return if case .transfer(let found)? = row { found } else { nil }
+    }
+
+    private func repeatedPart(of transfer: Transfer) async -> Int64 {
+        let row = await treasury.replica.inboxRow(InboxRow.repeated(transfer: transfer.id, 0).id)
+        return if case .repeated(_, let units)? = row { units } else { 0 }
     }
 
     /// In the lane.

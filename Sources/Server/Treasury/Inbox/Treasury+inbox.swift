@@ -27,6 +27,7 @@ extension Treasury {
         await TransferMatcher(treasury: self).match(transfers)
         for source in sources {
             await reportUnsettled(by: source)
+            if source.mapping != nil { await RowCounter.sweep(source, self) }
             guard source.collectsDebits else { continue }
             await Bookkeeper(treasury: self).reportUnconfirmed(at: source.name)
         }

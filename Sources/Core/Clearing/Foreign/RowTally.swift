@@ -1,0 +1,66 @@
+public import Connectors
+public import Primitives
+
+/// The identity of a row of an acquirer's own file, which is the same in every file that has it.
+public struct RowMark: Hashable, Sendable {
+    /// The digest of all its mapped values.
+    public let key: String
+    /// The number of the file's transfer that it is a part of, from 1.
+    public var transfer: Int
+    /// Its part of that transfer; zero where it has none.
+    public let share: BookAmount
+}
+
+/// Counts the rows of one identity. Equal rows within a file are different movements, so a row is
+/// new once its file has more of them than any file before.
+public struct RowTally: Hashable, Sendable {
+    private struct Part: Hashable, Sendable {
+        let label: String
+        let count: Int
+    }
+
+    /// The day on which a file last had it.
+    public private(set) var day: CivilDay
+    private var bookedCount = 0
+    /// The latest files with it, the newest last.
+    private var parts: [Part] = []
+
+    /// Files are read one after the other, unless one is interrupted or grows.
+    private static let partCountMax = 8
+    /// Exports overlap by days or weeks, and sources number their batches anew after this time.
+    public static let dayCount: Int64 = 180
+
+    public init(on day: CivilDay) { self.day = day }
+
+    /// Takes a file's next row with this identity; false where it repeats another file's.
+    public mutating func count(inFile label: String, on today: CivilDay) -> Bool {
+        let count = (parts.last { $0.label == label }?.count ?? 0) + 1
+        let others = parts.filter { $0.label != label }.suffix(Self.partCountMax - 1)
+        (parts, day) = (others + [Part(label: label, count: count)], today)
+        defer { bookedCount = max(bookedCount, count) }
+        return count > bookedCount
+    }
+}
+
+extension RowMark: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) { writer.fields(key, transfer, share) }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        self.init(key: try reader.field(), transfer: try reader.field(), share: try reader.field())
+    }
+}
+
+extension RowTally: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(day, bookedCount)
+        writer.writeArray(parts) { $0.fields($1.label, $1.count) }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        day = try reader.field()
+        bookedCount = try reader.field()
+        parts = try reader.readArray { (reader) throws(DecodingError) in
+            Part(label: try reader.field(), count: try reader.field())
+        }
+    }
+}

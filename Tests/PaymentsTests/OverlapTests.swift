@@ -1,0 +1,32 @@
+import Clearing
+import Primitives
+import Testing
+
+@Suite("Rows of files that overlap") struct OverlapTests {
+    private func marks(_ rows: String...) throws -> [RowMark?] {
+        var reader = MappedReader(.plain)
+        let text = "Type;Ref;Date;Gross;Fee;Net\n" + rows.joined(separator: "\n") + "\n"
+        return try (reader.feed(Array(text.utf8)) + reader.feed([])).map(\.mark)
+    }
+
+    @Test("are told apart by every mapped value, in any spelling") func identity() throws {
+        let keys = try marks(
+            "Fee;7;2026-12-01;;;-1.00", "FEE;007;2026/12/01;;;(1,00)", "Fee;8;2026-12-01;;;-1.00",
+            "Fee B;7;2026-12-01;;;-1.00", "Fee;7;2026-12-01 10:00;;;-1.00", "Fee;7;;;;-1.00"
+        ).map { $0?.key }
+        #expect(keys[0] == keys[1] && Set(keys).count == 5 && keys[5] == nil)
+    }
+
+    @Test("count as often as the file with the most of them has them") func counts() throws {
+        let day = try #require(CivilDay("2026-12-01"))
+        var tally = RowTally(on: day)
+        var counted = ""
+        // The first file is interrupted, and goes on behind the second.
+        for label in "aabbbaacd" where tally.count(inFile: "\(label)", on: day) {
+            counted.append(label)
+        }
+        #expect(counted == "aaba")
+        var reader = ByteReader(tally.encoded)
+        #expect(try RowTally(from: &reader) == tally)
+    }
+}
