@@ -70,6 +70,29 @@ def test_a_refund_whose_answer_is_lost_is_made_once(shop: Merchant, paystack: Pr
     eventually(lambda: shop.balance("ghs") == (0, 51_000 - 30 - 1000))
 
 
+def test_a_refund_in_the_dashboard_is_adopted(own_demo: ProcessorDemo, paystack: Processor) -> None:
+    shop = Merchant(own_demo, "manual")
+    payment = prompt(shop, 55_000)
+    pay(paystack, payment)
+    reaches(shop.v1.payment_intents, payment, "succeeded")
+    paystack.control("refund 2000")
+    eventually(lambda: [it.status for it in shop.v1.refunds.list().data] == ["succeeded"])
+    paystack.control("settle")
+    eventually(lambda: shop.balance("kes") == (0, 55_000 - 30 - 2000))
+    assert (len(shop.v1.refunds.list().data), breaks(own_demo)) == (1, [])
+
+
+def test_the_manual_has_every_type_of_the_specification() -> None:
+    file = PaystackSpec().file
+    # With them, the events that the connector lists would have to be held to the file too.
+    assert "webhooks" not in file and "'callbacks':" not in str(file)
+    parameters = file["paths"]["/transaction"]["get"]["parameters"]
+    (status,) = (it for it in parameters if it.get("name") == "status")
+    manual = (Path(__file__).parents[2] / "docs/paystack.md").read_text()
+    table = manual.partition("## Types")[2].partition("\n## ")[0]
+    assert [it for it in status["schema"]["enum"] if f"`{it}`" not in table] == []
+
+
 def test_a_forged_webhook_pays_nothing(
     own_demo: ProcessorDemo, shop: Merchant, paystack: Processor
 ) -> None:

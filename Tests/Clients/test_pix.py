@@ -185,6 +185,37 @@ def test_a_return_for_fraud_is_a_lost_dispute(
     assert len(shop.v1.disputes.list().data) == 1
 
 
+def test_a_refund_in_the_banks_app_is_adopted(
+    own_demo: ProcessorDemo, shop: Merchant, bank: Processor
+) -> None:
+    code = Code(shop, bank).paid()
+    bank.control("refund 300")
+    eventually(lambda: [it.status for it in shop.v1.refunds.list().data] == ["succeeded"])
+    bank.control("notices never")
+    bank.control("refund 300")
+    eventually(lambda: [it.status for it in shop.v1.refunds.list().data] == ["succeeded"] * 2)
+    close_the_day(own_demo)
+    eventually(lambda: shop.balance("brl") == (0, code.amount - FEE - 600))
+
+
+def test_the_manual_has_every_callback_and_return_of_the_specification() -> None:
+    document = PixSpecification().document
+    schemas = document["components"]["schemas"]
+    names = {
+        name for it in document["paths"].values() for name in it.get("put", {}).get("callbacks", ())
+    }
+    names |= {
+        *schemas["DevolucaoNatureza"]["enum"],
+        *schemas["Devolucao"]["properties"]["status"]["enum"],
+    }
+    manual = (Path(__file__).parents[2] / "docs/pix.md").read_text()
+    rows = manual.partition("## Types")[2].partition("\n## ")[0].splitlines()
+    listed = {
+        name for it in rows if it.startswith("|") for name in it.split("|")[1].split("`")[1::2]
+    }
+    assert listed == names
+
+
 def test_a_callback_proves_nothing(
     own_demo: ProcessorDemo, shop: Merchant, bank: Processor
 ) -> None:

@@ -63,6 +63,45 @@ import WebWire
         #expect(try [wallet.lookUp(), wallet.close()] == [.unknown, .unknown])
     }
 
+    @Test("an event of an unknown type is reported, and no documented one is") func types() throws {
+        try wallet.sell()
+        func facts(_ type: String) throws -> [ProcessorNotice.Fact] {
+            try wallet.notices(
+                Array(wallet.events[0].replacing("charge.success".utf8, with: type.utf8))
+            ).map(\.fact)
+        }
+        let documented = [
+            "charge.dispute": "create remind resolve", "customeridentification": "failed success",
+            "dedicatedaccount.assign": "failed success", "invoice": "create payment_failed update",
+            "paymentrequest": "pending success", "transfer": "failed reversed success",
+            "refund": "failed needs-attention pending processed processing",
+            "subscription": "create disable expiring_cards not_renew",
+        ]
+        for (subject, words) in documented {
+            for word in words.split(separator: " ") {
+                #expect(try facts("\(subject).\(word)") == [])
+            }
+        }
+        #expect(
+            try facts("charge.undone") == [
+                .unknown(type: "charge.undone", BookAmount(50_000, "kes"))
+            ])
+    }
+
+    @Test("a refusal has Paystack's code, and a decline is none") func reasons() {
+        func reason(_ call: String, _ status: Int, _ body: String) -> ProcessorRefusal? {
+            let answer = WebAnswer(to: call, status: status, body: Array(body.utf8))
+            return wallet.connector.refusal(in: answer.message)
+        }
+        let error = #"{"status":false,"message":"Currency not supported","code":"no_currency"}"#
+        #expect(
+            reason("charge", 403, error)
+                == ProcessorRefusal(status: 403, code: "no_currency", cause: .currencyNotSupported))
+        #expect(reason("refund", 429, "")?.isTemporary == true)
+        #expect(reason("verify", 400, error) == nil)
+        #expect(reason("charge", 400, #"{"data":{"status":"failed"}}"#) == nil)
+    }
+
     @Test("a webhook needs the key and the mode") func webhooks() throws {
         try wallet.sell()
         let event = wallet.events[0]
@@ -79,6 +118,9 @@ import WebWire
 @Suite struct KeylessRefundTests {
     let wallet = Wallet()
 
+    /// Of the first refund.
+    let facts = ProcessorFacts(id: "1000000002")
+
     init() throws { try wallet.sell() }
 
     @Test(
@@ -87,10 +129,10 @@ import WebWire
     func once(fault: CallFault?) throws {
         let refund = wallet.refund(100)
         wallet.faults = [fault]
-        #expect(try wallet.send(refund.first) == (fault == nil ? .deferred : .unknown))
-        #expect(try wallet.send(refund.again) == .deferred)
+        #expect(try wallet.send(refund.first) == (fault == nil ? .accepted(facts) : .unknown))
+        #expect(try wallet.send(refund.again) == .accepted(facts))
         wallet.pass(seconds: 1)
-        #expect(try wallet.send(refund.late) == .approved())
+        #expect(try wallet.send(refund.late) == .approved(facts))
         #expect(wallet.refunded == [100])
     }
 
@@ -113,7 +155,7 @@ import WebWire
         #expect(try wallet.send(oldest.late) == .unknown)
         wallet.forgery = nil
         for _ in 0..<100 { _ = try wallet.send(wallet.refund(1).first) }
-        #expect(try wallet.send(oldest.late) == .deferred)
+        #expect(try wallet.send(oldest.late) == .accepted(facts))
         #expect(wallet.refunded.count == 101)
     }
 
@@ -154,7 +196,7 @@ import WebWire
     }
 
     @Test("a deduction without a refund is a line of its own") func deduction() async throws {
-        wallet.forgery = ("\"settlement\":", "\"other\":")
+        wallet.forgery = ("deducted_amount", "other")
         #expect(try await wallet.batch()?.lines.map(\.kind) == [.capture, .other, .payout])
     }
 
@@ -172,8 +214,91 @@ import WebWire
 
     @Test("a restore finds what was paid and refunded") func adoption() async throws {
         try wallet.prompt()
-        let lines = try await wallet.connector.lines(since: Wallet.start) { wallet.answer($0) }
-        #expect(lines?.map(\.gross.units) == [50_000, -1000])
-        #expect(lines?.first?.merchant == wallet.operation(.lookUp).merchant)
+        let lines = Array(try await wallet.parts().joined())
+        #expect(lines.map(\.gross.units) == [50_000, -1000])
+        #expect(lines.first?.merchant == wallet.operation(.lookUp).merchant)
+    }
+
+    @Test("equal refunds are in one settlement each, however late they are read")
+    func equalRefunds() async throws {
+        for amounts: [Int64] in [[1000, 1000], [], [1000]] {
+            try wallet.sell()
+            for amount in amounts { _ = try wallet.send(wallet.refund(amount).first) }
+            wallet.pass(seconds: 1)
+            wallet.order(.settle)
+        }
+        var (refunds, last) = ([[String]](), String?.none)
+        while let batch = try await wallet.batch(after: last) {
+            refunds.append(batch.lines.filter { $0.kind == .refund }.map(\.id))
+            last = batch.name
+        }
+        #expect(refunds.map(\.count) == [1, 2, 0, 1] && Set(refunds.joined()).count == 4)
+    }
+
+    @Test("a refund from the dashboard has its payment's reference, and one id")
+    func dashboard() async throws {
+        let first = try await wallet.batch()?.name
+        let (credit, reference) = (try wallet.sell(), wallet.operation(.lookUp).reference)
+        wallet.refund(700, of: credit)
+        wallet.pass(seconds: 1)
+        wallet.order(.settle)
+        let notices = try await wallet.connector.disputes(since: Wallet.start) { wallet.answer($0) }
+        wallet.forgery = ("transaction_reference", "other")
+        let line = try #require(try await wallet.batch(after: first)?.lines[1])
+        let refund = try #require(
+            ProcessorMovement(id: line.id, amount: BookAmount(700, "kes"), attemptID: credit.id))
+        #expect(line.reference == reference && line.net.units == -700)
+        #expect(notices.last == ProcessorNotice(reference, .refunded(refund)))
+    }
+}
+
+/// Settlements of 1,000 each, which the simulation does not make.
+@Suite struct DeductionTests {
+    private func lines(refunds: [Int64], paid: [Int64]) async throws -> [String] {
+        let time = JSONValue.string(WebTime.rfc3339(Wallet.start))
+        func list(_ amounts: [Int64], as name: String) -> [JSONValue] {
+            amounts.enumerated().map { place, amount in
+                [
+                    "id": JSONValue(place + 1), name: JSONValue(amount), "currency": "KES",
+                    "status": "success", "total_amount": 1000, "deducted_amount": 1,
+                    "createdAt": time, "settlement_date": time,
+                ]
+            }
+        }
+        let lists = [
+            "/refund": list(refunds, as: "amount"),
+            "/settlement": list(paid, as: "effective_amount"),
+        ]
+        let sales = list([1000], as: "amount")
+        var words: [String] = []
+        for last in paid.indices {
+            let batch = try await PaystackConnector().batch(after: "\(last)", since: Wallet.start) {
+                let data = lists[String($0.target.prefix { $0 != "?" })] ?? sales
+                let body: JSONValue = ["status": true, "data": .array(data)]
+                return WebAnswer(to: $0.name, status: 200, body: body.bytes)
+            }
+            let middle = try #require(batch).lines.dropFirst().dropLast()
+            words.append(middle.map { "\($0.kind) \($0.net.units)" }.joined(separator: ", "))
+        }
+        return words
+    }
+
+    @Test("a later refund may be deducted first") func order() async throws {
+        #expect(
+            try await lines(refunds: [500, 600], paid: [400, 500]) == [
+                "refund -600", "refund -500",
+            ])
+    }
+
+    @Test("a refund that is larger than a settlement is carried on") func large() async throws {
+        #expect(
+            try await lines(refunds: [100, 1500], paid: [0, 400])
+                == ["refund -100, carried -900", "refund -1500, carried 900"])
+    }
+
+    @Test("a deduction that no refunds make up takes none") func other() async throws {
+        #expect(
+            try await lines(refunds: [100, 300], paid: [750, 600])
+                == ["other -250", "refund -100, refund -300"])
     }
 }

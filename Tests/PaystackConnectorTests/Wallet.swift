@@ -100,6 +100,17 @@ final class Wallet {
         return reading
     }
 
+    /// The parts of the listing since the start.
+    func parts() async throws -> [[BookLine]] {
+        var (parts, rest) = ([[BookLine]](), Optional(BookPeriod(start: Self.start)))
+        while let period = rest {
+            let part = try await connector.listing(of: period) { answer($0) }
+            parts.append(part?.lines ?? [])
+            rest = part?.rest
+        }
+        return parts
+    }
+
     func answer(_ call: WebCall) -> WebAnswer {
         let body = call.body.flatMap {
             if case .text(let bytes) = $0 { bytes } else { Array("254710000000".utf8) }
@@ -126,6 +137,11 @@ final class Wallet {
     }
 
     func order(_ command: ProcessorCommand) { #expect(run { $0.onCommand(command, &$1) } > 0) }
+
+    /// Refunds a payment in the dashboard.
+    func refund(_ amount: Int64, of credit: PayerCredit) {
+        #expect(run { $0.onAct(.refund(amount), payment: credit.id, &$1) })
+    }
 
     func pass(seconds: Int64) { now = now.advanced(byMilliseconds: seconds * 1000) }
 

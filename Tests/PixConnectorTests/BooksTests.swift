@@ -51,16 +51,43 @@ struct BooksTests {
         }
     }
 
-    @Test("a refund from the bank's app concludes none of ours")
+    @Test("a refund from the bank's app has one id in its notice and its line")
     func foreignRefund() async throws {
         let purchase = try Purchase().paid()
-        let (sandbox, refund) = (purchase.sandbox, purchase.refund(500))
-        _ = try sandbox.perform(refund)
-        sandbox.pass(hours: 1)
-        sandbox.distort = { $0.replacing("\(refund.reference)", with: "app1") }
-        let lines = try await sandbox.connector.lines(since: Sandbox.start) { sandbox.send($0) }
-        #expect(lines?.map(\.reference) == [purchase.reference, nil])
+        let (sandbox, credit) = (purchase.sandbox, try #require(purchase.lookUp().credits.first))
+        #expect(
+            !sandbox.act(.refund(2006), on: credit.id) && sandbox.act(.refund(500), on: credit.id))
         #expect(try purchase.notices() == [])
+        sandbox.pass(hours: 1)
+        let period = BookPeriod(start: Sandbox.start)
+        let listing = try await sandbox.connector.listing(of: period) { sandbox.send($0) }
+        #expect(listing?.lines.map(\.reference) == [purchase.reference, purchase.reference])
+        let refund = try #require(
+            ProcessorMovement(
+                id: listing?.lines.last?.id ?? "", amount: BookAmount(500, "brl"),
+                attemptID: credit.id))
+        #expect(try purchase.notices() == [ProcessorNotice(purchase.reference, .refunded(refund))])
+    }
+
+    @Test("a period has the refunds of earlier Pix, and a later part only those of its own")
+    func periods() async throws {
+        let purchase = try Purchase().paid()
+        let sandbox = purchase.sandbox
+        sandbox.pass(hours: 2)
+        _ = try sandbox.perform(purchase.refund(500))
+        _ = try Purchase(at: sandbox).paid()
+        sandbox.pass(hours: 1)
+        let middle = Sandbox.start.advanced(byMilliseconds: 3_600_000)
+        var amounts: [[Int64]?] = []
+        for period in [
+            BookPeriod(start: Sandbox.start, end: middle), BookPeriod(start: middle),
+            BookPeriod(start: Sandbox.start, cursor: "\(middle.seconds)"),
+        ] {
+            let listing = try await sandbox.connector.listing(of: period) { sandbox.send($0) }
+            amounts.append(listing?.lines.map(\.net.units))
+            #expect(listing?.rest == nil)
+        }
+        #expect(amounts == [[2005], [2005, -500], [2005]])
     }
 
     @Test("times are read with any offset, and never without one")

@@ -107,6 +107,38 @@ struct PaymentTests {
         #expect(try purchase.sandbox.perform(refund).isDeclined)
     }
 
+    @Test("a bank may say with 400 that it has no such charge or refund")
+    func missing() throws {
+        let (lost, purchase) = (try Purchase(), try Purchase().paid())
+        func answer(_ name: String, at sandbox: Sandbox) {
+            sandbox.restate = { $0 == 404 ? 400 : $0 }
+            sandbox.distort = { $0.contains("NaoEncontrad") ? #"{"nome":"\#(name)"}"# : $0 }
+        }
+        answer("cobranca_nao_encontrada", at: lost.sandbox)
+        #expect(try lost.close() == .notFound)
+        var late = purchase.refund(9999, isRepeat: true)
+        late.isKeyExpired = true
+        answer("devolucao_nao_encontrada", at: purchase.sandbox)
+        #expect(try purchase.sandbox.perform(late).isDeclined)
+        answer("valor_invalido", at: purchase.sandbox)
+        #expect(try purchase.sandbox.perform(late) == .unknown)
+        #expect(try purchase.sandbox.perform(purchase.refund(9999)).isDeclined)
+    }
+
+    @Test("a refusal has the bank's name of it, and an everyday step is none")
+    func reasons() {
+        func reason(_ call: String, _ status: Int, _ body: String) -> String? {
+            let answer = WebAnswer(to: call, status: status, body: Array(body.utf8))
+            return PixConnector().refusal(in: answer.message)?.text
+        }
+        let problem = #"{"type":"a/CobOperacaoInvalida","violacoes":[{"propriedade":"cob.chave"}]}"#
+        #expect(reason("charge", 400, problem) == "CobOperacaoInvalida (cob.chave)")
+        #expect(reason("refund", 400, #"{"nome":"valor_invalido"}"#) == "valor_invalido")
+        #expect(reason("list", 403, "<html>") == "http_403")
+        #expect(reason("remove", 400, problem) == nil && reason("charge", 500, problem) == nil)
+        #expect(reason("read_charge", 400, #"{"nome":"cobranca_nao_encontrada"}"#) == nil)
+    }
+
     @Test("a proxy's page does not refuse a refund")
     func proxy() throws {
         let purchase = try Purchase().paid()

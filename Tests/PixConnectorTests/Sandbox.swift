@@ -17,6 +17,8 @@ final class Sandbox {
     var faults: [CallFault?] = []
     /// Changes each answer's text.
     var distort: (String) -> String = { $0 }
+    /// Changes each answer's status.
+    var restate: (Int) -> Int = { $0 }
     private(set) var now = start
     private(set) var story: [ProcessorLine.Kind] = []
     private(set) var lastBody = JSONValue.null
@@ -38,7 +40,7 @@ final class Sandbox {
         let response = run { $0.onRequest(request, fault: fault, &$1) }
         let text = distort(String(decoding: response.body, as: UTF8.self))
         return WebAnswer(
-            to: call.name, status: response.status, body: Array(text.utf8),
+            to: call.name, status: restate(response.status), body: Array(text.utf8),
             completeUntil: response.header("date").flatMap { WebTime.time(header: $0) })
     }
 
@@ -59,6 +61,10 @@ final class Sandbox {
     }
 
     func order(_ command: ProcessorCommand) { _ = run { $0.onCommand(command, &$1) } }
+
+    func act(_ act: ProcessorAct, on payment: String) -> Bool {
+        run { $0.onAct(act, payment: payment, &$1) }
+    }
 
     func pass(hours: Int64) {
         now = now.advanced(byMilliseconds: hours * 3_600_000)

@@ -31,6 +31,22 @@ struct PaystackAnswer {
             && body["message"].text?.lowercased().contains("duplicate") != true
     }
 
+    /// Nil for a decline, a reference that is in use, and the look-up of an unknown one.
+    static func refusal(in answer: WebAnswer) -> ProcessorRefusal? {
+        guard 400..<500 ~= answer.status else { return nil }
+        let (body, call) = (JSONValue(parsing: answer.body) ?? .null, answer.call)
+        let words = body["message"].text?.lowercased() ?? ""
+        let isMissing = call == PaystackCall.verify.rawValue && [400, 404].contains(answer.status)
+        guard !isMissing, body["data"]["status"] != "failed", !words.contains("duplicate") else {
+            return nil
+        }
+        let isOfCurrency = call == PaystackCall.charge.rawValue && words.contains("currency")
+        return ProcessorRefusal(
+            status: answer.status, code: body["code"].text ?? body["type"].text,
+            cause: answer.status == 429
+                ? .temporary : isOfCurrency ? .currencyNotSupported : .account)
+    }
+
     /// A page of a list, with the number of the next one; nil for another answer.
     var page: (objects: [JSONValue], next: Int64?)? {
         guard isSuccess, case .array(let objects) = data else { return nil }
@@ -86,13 +102,36 @@ extension JSONValue {
         return Decline(reason: found?.reason ?? .generic, responseCode: found?.code ?? "05")
     }
 
-    /// The result of a refund of ours; nil while it has none.
+    var time: Timestamp? { text.flatMap(WebTime.time(rfc3339:)) }
+
+    /// Paystack's examples have both spellings.
+    var created: Timestamp? { self["createdAt"].time ?? self["created_at"].time }
+
+    /// Whether Paystack has taken money for a refund, and kept it.
+    var isDeducted: Bool { self["status"] != "failed" && self["deducted_amount"].whole ?? 0 > 0 }
+
+    /// Our reference of a refund; nil for one that was made elsewhere, as in the dashboard.
+    var ownReference: ProcessorReference? {
+        guard let own = self["merchant_note"].reference else { return nil }
+        return self["transaction_reference"].reference?.isOfAttempt(of: own) == false ? nil : own
+    }
+
+    /// The result of a refund; nil while it has none. One that was made elsewhere is adopted only
+    /// with its result, as a failed one is in no settlement.
     var refundNotice: ProcessorNotice? {
-        guard let reference = self["merchant_note"].reference else { return nil }
-        return switch self["status"].text {
-        case "processed": ProcessorNotice(reference, .done)
-        case "failed": ProcessorNotice(reference, .refused(code: "05"))
-        default: nil
+        let (id, status) = (id.map { "\($0)" }, self["status"].text)
+        guard status == "processed" || status == "failed" else { return nil }
+        let isDone = status == "processed"
+        if let own = ownReference {
+            return ProcessorNotice(own, isDone ? .done : .refused(code: "05"), id: id)
         }
+        // One without its note may be ours. A failed one matters once a settlement has adopted it.
+        guard self["merchant_note"].text != nil, isDone || self["deducted_amount"].whole ?? 0 > 0,
+            let attempt = self["transaction_reference"].reference, let id, let amount = amount(),
+            let refund = ProcessorMovement(
+                id: id, amount: amount, state: isDone ? .done : .failed,
+                attemptID: self["transaction"].id.map { "\($0)" })
+        else { return nil }
+        return ProcessorNotice(attempt, .refunded(refund))
     }
 }

@@ -6,12 +6,15 @@ import WebWire
 // A batch is a settlement that was paid:
 //
 //   its transactions, less their fees   = total_amount
-//   less the refunds that name it
+//   less refunds (PaystackDeductions)
 //   less other deductions, as a break   = effective_amount, the payout
 
 extension PaystackConnector: ProcessorBooks {
     /// Twenty calls at each visit. The result of an older refund comes with its settlement.
     private static let watchedRefundCount = 2000
+
+    /// The first settlements may deduct refunds from before the credential was set.
+    private static let leadDayCount: Int64 = 30
 
     public func batch(
         after last: String?, since: Timestamp, send: Send
@@ -38,7 +41,7 @@ extension PaystackConnector: ProcessorBooks {
         else { throw .unreadable("settlement \(id) lacks its amounts or its date") }
         var lines = try await list("/settlement/\(id)/transactions", send: send).map(Self.capture)
         let deducted = total.units - paid.units
-        let refunds = deducted > 0 ? try await refunds(in: id, upTo: deducted, send) : []
+        let refunds = deducted > 0 ? try await refunds(in: settlement, since: since, send) : []
         let rest = refunds.reduce(deducted) { $0 + $1.net.units }
         lines += refunds
         if rest != 0 {
@@ -48,19 +51,54 @@ extension PaystackConnector: ProcessorBooks {
         return try ProcessorBatch(name: "\(id)", day: CivilDay(time), lines: lines)
     }
 
-    public func lines(since: Timestamp, send: Send) async throws(BooksFault) -> [BookLine]? {
+    /// Lists the transactions, and then the refunds. The cursor has the list, its next page, and
+    /// the lowest id so far: a new object pushes others on to the next page.
+    public func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
+    {
+        let cursor = (period.cursor ?? "t").split(separator: "-")
+        let numbers = cursor.dropFirst().compactMap { UInt64($0) }
+        let (isOfRefunds, bound) = (cursor.first == "r", numbers.dropFirst().first ?? .max)
         // Lists go by the time of the prompt, which may be paid later.
-        let query = Self.from(since.advanced(byMilliseconds: -CivilDay.milliseconds))
-        let captures = try await list("/transaction", query, send: send).filter {
-            ["success", "reversed", "reversal-pending"].contains($0["status"])
-        }.map(Self.capture)
-        let refunds = try await list("/refund", query, send: send)
-            .filter { $0["status"] != "failed" }.map(Self.refund)
-        return (captures + refunds).filter { ($0.at ?? since).seconds >= since.seconds }
+        let query =
+            Self.from(period.start.advanced(byMilliseconds: -CivilDay.milliseconds))
+            + [("to", period.end.map { WebTime.rfc3339($0) })]
+        let first = Int(Int32(clamping: numbers.first ?? 1))
+        var pageCount = 0
+        let listed = try await list(
+            isOfRefunds ? "/refund" : "/transaction", query, from: first, send: send
+        ) { _ in
+            pageCount += 1
+            return pageCount == BookListing.pageCountMax
+        }
+        let objects = listed.filter { $0.id ?? 0 < bound }
+        var lines: [BookLine] = []
+        for object in objects {
+            if !isOfRefunds {
+                guard ["success", "reversed", "reversal-pending"].contains(object["status"]) else {
+                    continue
+                }
+                lines.append(try Self.capture(object))
+            } else if object["status"] == "processed" || object.isDeducted
+                || object["status"] != "failed" && object.ownReference != nil
+            {
+                lines.append(try await Self.refund(object, send))
+            }
+        }
+        var rest = period
+        rest.cursor = isOfRefunds ? nil : "r"
+        if pageCount == BookListing.pageCountMax {
+            let lowest = objects.first?.id ?? bound
+            rest.cursor = "\(isOfRefunds ? "r" : "t")-\(first + pageCount)-\(lowest)"
+        }
+        return BookListing(
+            lines.filter {
+                let second = ($0.at ?? period.start).seconds
+                return second >= period.start.seconds && second < period.end?.seconds ?? .max
+            }, rest: rest.cursor == nil ? nil : rest)
     }
 
-    /// Gives the results of refunds, whose webhooks need not say which refund they mean. A failed
-    /// one is in no settlement.
+    /// Gives the results of refunds, also of those from the dashboard: webhooks need not say which
+    /// refund they mean, and a failed one is in no settlement.
     public func disputes(
         since: Timestamp, send: Send
     ) async throws(BooksFault) -> [ProcessorNotice] {
@@ -75,26 +113,39 @@ extension PaystackConnector: ProcessorBooks {
         throw .refused("disputes are answered in Paystack's dashboard")
     }
 
-    private func refunds(
-        in settlement: UInt64, upTo deducted: Int64, _ send: Send
-    ) async throws(BooksFault) -> [BookLine] {
-        func isOwn(_ refund: JSONValue) -> Bool { refund["settlement"].id == settlement }
-        var rest = deducted
-        return try await list("/refund", send: send) { page in
-            rest = page.filter(isOwn).reduce(rest) { $0 - ($1["amount"].whole ?? 0) }
-            return rest <= 0
-        }.filter(isOwn).map(Self.refund)
+    /// The lines of the refunds that a settlement has deducted, wholly or in part.
+    private func refunds(in settlement: JSONValue, since: Timestamp, _ send: Send)
+        async throws(BooksFault) -> [BookLine]
+    {
+        let start = CivilDay(since).advanced(by: -Self.leadDayCount).start
+        func isRecent(_ one: JSONValue) -> Bool { one.created ?? start >= start }
+        func isAlike(_ one: JSONValue) -> Bool { one["currency"] == settlement["currency"] }
+        var deductions = PaystackDeductions(
+            try await list("/refund", Self.from(start), send: send).filter(isAlike))
+        let all = try await list("/settlement", send: send) { !$0.allSatisfy(isRecent) }
+        for earlier in all
+        where isRecent(earlier) && isAlike(earlier) && earlier.id ?? 0 < settlement.id ?? 0 {
+            _ = deductions.take(earlier)
+        }
+        let before = deductions.advance
+        var lines: [BookLine] = []
+        for refund in deductions.take(settlement) {
+            lines.append(try await Self.refund(refund, send))
+        }
+        guard before != deductions.advance else { return lines }
+        let carried = BookAmount(before - deductions.advance, settlement["currency"].text ?? "")
+        return lines + [BookLine(.carried, net: carried)]
     }
 
     /// The objects of a list, the oldest first. Its pages begin with the newest.
     ///
     /// - Parameter isEnough: gets each page's new objects.
     private func list(
-        _ path: String, _ query: [(String, String?)] = [], send: Send,
+        _ path: String, _ query: [(String, String?)] = [], from first: Int = 1, send: Send,
         isEnough: ([JSONValue]) -> Bool = { _ in false }
     ) async throws(BooksFault) -> [JSONValue] {
         var found: [UInt64: JSONValue] = [:]
-        for number in 1...ProcessorBatch.lineCountMax / PaystackCall.pageSize {
+        for number in first..<first + ProcessorBatch.lineCountMax / PaystackCall.pageSize {
             var call = PaystackCall.page(Int64(number), of: path, query)
             call.service = .reports
             guard let page = PaystackAnswer(try await send(call))?.page else {
@@ -130,14 +181,27 @@ extension PaystackConnector: ProcessorBooks {
             merchant: merchant.flatMap { MerchantID($0) }, at: transaction["paid_at"].time)
     }
 
-    private static func refund(_ refund: JSONValue) throws(BooksFault) -> BookLine {
+    /// One that was made elsewhere gets the reference of its transaction.
+    private static func refund(_ refund: JSONValue, _ send: Send) async throws(BooksFault)
+        -> BookLine
+    {
         guard let id = refund.id, let amount = refund.amount() else {
             throw .unreadable("a refund lacks its amount")
         }
+        let transaction = refund["transaction"].id.map { "\($0)" }
+        var reference = refund.ownReference ?? refund["transaction_reference"].reference
+        if reference == nil, refund["transaction_reference"].text == nil, let transaction {
+            var call = PaystackCall.list.get("/transaction/\(transaction)")
+            call.service = .reports
+            guard let answer = PaystackAnswer(try await send(call)),
+                answer.isSuccess || answer.isRefusal
+            else { throw .unreadable("the transaction of refund \(id)") }
+            reference = answer.data["reference"].reference
+        }
         return BookLine(
-            .refund, reference: refund["merchant_note"].reference, id: "\(id)",
-            net: BookAmount(-amount.units, amount.currency),
-            attemptID: refund["transaction"].id.map { "\($0)" }, at: refund["createdAt"].time)
+            .refund, reference: reference, id: "\(id)",
+            net: BookAmount(-amount.units, amount.currency), attemptID: transaction,
+            at: refund.created)
     }
 }
 
@@ -145,13 +209,12 @@ extension JSONValue {
     private static let bookedNames: Set = [
         "id", "status", "reference", "amount", "currency", "fees", "metadata", "paid_at",
         "createdAt", "merchant_note", "transaction", "settlement", "settlement_date",
-        "total_amount", "effective_amount",
+        "total_amount", "effective_amount", "created_at", "refunded_at", "deducted_amount",
+        "transaction_reference",
     ]
 
     /// Only the members that the books need: a whole list is held in memory.
     fileprivate var booked: JSONValue {
         .object(members.filter { Self.bookedNames.contains($0.name) })
     }
-
-    fileprivate var time: Timestamp? { text.flatMap(WebTime.time(rfc3339:)) }
 }

@@ -1,5 +1,5 @@
 public import Connectors
-import Payments
+public import Payments
 public import Primitives
 public import WebWire
 
@@ -34,6 +34,10 @@ public struct PaystackConnector: WebConnector {
         WebAnswer(answer).flatMap(PaystackAnswer.init).map {
             PaystackReader(operation: operation, answer: $0).reading
         } ?? .unknown
+    }
+
+    public func refusal(in answer: LinkMessage) -> ProcessorRefusal? {
+        WebAnswer(answer).flatMap(PaystackAnswer.refusal)
     }
 
     public func name(of message: LinkMessage) -> String { WebCall(message)?.name ?? "" }

@@ -7,6 +7,26 @@ import WebWire
 /// A webhook, signed with HMAC-SHA512 of its body under the secret key. The signature has no time,
 /// and a replay is a duplicate like any other.
 enum PaystackEvent {
+    private static let refunds: Set = [
+        "refund.pending", "refund.processing", "refund.processed", "refund.failed",
+        "refund.needs-attention",
+    ]
+
+    /// The other events of Paystack's documentation, which move no money of a payment.
+    private static let passedOver: Set = [
+        // The money of a dispute that is accepted leaves as a refund.
+        "charge.dispute.create", "charge.dispute.remind", "charge.dispute.resolve",
+        // About customers and their accounts.
+        "customeridentification.failed", "customeridentification.success",
+        "dedicatedaccount.assign.failed", "dedicatedaccount.assign.success",
+        // Paystack's own billing, whose money comes as transactions without our reference.
+        "invoice.create", "invoice.payment_failed", "invoice.update", "paymentrequest.pending",
+        "paymentrequest.success", "subscription.create", "subscription.disable",
+        "subscription.expiring_cards", "subscription.not_renew",
+        // Paid from the account's balance for transfers, and not from a payment.
+        "transfer.failed", "transfer.reversed", "transfer.success",
+    ]
+
     /// Nil for an event that tells nothing about this gateway's payments.
     static func notice(
         in request: WebRequest, _ credential: LinkCredential, isLive: Bool
@@ -17,14 +37,28 @@ enum PaystackEvent {
         guard let event = JSONValue(parsing: request.body), let type = event["event"].text else {
             throw .unreadable
         }
-        guard type == "charge.success" || type.hasPrefix("refund.") else { return nil }
+        guard !passedOver.contains(type) else { return nil }
         let data = event["data"]
+        guard type == "charge.success" || refunds.contains(type) else {
+            let reference =
+                data["reference"].reference ?? data["transaction_reference"].reference
+                ?? data["transaction"]["reference"].reference
+            return reference.map {
+                ProcessorNotice(
+                    $0, .unknown(type: shown(type), data.amount()), id: data.id.map { "\($0)" })
+            }
+        }
         guard data["domain"] == (isLive ? "live" : "test") else { throw .foreign }
         // An event without the refund's note is covered by the list of refunds.
         guard type == "charge.success" else { return data.refundNotice }
         guard let reference = data["reference"].reference else { return nil }
         guard let credit = data.credit else { throw .unreadable }
         return ProcessorNotice(reference, .received(credit))
+    }
+
+    /// Without digits, so that no number of a card or a phone gets into a break.
+    private static func shown(_ type: String) -> String {
+        String(type.filter { $0.isASCII && ($0.isLetter || "._-".contains($0)) }.prefix(64))
     }
 
     private static func isSigned(_ request: WebRequest, by secrets: [Secret<String>]) -> Bool {

@@ -65,9 +65,10 @@ struct PaystackReader {
         guard refund["merchant_note"].reference == operation.reference,
             refund.amount() == BookAmount(operation.amount, operation.currency?.code ?? "")
         else { return .unknown }
+        let facts = refund.id.flatMap { ProcessorFacts(id: "\($0)") }
         return switch refund["status"].text {
-        case "processed": .approved()
-        case "pending", "processing", "needs-attention": .deferred
+        case "processed": .approved(facts)
+        case "pending", "processing", "needs-attention": .accepted(facts)
         case "failed": .declined(Decline(iso8583: "05"))
         default: .unknown
         }

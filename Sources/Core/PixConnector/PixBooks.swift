@@ -14,6 +14,9 @@ extension PixConnector: ProcessorBooks {
     /// Returns are listed under the time of their Pix. They begin within 90 days of it.
     private static let returnDayCount: Int64 = 100
 
+    /// The Pix of one part of a listing: ten pages.
+    private static let partCountMax: Int64 = 10_000
+
     public func batch(after last: String?, since: Timestamp, send: Send) async throws(BooksFault)
         -> ProcessorBatch?
     {
@@ -32,14 +35,37 @@ extension PixConnector: ProcessorBooks {
         return try ProcessorBatch(name: "\(day)", day: day, lines: lines + [payout])
     }
 
-    public func lines(since: Timestamp, send: Send) async throws(BooksFault) -> [BookLine]? {
-        let end = try await completeUntil(askingAbout: since, send).pastThePresent
-        let oldest = CivilDay(since).advanced(by: -Self.returnDayCount).start
-        let earlier = try await list(from: oldest, through: since, onlyReturned: true, send)
-        let all = earlier + (try await list(from: since, through: end, send))
+    /// A part has the Pix of some time with their refunds, and the first also those of earlier Pix.
+    /// The cursor is the start of the part, in seconds.
+    public func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
+    {
+        let first = Timestamp(milliseconds: period.start.seconds * 1000)
+        let resumed = period.cursor.flatMap { UInt32($0) }
+        let start = resumed.map { Timestamp(milliseconds: Int64($0) * 1000) } ?? first
+        let present = try await completeUntil(askingAbout: start, send).pastThePresent
+        let end = min(period.end ?? present, present)
+        var stop = end
+        while stop.seconds - start.seconds > 60,
+            try await isCrowded(from: start, through: stop, send)
+        {
+            stop = Timestamp(milliseconds: (start.seconds + stop.seconds) / 2 * 1000)
+        }
+        var all = try await list(from: start, through: stop, send).filter {
+            $0.at.seconds >= start.seconds && $0.at.seconds < stop.seconds
+        }
+        if resumed == nil {
+            let oldest = CivilDay(first).advanced(by: -Self.returnDayCount).start
+            all += try await list(from: oldest, through: first, onlyReturned: true, send)
+                .filter { $0.at.seconds < first.seconds }
+        }
         // A restore has to adopt a refund that is under way, too.
-        return Self.lines(of: all, withPending: true)
-            .filter { $0.kind != .chargeback && $0.at?.seconds ?? 0 >= since.seconds }
+        let lines = Self.lines(of: all, withPending: true).filter {
+            let second = ($0.at ?? first).seconds
+            return $0.kind != .chargeback && second >= first.seconds
+                && second < period.end?.seconds ?? .max
+        }
+        let rest = BookPeriod(start: period.start, end: period.end, cursor: "\(stop.seconds)")
+        return BookListing(lines, rest: stop < end ? rest : nil)
     }
 
     /// Also has the results of refunds, whose callbacks may be lost.
@@ -64,6 +90,14 @@ extension PixConnector: ProcessorBooks {
             ($0.at?.seconds ?? 0, $0.kind == .capture ? 0 : 1, $0.id)
                 < ($1.at?.seconds ?? 0, $1.kind == .capture ? 0 : 1, $1.id)
         }
+    }
+
+    private func isCrowded(from start: Timestamp, through end: Timestamp, _ send: Send)
+        async throws(BooksFault) -> Bool
+    {
+        let body = JSONValue(parsing: try await send(PixCall.list(from: start, through: end)).body)
+        let count = body?["parametros"]["paginacao"]["quantidadeTotalDeItens"].integer ?? 0
+        return count > Self.partCountMax
     }
 
     /// Learns the bank's time from a list without a duration.

@@ -1,5 +1,5 @@
 public import Connectors
-import Payments
+public import Payments
 public import Primitives
 public import WebWire
 
@@ -44,6 +44,10 @@ public struct PixConnector: WebConnector {
 
     public func read(_ answer: LinkMessage, to operation: LinkOperation) -> Reading {
         WebAnswer(answer).flatMap { PixReader($0, operation) }?.reading ?? .unknown
+    }
+
+    public func refusal(in answer: LinkMessage) -> ProcessorRefusal? {
+        WebAnswer(answer).flatMap(PixError.init)?.refusal
     }
 
     public func name(of message: LinkMessage) -> String { WebCall(message)?.name ?? "" }

@@ -7,6 +7,7 @@ struct PixReader {
     private let call: PixCall
     private let status: Int
     private let body: JSONValue
+    private let error: PixError?
     private let operation: LinkOperation
 
     /// The specification's list has the first two, and its description the others.
@@ -20,11 +21,12 @@ struct PixReader {
         self.call = call
         status = answer.status
         body = JSONValue(parsing: answer.body) ?? .null
+        error = PixError(answer)
         self.operation = operation
     }
 
     var reading: Reading {
-        if [401, 403, 429].contains(status) { return .rejected }
+        if error?.isLockout == true { return .rejected }
         if status == 410, call == .remove || call == .readCharge { return .notFound }
         switch call {
         case .charge: return isRefusal ? .rejected : charge
@@ -37,9 +39,10 @@ struct PixReader {
         case .refund:
             return isRefusal || status == 409 && operation.isRepeat ? follow(.readRefund) : refund
         case .readRefund:
-            // An earlier sending may hold the id, and not be listed yet.
-            let isQuiet = !operation.isRepeat || operation.isKeyExpired
-            return isMissing && isQuiet ? Self.refused("devolucao_invalida") : refund
+            // An earlier sending may hold the id, and not be listed yet. Without one, the
+            // refusal stands whatever the bank's word for an unknown refund is.
+            let isAbsent = operation.isRepeat ? isMissing && operation.isKeyExpired : isRefusal
+            return isAbsent ? Self.refused("devolucao_invalida") : refund
         }
     }
 
@@ -52,11 +55,8 @@ struct PixReader {
     }
 
     private var isSuccess: Bool { status == 200 || status == 201 }
-    /// The bank's own refusal, which a proxy's page is not.
-    private var isRefusal: Bool {
-        [400, 404, 422].contains(status) && body.members != []
-    }
-    private var isMissing: Bool { isRefusal && status == 404 }
+    private var isRefusal: Bool { error?.isRefusal == true }
+    private var isMissing: Bool { error?.isMissing == true }
 
     private var isOwnCharge: Bool {
         isSuccess && body["txid"].text == operation.attemptReference.description

@@ -8,7 +8,7 @@ struct ReceivedPix {
     let credit: PayerCredit
     /// Nil for a Pix that pays no charge of this gateway.
     private let attempt: ProcessorReference?
-    private let at: Timestamp
+    let at: Timestamp
     private let returns: [PixReturn]
 
     /// Nil unless all of it can be read.
@@ -28,11 +28,18 @@ struct ReceivedPix {
         self.at = at
     }
 
-    /// The results of its refunds, and its disputes.
+    /// The results of our refunds, the refunds that were made elsewhere, and its disputes.
     var notices: [ProcessorNotice] {
         returns.compactMap { one in
             guard let reference = reference(of: one) else { return nil }
             switch (one.status, one.disputeReason) {
+            // A return ends within seconds, and then for good: it is adopted once it is done.
+            case (_, nil) where reference == attempt:
+                let refund = ProcessorMovement(
+                    id: one.transferID, amount: BookAmount(one.amount, PixAmount.currency),
+                    attemptID: credit.id)
+                guard let refund, one.status == .done else { return nil }
+                return ProcessorNotice(reference, .refunded(refund))
             case (.processing, _), (.failed, .some): return nil
             case (.done, nil): return ProcessorNotice(reference, .done)
             case (.failed, nil):
@@ -52,8 +59,12 @@ struct ReceivedPix {
         let own = BookLine(
             .capture, reference: attempt, id: credit.id,
             net: BookAmount(credit.amount, PixAmount.currency), attemptID: credit.id, at: at)
+        let listed = returns.filter {
+            $0.status == .done
+                || withPending && $0.status == .processing && reference(of: $0) != attempt
+        }
         return [own]
-            + returns.filter { $0.status == .done || withPending && $0.status == .processing }.map {
+            + listed.map {
                 one in
                 BookLine(
                     one.disputeReason == nil ? .refund : .chargeback, reference: reference(of: one),
@@ -62,12 +73,11 @@ struct ReceivedPix {
             }
     }
 
-    /// Nil for a refund that was made elsewhere, as in the bank's app.
+    /// The attempt's own for a dispute, and for a refund that was made elsewhere.
     private func reference(of one: PixReturn) -> ProcessorReference? {
         guard let attempt, one.disputeReason == nil else { return attempt }
-        return ProcessorReference(one.id).flatMap {
-            $0.isOfAttempt(of: attempt) && $0 != attempt ? $0 : nil
-        }
+        return ProcessorReference(one.id).flatMap { $0.isOfAttempt(of: attempt) ? $0 : nil }
+            ?? attempt
     }
 }
 

@@ -31,6 +31,11 @@ struct PaystackAPI {
                 return Self.error(400, "Transaction reference not found.")
             }
             return success("Verification successful", book.charges[place].json(plan: .null))
+        case ("GET", "transaction", 2):
+            guard let place = book.placesByID[path[1]] else {
+                return Self.error(404, "Transaction not found")
+            }
+            return success("Transaction retrieved", book.charges[place].json())
         case ("GET", "transaction", 1):
             return page(of: book.charges.filter { isRecent($0.createdAt) }) { $0.json() }
         case ("GET", "refund", 1):
@@ -38,7 +43,9 @@ struct PaystackAPI {
             let refunds = book.refunds.filter {
                 isRecent($0.createdAt) && (id == nil || id == "\($0.charge.id)")
             }
-            return page(of: refunds, \.listed)
+            // The examples of Paystack's documentation lack this member.
+            let omitted = turn.omitsOptionalMembers ? "transaction_reference" : ""
+            return page(of: refunds) { .object($0.listed.members.filter { $0.name != omitted }) }
         case ("GET", "settlement", 1): return page(of: book.settlements, \.json)
         case ("GET", "settlement", 3) where path[2] == "transactions":
             guard let found = book.settlements.first(where: { $0.json["id"] == .number(path[1]) })

@@ -7,6 +7,7 @@ struct PaystackBook: Sendable {
     let domain: String
     private(set) var charges: [PaystackCharge] = []
     private(set) var places: [String: Int] = [:]
+    private(set) var placesByID: [String: Int] = [:]
     private(set) var refunds: [PaystackRefund] = []
     private(set) var settlements: [(json: JSONValue, charges: [Int])] = []
     private var lastID: Int64
@@ -33,6 +34,7 @@ struct PaystackBook: Sendable {
 
     mutating func add(_ charge: PaystackCharge, _ turn: inout ProcessorTurn) {
         places[charge.reference] = charges.count
+        placesByID["\(charge.id)"] = charges.count
         charges.append(charge)
         journal(.request, charge, &turn)
     }
@@ -53,7 +55,7 @@ struct PaystackBook: Sendable {
         journal(kind, charges[place], &turn)
     }
 
-    mutating func refund(_ place: Int, amount: Int64, note: String, _ turn: inout ProcessorTurn)
+    mutating func refund(_ place: Int, amount: Int64, note: String?, _ turn: inout ProcessorTurn)
         -> PaystackRefund
     {
         charges[place].refunded += amount
@@ -63,6 +65,24 @@ struct PaystackBook: Sendable {
         journal(.refund, refund.charge, refund, &turn)
         notify("refund.pending", refund.event, &turn)
         return refund
+    }
+
+    /// False where it is not possible. A prompt has no hold, and cannot be withdrawn.
+    mutating func perform(_ act: ProcessorAct, on id: String, _ turn: inout ProcessorTurn) -> Bool {
+        guard let place = placesByID[id] else { return false }
+        let charge = charges[place]
+        switch act {
+        case .refund(let given):
+            let rest = charge.amount - charge.refunded
+            guard charge.paidAt != nil, rest > 0, 1...rest ~= given ?? rest else { return false }
+            _ = refund(place, amount: given ?? rest, note: nil, &turn)
+        case .expire:
+            guard charge.state == .waiting else { return false }
+            fail(place, .expiry, "The request timed out", &turn)
+        case .capture, .cancel, .dispute, .reverseDispute, .disputeAgain, .settleElsewhere:
+            return false
+        }
+        return true
     }
 
     /// Ends the prompts and the refunds that are due.
@@ -82,10 +102,11 @@ struct PaystackBook: Sendable {
         }
     }
 
-    /// Fails the newest refunds that no settlement has deducted.
+    /// Fails the newest ordered refunds that no settlement has deducted.
     mutating func failRefunds(_ count: Int, _ turn: inout ProcessorTurn) -> Int {
         let failing = refunds.indices.filter {
             refunds[$0].status != .failed && refunds[$0].settlement == nil
+                && refunds[$0].note != nil
         }.suffix(count)
         for index in failing {
             let refund = refunds[index]
@@ -152,7 +173,7 @@ struct PaystackBook: Sendable {
         turn.lines.append(
             ProcessorLine(
                 kind, account: account, payment: "\(charge.id)",
-                reference: refund?.note ?? charge.reference,
+                reference: refund.map { $0.note ?? "" } ?? charge.reference,
                 amount: refund?.amount ?? charge.amount, currency: charge.currency))
     }
 }

@@ -83,7 +83,8 @@ struct PaystackRefund: Sendable {
     let id: Int64
     let charge: PaystackCharge
     let amount: Int64
-    let note: String
+    /// Nil for one that was made in the dashboard.
+    let note: String?
     let createdAt: Timestamp
     var status = Status.pending
     var settlement: Int64?
@@ -92,7 +93,8 @@ struct PaystackRefund: Sendable {
         [
             "id": JSONValue(id), "integration": 1, "domain": .string(charge.domain),
             "status": .string(status.rawValue), "amount": JSONValue(amount),
-            "currency": .string(charge.currency), "merchant_note": .string(note),
+            "currency": .string(charge.currency),
+            "merchant_note": .string(note ?? "Refund for transaction \(charge.reference) by staff"),
             "customer_note": "", "refunded_by": "", "createdAt": createdAt.paystackDate,
             "deducted_amount": JSONValue(settlement == nil ? 0 : amount),
         ]
@@ -105,17 +107,19 @@ struct PaystackRefund: Sendable {
         ])
     }
 
+    /// As in Paystack's examples, a deducted one does not name its settlement.
     var listed: JSONValue {
-        common.overlaid(by: .paystackNulls("dispute refunded_at bank_reference session_id"))
-            .overlaid(by: [
-                "transaction": JSONValue(charge.id), "transaction_amount": JSONValue(charge.amount),
-                "transaction_reference": .string(charge.reference),
-                "settlement": settlement.map { JSONValue($0) } ?? .null,
-                "fully_deducted": settlement == nil ? 0 : 1, "reason": "", "initiated_by": "",
-                "customer": charge.customer.overlaid(by: ["metadata": ""]),
-                "refund_type": amount == charge.amount ? "Full" : "Partial",
-                "refund_channel": "mobile_money", "collect_account_number": false,
-            ])
+        common.overlaid(
+            by: .paystackNulls("dispute refunded_at bank_reference session_id settlement")
+        )
+        .overlaid(by: [
+            "transaction": JSONValue(charge.id), "transaction_amount": JSONValue(charge.amount),
+            "transaction_reference": .string(charge.reference),
+            "fully_deducted": settlement == nil ? 0 : 1, "reason": "", "initiated_by": "",
+            "customer": charge.customer.overlaid(by: ["metadata": ""]),
+            "refund_type": amount == charge.amount ? "Full" : "Partial",
+            "refund_channel": "mobile_money", "collect_account_number": false,
+        ])
     }
 
     /// As in Paystack's examples, it has neither the id nor the note, and the amount is text.

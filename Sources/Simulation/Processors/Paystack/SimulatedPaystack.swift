@@ -61,6 +61,15 @@ public struct SimulatedPaystack: SimulatedProcessor {
         }
     }
 
+    public mutating func onAct(_ act: ProcessorAct, payment: String, _ turn: inout ProcessorTurn)
+        -> Bool
+    {
+        for index in books.indices where books[index].perform(act, on: payment, &turn) {
+            return true
+        }
+        return false
+    }
+
     public mutating func onTime(_ turn: inout ProcessorTurn) {
         for index in books.indices {
             books[index].advance(&turn)

@@ -74,39 +74,65 @@ struct PixBank: Sendable {
 
     // MARK: Returns
 
-    mutating func refund(_ amount: Int64, as id: String, of place: Int, _ turn: inout ProcessorTurn)
+    /// - Parameter id: nil for a refund in the bank's app, whose id the bank chooses.
+    mutating func refund(
+        _ amount: Int64, as id: String?, of place: Int, _ turn: inout ProcessorTurn
+    )
         -> PixCredit.Return
     {
+        let transferID = Self.transferID("D", &turn)
         let refund = PixCredit.Return(
-            id: id, transferID: Self.transferID("D", &turn), amount: amount, isForFraud: false,
+            id: id ?? transferID, transferID: transferID, amount: amount, isForFraud: false,
             requested: turn.clock)
         let time = turn.clock.advanced(byMilliseconds: Self.refundMilliseconds)
         due.append((time, .endRefund(credit: place, number: credits[place].returns.count)))
         credits[place].returns.append(refund)
-        journal(.refund, amount, credits[place], id, &turn)
+        journal(.refund, amount, credits[place], id ?? "", &turn)
         return refund
     }
 
     /// Takes the rest of the newest Pix back by the special return mechanism, MED.
     mutating func disputeNewest(_ count: Int, _ turn: inout ProcessorTurn) -> Int {
         let chosen = credits.indices.filter { credits[$0].rest > 0 }.suffix(count)
-        for place in chosen {
-            let (credit, id) = (credits[place], Self.transferID("D", &turn))
-            credits[place].returns.append(
-                PixCredit.Return(
-                    id: id, transferID: id, amount: credit.rest, isForFraud: true,
-                    requested: turn.clock, state: .done(turn.clock)))
-            balances[credit.account, default: 0] -= credit.rest
-            journal(.dispute, credit.rest, credit, credit.txid, &turn)
-            journal(.disputeLost, credit.rest, credit, credit.txid, &turn)
-            notify(credits[place], &turn)
-        }
+        for place in chosen { dispute(place, &turn) }
         return chosen.count
+    }
+
+    /// False where it is not possible. A Pix has no hold, and a return by MED is final.
+    mutating func perform(_ act: ProcessorAct, onPayment id: String, _ turn: inout ProcessorTurn)
+        -> Bool
+    {
+        let place = places[id].flatMap { credits[$0].rest > 0 ? $0 : nil }
+        switch act {
+        case .refund(let given):
+            guard let place, 1...credits[place].rest ~= given ?? 1 else { return false }
+            _ = refund(given ?? credits[place].rest, as: nil, of: place, &turn)
+        case .dispute:
+            guard let place else { return false }
+            dispute(place, &turn)
+        case .cancel, .expire:
+            guard charges[id]?.status == .active else { return false }
+            close(id, act == .cancel ? .cancel : .expiry, &turn)
+        case .capture, .reverseDispute, .disputeAgain, .settleElsewhere: return false
+        }
+        return true
+    }
+
+    private mutating func dispute(_ place: Int, _ turn: inout ProcessorTurn) {
+        let (credit, id) = (credits[place], Self.transferID("D", &turn))
+        credits[place].returns.append(
+            PixCredit.Return(
+                id: id, transferID: id, amount: credit.rest, isForFraud: true,
+                requested: turn.clock, state: .done(turn.clock)))
+        balances[credit.account, default: 0] -= credit.rest
+        journal(.dispute, credit.rest, credit, credit.txid, &turn)
+        journal(.disputeLost, credit.rest, credit, credit.txid, &turn)
+        notify(credits[place], &turn)
     }
 
     private mutating func endRefund(_ number: Int, of place: Int, _ turn: inout ProcessorTurn) {
         let refund = credits[place].returns[number]
-        if failingRefundCount > 0 {
+        if failingRefundCount > 0, refund.id != refund.transferID {
             failingRefundCount -= 1
             credits[place].returns[number].state = .failed
             journal(.refundFailed, refund.amount, credits[place], refund.id, &turn)
@@ -152,7 +178,7 @@ struct PixBank: Sendable {
     }
 
     private func notify(_ credit: PixCredit, _ turn: inout ProcessorTurn) {
-        turn.notify(credit.account, (["pix": [credit.json]] as JSONValue).withoutNulls.bytes)
+        turn.notify(credit.account, (["pix": [credit.json]] as JSONValue).asPixBody(turn).bytes)
     }
 
     private func journal(

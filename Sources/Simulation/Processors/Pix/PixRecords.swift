@@ -130,6 +130,20 @@ extension JSONValue {
 
     init(time: Timestamp) { self = .string(WebTime.rfc3339(time)) }
 
+    /// Without nulls, and on demand without the optional members of a Pix and of a usual return.
+    func asPixBody(_ turn: ProcessorTurn) -> JSONValue {
+        (turn.omitsOptionalMembers ? leanPix : self).withoutNulls
+    }
+
+    private var leanPix: JSONValue {
+        if case .array(let items) = self { return .array(items.map(\.leanPix)) }
+        guard case .object(let all) = self else { return self }
+        let kept = all.filter {
+            $0.value != "ORIGINAL" && ($0.name != "chave" || self["endToEndId"] == .null)
+        }
+        return .object(kept.map { Member($0.name, $0.value.leanPix) })
+    }
+
     /// Nil unless it is a positive amount in the form of the Pix API.
     var centavos: Int64? {
         guard let number = Int64((text ?? "").filter { $0 != "." }), 1..<1_000_000_000_000 ~= number

@@ -73,7 +73,8 @@ public struct SimulatedPix: SimulatedProcessor {
         let body = try PixAPI(request, account: account.name, fault).answer(&bank, &turn)
         guard fault != .storedError else { throw PixProblem(500, "ErroInternoDoServidor", "Erro") }
         return WebResponse(
-            request.method == "PUT" ? 201 : 200, json: Self.distorted(body, by: fault).withoutNulls)
+            request.method == "PUT" ? 201 : 200,
+            json: Self.distorted(body, by: fault).asPixBody(turn))
     }
 
     private static func grant(
@@ -114,6 +115,12 @@ public struct SimulatedPix: SimulatedProcessor {
                 default: member
                 }
             })
+    }
+
+    public mutating func onAct(_ act: ProcessorAct, payment: String, _ turn: inout ProcessorTurn)
+        -> Bool
+    {
+        bank.perform(act, onPayment: payment, &turn)
     }
 
     public mutating func onTime(_ turn: inout ProcessorTurn) { bank.doWhatIsDue(&turn) }
