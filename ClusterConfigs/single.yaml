@@ -178,6 +178,12 @@ fees:
 # webhooks:
 #   allow_private_addresses: true
 
+# An HTTP proxy for links, webhooks, buckets and feeds. The file has one line, USER:PASSWORD.
+# proxy:
+#   address: http://proxy.example:3128
+#   credentials_file: proxy.credentials
+#   bypass: [acquirer.example, 10.1.2.3]
+
 # Who may change merchants and keys: operators with a certificate of these authorities. In a cluster
 # they are those of cluster.tls. required: true demands a certificate for all other changes too.
 # signed_reads: true demands one for the admin pages that show payments.

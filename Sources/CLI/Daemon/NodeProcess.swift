@@ -18,6 +18,7 @@ import Telemetry
 import Tokens
 import Transport
 import Vault
+import WebWire
 import Webhooks
 
 /// A node on this machine: its loop, its threads, its files, and the lock on its folder.
@@ -42,6 +43,7 @@ struct NodeProcess: Sendable {
     let certificates: CertificateWatch
     let assessments = AssessmentCache()
     let hostLinks: HostLinks
+    let proxy: WebProxy?
     let firewallParts: FirewallParts
     /// The subject of the admin pages.
     var served: ServedNode {
@@ -65,6 +67,7 @@ struct NodeProcess: Sendable {
         self.logger = logger
         channels = try NodeCertificate.channels(of: file) { CivilClock.now }
         listenerCertificates = try ListenerCertificates(file.listen, file.monitoring)
+        proxy = try file.proxy?.open()
         hostLinks = try HostLinks(file, logger: logger)
         firewallParts = try FirewallParts(file, logger: logger)
         certificates = CertificateWatch(file, channels, hostLinks, listenerCertificates)
@@ -123,7 +126,7 @@ struct NodeProcess: Sendable {
             seat, file.plan, peerChannels, loop: loop, network: network, random: SystemRandom(),
             logger: logger)
         let notices = NoticeLog(logger, loop: loop)
-        let webhooks = try Self.makeWebhookSender(file)
+        let webhooks = try Self.makeWebhookSender(file, proxy)
         lake = try LakeEngine(file, loop: loop, metrics: metrics, logger: logger)
         var environment = NodeEnvironment(
             loop: loop, network: network, connections: connections, fileSystem: PosixFileSystem(),
@@ -136,6 +139,9 @@ struct NodeProcess: Sendable {
             onNotice: { notices.tell($0) })
         environment.archive = objects.map { ($0, archivists[0], archivists[1]) }
         environment.tracer = tracer
+        if let proxy {
+            environment.linkNetwork = ProxiedNetwork(network, through: proxy, loop: loop)
+        }
         environment.signatures = JWTSignatures()
         environment.atlas = firewallParts.atlas
         environment.inspector = firewallParts.inspector(
@@ -158,11 +164,11 @@ struct NodeProcess: Sendable {
     }
 
     private static func makeWebhookSender(
-        _ file: NodeFile
+        _ file: NodeFile, _ proxy: WebProxy?
     ) throws(CommandFailure) -> HTTPWebhookSender {
         var options = HTTPWebhookSender.Options()
         options.allowsPrivateAddresses = file.webhooks.allowsPrivateAddresses
-        options.authorities = file.webhooks.authorities
+        (options.authorities, options.proxy) = (file.webhooks.authorities, proxy)
         do {
             return try HTTPWebhookSender(options)
         } catch {

@@ -31,7 +31,7 @@ struct PackFeed: Sendable {
             "sunny_pack_feed_stale", "Whether no such pack is of the last stale_days.",
             labels: "pack")
         for part in process.file.packFeeds {
-            let feed = try PackFeed(part, PackInstaller(process.adminHost))
+            let feed = try PackFeed(part, PackInstaller(process.adminHost), process.proxy)
             stale.set(1, part.pack)
             Task {
                 var feed = feed
@@ -43,11 +43,13 @@ struct PackFeed: Sendable {
         }
     }
 
-    private init(_ part: PackFeedPart, _ installer: PackInstaller) throws(CommandFailure) {
+    private init(_ part: PackFeedPart, _ installer: PackInstaller, _ proxy: WebProxy?)
+        throws(CommandFailure)
+    {
         var options = HTTPOrigin.Options(
             connectTimeout: .seconds(5), answerTimeout: .total(.seconds(600)),
             bodyByteCountMax: PackHead.byteCountMax + PackHead.pieceByteCount)
-        options.idleCountMax = 0
+        (options.idleCountMax, options.proxy) = (0, proxy)
         let url = HTTPURL(part.url)
         if url?.isSecure == true { options.tls = try? ClientTLS(authorities: part.authorities) }
         guard let url, url.isSecure == (options.tls != nil) else {

@@ -123,7 +123,7 @@ public actor Node: LoopActor {
             links: configuration.links, connectors: configuration.connectors,
             options: options, cards: cards, credentials: credentials,
             services: services, exchange: environment.exchange, loop: loop,
-            network: environment.network, random: random,
+            network: environment.linkNetwork ?? environment.network, random: random,
             metrics: GatewayMetrics(metrics, tracer: environment.tracer),
             home: { [cluster] in cluster.topology.rule(of: $0)?.home },
             onLinksOwned: { onNotice(.linksOwned(region: $0, term: $1)) },

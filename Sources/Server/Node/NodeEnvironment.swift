@@ -33,6 +33,8 @@ public enum NodeNotice: Sendable {
 public struct NodeEnvironment: Sendable {
     public let loop: any NodeLoop
     public let network: any Network
+    /// For links, where they go out through a proxy.
+    public var linkNetwork: (any Network)?
     /// The connections to the peers, which listen already; nil for a node that is alone.
     public let connections: PeerConnections?
     public let fileSystem: any FileSystem

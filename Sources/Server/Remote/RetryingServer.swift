@@ -29,7 +29,10 @@ struct RetryingServer: Sendable {
     var url: HTTPURL { origin.url }
 
     /// - Parameter authorities: a file of certificates besides the system's.
-    init(url text: String, authorities: String?, timeout: Duration, retries: Retries) throws {
+    init(
+        url text: String, authorities: String?, proxy: WebProxy? = nil, timeout: Duration,
+        retries: Retries
+    ) throws {
         guard let url = HTTPURL(text) else {
             throw RemoteError(description: "\(text) is not an address of HTTP")
         }
@@ -37,6 +40,7 @@ struct RetryingServer: Sendable {
             connectTimeout: timeout, answerTimeout: .total(timeout),
             bodyByteCountMax: objectByteCountMax)
         options.idleCountMax = Self.idleCountMax
+        options.proxy = proxy
         options.tls = url.isSecure ? try ClientTLS(authorities: authorities) : nil
         origin = HTTPOrigin(url, options)
         self.retries = retries

@@ -4,7 +4,7 @@ import FoundationEssentials
 import HTTPClient
 package import Primitives
 import Vault
-import WebWire
+package import WebWire
 
 /// Objects in a bucket of S3, addressed by path and signed with Signature Version 4.
 package struct S3Store: ExclusiveStore {
@@ -42,11 +42,12 @@ package struct S3Store: ExclusiveStore {
     /// - Parameter path: the bucket, and a prefix behind it.
     package init(
         path: String, endpoint: String, region: String, authorities: String?, timeout: Duration,
-        credentials: @escaping @Sendable () throws -> Credentials,
+        proxy: WebProxy? = nil, credentials: @escaping @Sendable () throws -> Credentials,
         now: @escaping @Sendable () -> Timestamp
     ) throws {
         server = try RetryingServer(
-            url: endpoint, authorities: authorities, timeout: timeout, retries: Self.retries)
+            url: endpoint, authorities: authorities, proxy: proxy, timeout: timeout,
+            retries: Self.retries)
         let parts = path.split(separator: "/")
         bucket = String(parts.first ?? "")
         prefix = parts.dropFirst().map { $0 + "/" }.joined()

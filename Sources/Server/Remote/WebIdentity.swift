@@ -3,7 +3,7 @@ import FoundationEssentials
 import HTTPClient
 package import Primitives
 import Synchronization
-import WebWire
+package import WebWire
 
 /// Exchanges a token for short-lived keys of S3, by `AssumeRoleWithWebIdentity`. Every call blocks.
 package final class WebIdentity: Sendable {
@@ -30,10 +30,11 @@ package final class WebIdentity: Sendable {
 
     package init(
         endpoint: String, role: String, sessionName: String, authorities: String?,
-        timeout: Duration, token: @escaping @Sendable () throws -> String
+        timeout: Duration, proxy: WebProxy? = nil, token: @escaping @Sendable () throws -> String
     ) throws {
         server = try RetryingServer(
-            url: endpoint, authorities: authorities, timeout: timeout, retries: Self.retries)
+            url: endpoint, authorities: authorities, proxy: proxy, timeout: timeout,
+            retries: Self.retries)
         self.role = role
         self.sessionName = sessionName
         self.token = token

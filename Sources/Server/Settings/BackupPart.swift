@@ -20,7 +20,7 @@ package struct BackupPart: Hashable, Sendable {
         options.interval = try section.duration("archive_interval", else: options.interval)
         options.everyHours = try section.integer(
             "every_hours", in: 0...backupDays * 12, else: min(options.everyHours, backupDays * 12))
-        destination = try StoreDestination(section, folder: folder)
+        destination = try StoreDestination(section, of: root, folder: folder)
     }
 
     var tree: ConfigurationTree {

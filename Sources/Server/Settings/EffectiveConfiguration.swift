@@ -149,7 +149,7 @@ extension NodeFile {
         }
         for case (let key, let tree?) in [
             ("backup", backup?.tree), ("monitoring", monitoring?.tree), ("traces", traces?.tree),
-            ("lake", lake?.tree),
+            ("lake", lake?.tree), ("proxy", proxy?.tree),
             ("pack_feeds", packFeeds.isEmpty ? nil : .list(packFeeds.map(\.tree))),
             ("firewall", firewall.tree),
             ("routing", node.gateway.routing.map(RoutingPart.tree)),

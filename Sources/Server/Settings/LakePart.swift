@@ -23,7 +23,7 @@ package struct LakePart: Hashable, Sendable {
         guard root.has("lake") else { return nil }
         let keys = ["destination", "engine", "query_timeout", "query_megabytes", "query_threads"]
         let section = try root.section("lake", keys: keys + StoreDestination.bucketKeys)
-        destination = try StoreDestination(section, folder: folder)
+        destination = try StoreDestination(section, of: root, folder: folder)
         engine.program = try section.optionalPath("engine", from: folder)
         engine.timeout = try section.duration("query_timeout", else: engine.timeout)
         engine.megabytes = try section.integer(

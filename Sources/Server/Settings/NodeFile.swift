@@ -78,6 +78,7 @@ public struct NodeFile: Sendable {
     /// The domain that the console's passkeys belong to; nil where they are off.
     public let passkeyDomain: String?
     public let vault: VaultSetting
+    package let proxy: ProxyPart?
     package let backup: BackupPart?
     package let lake: LakePart?
     package let packFeeds: [PackFeedPart]
@@ -101,7 +102,7 @@ public struct NodeFile: Sendable {
         "cluster", "environment", "node", "listen", "insecure_listen", "vault", "links",
         "merchants", "fees", "test_mode", "webhooks", "operators", "banks", "backup", "oauth",
         "monitoring", "traces", "console", "routing", "trusted_proxies", "firewall", "lake",
-        "pack_feeds",
+        "pack_feeds", "proxy",
     ]
 
     enum Mode: String, CaseIterable {
@@ -175,6 +176,7 @@ public struct NodeFile: Sendable {
         let historyCount = configuration.gateway.cardHistoryCount
         configuration.gateway.cardHistoryCount = try node.integer(
             "card_histories", in: historyCount...1_048_576, else: historyCount)
+        proxy = try ProxyPart(root, folder: folder)
         backup = try BackupPart(
             root, folder: folder, cluster: cluster.name, backupDays: vault.policy.backupDays)
         configuration.backup = backup?.options ?? BackupOptions()

@@ -10,6 +10,7 @@ package enum StoreDestination: Hashable, Sendable {
         /// Nil for the environment's credentials.
         package fileprivate(set) var credentialsFile: String?
         package fileprivate(set) var authorities: String?
+        package fileprivate(set) var proxy: ProxyPart?
         package fileprivate(set) var timeout = Duration.seconds(30)
 
         fileprivate init(path: String, endpoint: String?, region: String?) {
@@ -36,7 +37,9 @@ package enum StoreDestination: Hashable, Sendable {
         }
     }
 
-    init(_ section: ConfigurationSection, folder: String) throws(CommandFailure) {
+    init(_ section: ConfigurationSection, of root: ConfigurationSection, folder: String)
+        throws(CommandFailure)
+    {
         let named = try section.value("destination", expecting: "a folder, or s3://BUCKET/PREFIX") {
             StoreDestination($0)
         }
@@ -53,6 +56,7 @@ package enum StoreDestination: Hashable, Sendable {
         bucket.credentialsFile = try section.optionalPath("credentials_file", from: folder)
         bucket.authorities = try section.optionalPath("authorities", from: folder)
         bucket.timeout = try section.duration("timeout", else: bucket.timeout)
+        bucket.proxy = try ProxyPart(root, folder: folder)
         self = .bucket(bucket)
     }
 

@@ -8,7 +8,8 @@ public import WebWire
 //   URL ─▶ addresses of the name ─▶ all allowed? ─▶ connect to the first that answers
 //     ─▶ TLS for the name ─▶ request ─▶ status ─▶ closed
 //
-// The address that was checked is the one that is connected to: nothing looks the name up again.
+// The address that was checked is the one that is connected to: nothing looks the name up again,
+// and a proxy is asked for that address.
 
 /// Sends messages to merchants' endpoints over HTTP/1.1, each by a connection of its own.
 public struct HTTPWebhookSender: WebhookSender, WebFetcher {
@@ -19,6 +20,7 @@ public struct HTTPWebhookSender: WebhookSender, WebFetcher {
         public var allowsPrivateAddresses = false
         /// Certificates of further authorities, in PEM; nil for those of the system only.
         public var authorities: String?
+        public var proxy: WebProxy?
         public var connectTimeout = Duration.seconds(5)
         /// From the connection to the answer's status: as the public API waits.
         public var answerTimeout = Duration.seconds(20)
@@ -51,7 +53,8 @@ public struct HTTPWebhookSender: WebhookSender, WebFetcher {
             for found in try await addresses(of: address) {
                 if let answer = await send(post, to: found, address) { return answer }
             }
-            return .failed("no connection")
+            let isProxied = options.proxy?.carries(address.host) == true
+            return .failed(isProxied ? "no connection through the proxy" : "no connection")
         } catch {
             return .failed(error.name)
         }
@@ -68,7 +71,7 @@ public struct HTTPWebhookSender: WebhookSender, WebFetcher {
         var client = HTTPOrigin.Options(
             connectTimeout: .seconds(2), answerTimeout: .total(.seconds(8)),
             bodyByteCountMax: 256 << 10)
-        client.tls = tls
+        (client.tls, client.proxy) = (tls, options.proxy)
         let request = HTTPRequest(
             body == nil ? "GET" : "POST", url.target, headers: headers, body: body ?? [])
         // The first and the last are of different families, if the name has both.
@@ -79,7 +82,7 @@ public struct HTTPWebhookSender: WebhookSender, WebFetcher {
                 return .answered(WebResponse(answer.status, body: answer.body))
             } catch {
                 if case .broken = error.cause { return .failed("an error of TLS or HTTP") }
-                if error != .notSent(.noConnection) { return .failed("\(error.cause)") }
+                if !error.isUnconnected { return .failed("\(error.cause)") }
             }
         }
         return .failed("no connection")
@@ -133,13 +136,13 @@ public struct HTTPWebhookSender: WebhookSender, WebFetcher {
         var client = HTTPOrigin.Options(
             connectTimeout: options.connectTimeout, answerTimeout: .total(options.answerTimeout),
             bodyByteCountMax: 0)
-        client.tls = tls
+        (client.tls, client.proxy) = (tls, options.proxy)
         client.address = address
         let request = HTTPRequest("POST", url.target, headers: post.headers, body: post.body)
         do {
             return .status(try await HTTPOrigin(url, client).status(of: request))
         } catch {
-            return error == .notSent(.noConnection) ? nil : .failed("no answer in time")
+            return error.isUnconnected ? nil : .failed("no answer in time")
         }
     }
 }

@@ -1,3 +1,5 @@
+import WebWire
+
 /// Where a stream goes to or comes from.
 public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     /// A name or a numeric IPv4 or IPv6 address.
@@ -26,11 +28,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Whether the host is, numerically or by its usual name, this machine's loopback.
-    public var isLoopback: Bool {
-        if host == "localhost" || host == "::1" { return true }
-        let parts = host.split(separator: ".", omittingEmptySubsequences: false)
-        return parts.count == 4 && parts[0] == "127" && parts.allSatisfy { UInt8($0) != nil }
-    }
+    public var isLoopback: Bool { WebProxy.isLoopback(host) }
 }
 
 /// Why a stream could not be had, or ended.

@@ -37,6 +37,8 @@ package enum HTTPFailure: Error, Hashable, Sendable {
 
     package enum Cause: Hashable, Sendable, CustomStringConvertible {
         case noConnection
+        /// The proxy cannot be reached, or does not connect to the server.
+        case noTunnel(String)
         case timeout
         case closed
         case tooLong
@@ -49,9 +51,14 @@ package enum HTTPFailure: Error, Hashable, Sendable {
             case .timeout: "no answer in time"
             case .closed: "the answer is cut"
             case .tooLong: "the answer is too long"
-            case .broken(let text): text
+            case .broken(let text), .noTunnel(let text): text
             }
         }
+    }
+
+    /// Whether no connection came about, so that another address of the server may have one.
+    package var isUnconnected: Bool {
+        if case .notSent(.noTunnel) = self { true } else { self == .notSent(.noConnection) }
     }
 
     package var cause: Cause {

@@ -26,6 +26,7 @@ package final class HTTPOrigin: Sendable {
         /// The 4 or 16 bytes of an address that the caller has checked. The host's name is then
         /// not looked up, and still is the one that the certificate has to have.
         package var address: [UInt8]?
+        package var proxy: WebProxy?
         /// Nil for the loops that the process shares.
         package var loops: (any EventLoopGroup)?
 
@@ -130,23 +131,52 @@ package final class HTTPOrigin: Sendable {
 
     private func connect() -> EventLoopFuture<Connection> {
         let loop = (options.loops ?? MultiThreadedEventLoopGroup.singleton).any()
+        let checked = options.address.flatMap {
+            try? SocketAddress(packedIPAddress: ByteBuffer(bytes: $0), port: url.port)
+        }
+        guard checked?.ipAddress != nil || options.address == nil else {
+            return loop.makeFailedFuture(HTTPFailure.notSent(.noConnection))
+        }
         let bootstrap = ClientBootstrap(group: loop)
             .connectTimeout(TimeAmount(options.connectTimeout))
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture { try self.addHandlers(to: channel) }
-            }
-        let connecting: EventLoopFuture<any Channel>
-        if let bytes = options.address {
-            guard
-                let address = try? SocketAddress(
-                    packedIPAddress: ByteBuffer(bytes: bytes), port: url.port)
-            else { return loop.makeFailedFuture(HTTPFailure.notSent(.noConnection)) }
-            connecting = bootstrap.connect(to: address)
-        } else {
-            connecting = bootstrap.connect(host: url.host, port: url.port)
+        // The proxy gets the checked address: its own look-up of the name may give another one.
+        let target = checked?.ipAddress ?? url.host
+        if let proxy = options.proxy, proxy.carries(url.host), proxy.carries(target) {
+            return connect(to: target, through: proxy, bootstrap, loop)
         }
+        let direct = bootstrap.channelInitializer { channel in
+            channel.eventLoop.makeCompletedFuture { try self.addHandlers(to: channel) }
+        }
+        let connecting: EventLoopFuture<any Channel> =
+            checked.map { direct.connect(to: $0) } ?? direct.connect(host: url.host, port: url.port)
         return connecting.flatMapThrowing { try Connection($0) }
             .flatMapErrorThrowing { _ in throw HTTPFailure.notSent(.noConnection) }
+    }
+
+    private func connect(
+        to target: String, through proxy: WebProxy, _ bootstrap: ClientBootstrap,
+        _ loop: any EventLoop
+    ) -> EventLoopFuture<Connection> {
+        // The library would hold the certificate against the address of the proxy.
+        guard !url.isSecure || (try? SocketAddress(ipAddress: url.host, port: 0)) == nil else {
+            let reason = "behind \(proxy) a server with TLS needs a name, or proxy.bypass"
+            return loop.makeFailedFuture(HTTPFailure.notSent(.noTunnel(reason)))
+        }
+        let connecting: EventLoopFuture<any Channel> = bootstrap.connect(
+            host: proxy.host, port: proxy.port)
+        return connecting.flatMap { channel in
+            let connection = ProxyHandshake.open(
+                channel, at: proxy, to: target, port: self.url.port,
+                within: self.options.connectTimeout
+            ).flatMapThrowing {
+                try self.addHandlers(to: channel)
+                return try Connection(channel)
+            }
+            connection.whenFailure { _ in channel.close(promise: nil) }
+            return connection
+        }.flatMapErrorThrowing {
+            throw $0 as? HTTPFailure ?? HTTPFailure.notSent(.noTunnel("\(proxy) cannot be reached"))
+        }
     }
 
     private func addHandlers(to channel: any Channel) throws {

@@ -29,12 +29,13 @@ extension BackupPart {
 
 extension StoreDestination.Bucket {
     func open(below folder: String = "", section: String) throws(CommandFailure) -> S3Store {
-        let identity = try webIdentity()
+        let proxy = try proxy?.open()
+        let identity = try webIdentity(through: proxy)
         do {
             if identity == nil { _ = try credentials() }
             return try S3Store(
                 path: "\(path)/\(folder)", endpoint: endpoint, region: region,
-                authorities: authorities, timeout: timeout,
+                authorities: authorities, timeout: timeout, proxy: proxy,
                 credentials: { try identity?.credentials(at: CivilClock.now) ?? credentials() },
                 now: { CivilClock.now })
         } catch {
@@ -46,7 +47,7 @@ extension StoreDestination.Bucket {
 
     /// By the variables of AWS's SDKs, where stored keys also come first. Nothing is exchanged yet,
     /// so that a node starts while the token service is down.
-    private func webIdentity() throws(CommandFailure) -> WebIdentity? {
+    private func webIdentity(through proxy: WebProxy?) throws(CommandFailure) -> WebIdentity? {
         guard credentialsFile == nil, environmentValue("AWS_ACCESS_KEY_ID") == nil,
             let file = environmentValue("AWS_WEB_IDENTITY_TOKEN_FILE")
         else { return nil }
@@ -75,7 +76,7 @@ extension StoreDestination.Bucket {
             return try WebIdentity(
                 endpoint: url.text, role: role,
                 sessionName: environmentValue("AWS_ROLE_SESSION_NAME") ?? "sunny",
-                authorities: authorities, timeout: timeout, token: token)
+                authorities: authorities, timeout: timeout, proxy: proxy, token: token)
         } catch {
             throw failure("\(error)", "look at AWS_WEB_IDENTITY_TOKEN_FILE and the authorities")
         }
