@@ -20,7 +20,8 @@
  * What is assumed: 1, 4 and 5 of `attempt.pml`. Nothing is assumed about time or order: a request
  * may arrive after its close, however late. A processor repeats a notice until it is answered.
  *
- * Not in the model: amounts, refunds, captures that fail, the expiry of keys.
+ * Not in the model: amounts, captures that fail, the expiry of keys. `adoption.pml` has refunds,
+ * and the acts of a processor that we have not ordered.
  *
  * What must fail: TRUSTS_NOT_FOUND, HOLDS_FIRST, ANSWERS_FIRST, SELLS, NO_DEADLINE, NO_WATCH. What
  * must be found: WITNESS_LATE, WITNESS_WAITS.

@@ -109,10 +109,10 @@ private struct Books {
     @Test("a line that does not fit is a break, and its money is in suspense") func breaks() {
         var books = Books()
         #expect(books.take(.capture, 999) == .amount)
-        #expect(books.take(.refund, -1000) == .missingWithUs)
+        #expect(books.take(.refund, -1001) == .amount)
         #expect(books.take(.capture, 1000) == nil)
         #expect(books.take(.capture, 1000) == .duplicate)
-        #expect(books.sums()[.suspense] == -999)
+        #expect(books.sums()[.suspense] == -998)
         #expect(books.sums()[.merchantAvailable] == fee - 1000)
         var unordered = Books(answers: false)
         #expect(unordered.take(.capture, 1000) == .state)
@@ -210,10 +210,12 @@ private struct Books {
             BookLine(
                 .refund,
                 reference: ProcessorReference(later, of: attempt.trace, stem: Fixture.stem),
+                id: "re_0",
                 net: BookAmount(-400, "usd")),
             BookLine(
                 .capture, reference: books.reference, net: BookAmount(1000, "usd"),
                 attemptID: "pi_1"),
+            BookLine(.refund, reference: books.reference, id: "re_1", net: BookAmount(-400, "usd")),
         ]
         let record = try #require(ProcessorRecord.all(in: lines, of: source).first)
         let context = books.walk.context
@@ -222,7 +224,7 @@ private struct Books {
             random: SeededSource(seed: 4))
         for restored in [books.payment, Payment(lost)] {
             let payment = try record.events(adopting: restored, in: context).payment
-            #expect(payment.amountReceived == 1000 && payment.amountRefunded == 400)
+            #expect(payment.amountReceived == 1000 && payment.amountRefunded == 800)
             #expect(!payment.hasUnfinishedWork)
             #expect(source.made(payment.attempts[0], of: payment, named: books.reference))
             #expect(try record.events(adopting: payment, in: context).events.isEmpty)

@@ -26,7 +26,7 @@ public struct BookSource: Hashable, Sendable, CustomStringConvertible {
     /// Whether a line without a payment is expected: a merchant's account has other sales too.
     public func disowns(_ line: BookLine) -> Bool {
         line.reference?.isOfCheck == true
-            || merchant != nil && (line.reference == nil || line.kind == .other)
+            || merchant != nil && line.reference == nil
     }
 
     /// Whether the attempt was made at this account. A merchant writes what it likes into its own

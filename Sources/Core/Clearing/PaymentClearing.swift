@@ -175,6 +175,12 @@ public struct PaymentClearing: Sendable {
         for event in try decision.mapError(Self.fault).get() { add(event) }
     }
 
+    /// Repeats a command that a restore has lost, whose message had this sequence.
+    mutating func redo(_ command: PaymentCommand, shard: UInt32, sequence: UInt64) throws(Refusal) {
+        var traces = TraceAllocator(shard: shard, next: sequence)
+        for event in try payment.decide(command, in: context, traces: &traces).get() { add(event) }
+    }
+
     mutating func add(_ event: PaymentEvent) {
         do throws(Misfit) {
             try payment.evolve(event)

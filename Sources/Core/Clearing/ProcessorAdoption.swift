@@ -63,19 +63,17 @@ public struct ProcessorRecord: Hashable, Sendable {
     public func events(adopting restored: Payment, in given: DecisionContext) throws(ClearingError)
         -> (payment: Payment, events: [PaymentEvent])
     {
-        var (payment, events, context) = (restored, [PaymentEvent](), given)
+        var context = given
         context.arrangement = Arrangement(payee: source.merchant == nil ? .gateway : .merchant)
+        var clearing = PaymentClearing(restored, in: context)
+        var payment: Payment { clearing.payment }
+        guard lines.allSatisfy({ $0.reference?.sequence ?? 0 < Self.sequenceMax }),
+            sequence < Self.sequenceMax
+        else { throw ClearingError("a reference is impossible") }
         func decide(_ command: PaymentCommand, as sequence: UInt64 = 0) throws(ClearingError) {
-            guard sequence < Self.sequenceMax else {
-                throw ClearingError("a reference is impossible")
+            do { try clearing.redo(command, shard: reference.shard, sequence: sequence) } catch {
+                throw ClearingError("it does not fit \(payment.id): \(error)")
             }
-            var traces = TraceAllocator(shard: reference.shard, next: sequence)
-            do {
-                for event in try payment.decide(command, in: context, traces: &traces).get() {
-                    try payment.evolve(event)
-                    events.append(event)
-                }
-            } catch { throw ClearingError("it does not fit \(payment.id): \(error)") }
         }
         if payment.attempts.isEmpty { try decide(.confirm(method: nil), as: sequence) }
         guard
@@ -109,55 +107,43 @@ public struct ProcessorRecord: Hashable, Sendable {
         }
         let paying = capture
         let ordered = lines.filter { $0 == paying } + lines.filter { $0 != paying }
-        for line in ordered.sorted(by: { $0.order < $1.order }) {
+        for line in ordered.sorted(by: { order(of: $0) < order(of: $1) }) {
             if try adoptAsPayers(line) { continue }
             guard attempt.number == payment.attempts.count - 1 else {
                 throw ClearingError("another attempt has followed it")
             }
-            guard line.gross.currency == payment.terms.amount.currency.code,
-                let amount = attempt.scale.amount(ofUnits: abs(line.gross.units)),
-                let named = line.reference?.sequence
-            else { throw ClearingError("the currencies differ") }
-            if line.kind == .refund {
-                guard named != sequence else { throw ClearingError("a refund has no reference") }
-                if !payment.refunds.contains(where: { $0.trace.sequence == named }) {
-                    try decide(.refund(amount: amount, reason: nil, metadata: []), as: named)
-                }
-                if let effect = payment.nextEffect, effect.trace.sequence == named {
-                    try decide(.effectAcknowledged(number: effect.number))
-                }
-                continue
-            }
+            let named = line.reference?.sequence ?? sequence
+            let amount = attempt.scale.amount(ofUnits: abs(line.gross.units))
             // A capture that is listed under its attempt's reference takes any free sequence.
             let own = named == sequence ? sequence + 1 : named
-            if payment.attempts[attempt.number].isUndecided {
+            if line.kind == .refund {
+                if named != sequence, let amount, payment.refund(withID: line.id) == nil,
+                    !payment.refunds.contains(where: { $0.trace.sequence == named })
+                {
+                    try decide(.refund(amount: amount, reason: nil, metadata: []), as: named)
+                }
+            } else if payment.attempts[attempt.number].isUndecided {
                 guard
                     let facts = line.attemptID.flatMap({ ProcessorFacts(id: $0) })
                         ?? attempt.processor
                 else { throw ClearingError("the processor's id of it is unknown") }
+                let request = AcquirerRequest.authorization(attempt: attempt.number)
                 try decide(.processor(.identified(attempt: attempt.number, facts)))
-                try decide(
-                    .answered(
-                        .authorization(attempt: attempt.number), .approved(code: "", .absent)),
-                    as: own)
+                try decide(.answered(request, .approved(code: "", .absent)), as: own)
             }
-            if case .requiresCapture = payment.status {
-                try decide(.capture(amount: amount), as: own)
-            }
-            guard payment.amountCaptured == amount else {
-                throw ClearingError(
-                    "\(payment.id) has captured \(payment.amountCaptured), not \(amount)")
-            }
-            if let effect = payment.nextEffect, case .capture = effect.kind {
-                try decide(.effectAcknowledged(number: effect.number))
+            do { try clearing.take(listed: line, attempt: attempt.number, sequence: own) } catch {
+                guard case .broken(_, let detail) = error else { continue }
+                throw ClearingError("it does not fit \(payment.id): \(detail)")
             }
         }
-        return (payment, events)
+        return (payment, clearing.events)
     }
-}
 
-extension BookLine {
-    fileprivate var order: (Int, UInt64) { (kind.turn, reference?.sequence ?? 0) }
+    /// Refunds without our reference come last, so that none is taken for one that has its line.
+    private func order(of line: BookLine) -> (Int, UInt64) {
+        let named = line.reference?.sequence ?? 0
+        return (line.kind.turn, line.kind == .refund && named == sequence ? .max : named)
+    }
 }
 
 extension ProcessorReference {

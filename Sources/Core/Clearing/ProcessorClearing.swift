@@ -7,7 +7,9 @@ import Primitives
 //   line                 may find                    events                  the line's account
 //   -------------------  --------------------------  ----------------------  ------------------
 //   capture              an accepted capture         acknowledged; settled   clearing
+//                        an open hold                adopted; settled        clearing
 //   refund               a pending refund            concluded; settled      clearing
+//                        none                        adopted; settled        clearing
 //   refund_returned                                  concluded, settled      clearing
 //   capture_returned     a posted capture            returned, failed        receivable
 //   chargeback           no dispute, or its inquiry  opened, or escalated    receivable
@@ -16,7 +18,7 @@ import Primitives
 //
 // A processor takes a dispute's money when it opens, and the ledger gives it up when it is lost:
 // the receivable holds it in between. It also holds both lines of a movement that was undone before
-// it was settled.
+// it was settled. `ProcessorActs.swift` has the adoptions.
 
 extension PaymentClearing {
     /// Returns the account that the line's gross amount is booked against.
@@ -30,13 +32,17 @@ extension PaymentClearing {
         return account
     }
 
-    private mutating func apply(_ line: BookLine, to attempt: Attempt) throws(LineFault)
+    private mutating func apply(_ line: BookLine, to before: Attempt) throws(LineFault)
         -> LedgerAccount
     {
-        if let (surplus, refund) = surplus(of: line, attempt) {
+        if let (surplus, refund) = surplus(of: line, before) {
             return try apply(line, to: surplus, refund: refund)
         }
-        let amount = try money(line.gross, of: attempt)
+        let amount = try money(line.gross, of: before)
+        if line.kind == .capture, adopts {
+            try adoptCapture(of: amount.minorUnits, before, called: line.attemptID)
+        }
+        let attempt = payment.attempts[before.number]
         guard attempt.captured > 0 else {
             throw .broken(.state, "no capture was ordered, and they have a \(line.kind.rawValue)")
         }
@@ -61,7 +67,9 @@ extension PaymentClearing {
             throw .broken(.state, "no capture was ordered, and they have a dispute")
         }
         var next = self
-        try next.follow(dispute, try money(dispute.amount, of: payment.attempts[number]))
+        let amount = try money(dispute.amount, of: attempt)
+        let id = try caseNumber(dispute.id, namesCase: dispute.namesCase, amount, attempt)
+        try next.follow(dispute, as: id, amount)
         self = next
     }
 
@@ -89,11 +97,11 @@ extension PaymentClearing {
     }
 
     /// An attempt at a processor has one capture.
-    private var captureEffect: Effect? {
+    var captureEffect: Effect? {
         payment.effects.first { if case .capture = $0.kind { true } else { false } }
     }
 
-    private func money(_ given: BookAmount, of attempt: Attempt) throws(LineFault) -> Money {
+    func money(_ given: BookAmount, of attempt: Attempt) throws(LineFault) -> Money {
         let currency = payment.terms.amount.currency
         guard given.currency == currency.code else {
             throw .broken(.currency, "\(currency.code) with us, another with them")
@@ -130,14 +138,7 @@ extension PaymentClearing {
             return .acquirerReceivable
         case .refund, .refundReturned:
             let isReturn = line.kind == .refundReturned
-            let refund = try refund(of: line, amount, attempt)
-            try expect(isReturn ? refund.amount : -refund.amount)
-            let number = refund.number
-            if let effect = payment.nextEffect, effect.kind == .refund(number: number) {
-                try run(.effectAcknowledged(number: effect.number))
-            }
-            try run(.concludeRefund(number: number, .paid))
-            if isReturn { try run(.concludeRefund(number: number, .returned)) }
+            let number = try confirmRefund(line, amount, attempt)
             if case .failed(.returned, _) = payment.refunds[number].state,
                 payment.owed(for: .refund(number: number)) == nil
             {
@@ -151,14 +152,18 @@ extension PaymentClearing {
             let stage: ProcessorDispute.Stage =
                 line.kind == .chargeback ? .open : line.kind == .secondChargeback ? .lost : .won
             let disputed = stage == .won ? amount : amount.negated
+            let id = try caseNumber(line.id, namesCase: true, disputed, attempt)
             // A report that names the case otherwise must not open it twice.
             let known =
-                payment.disputes.first { $0.caseNumber == line.id }
+                payment.disputes.first { $0.caseNumber == id }
                 ?? payment.disputes.first { $0.amount == disputed.minorUnits }
+            // Its notice has overtaken the reversal's line, which is a break: the two cancel out.
+            if line.kind == .secondChargeback, adopts, !attempt.isRegional, known?.status == .lost {
+                throw .broken(.state, "the dispute is lost with us, and was never won")
+            }
             try follow(
-                ProcessorDispute(
-                    id: known?.caseNumber ?? line.id, stage: stage, amount: line.gross),
-                disputed)
+                ProcessorDispute(id: id, stage: stage, amount: line.gross),
+                as: known?.caseNumber ?? id, disputed)
             return .acquirerReceivable
         case .fee, .reserve, .payout, .carried, .other:
             throw .broken(.missingWithUs, "the payment has no such line")
@@ -176,34 +181,37 @@ extension PaymentClearing {
         try run(.settle(item, amount))
     }
 
-    /// By its reference; with only the attempt's, the oldest one of that amount that fits.
-    private func refund(of line: BookLine, _ amount: Money, _ attempt: Attempt) throws(LineFault)
-        -> Refund
+    /// The case of a step. One that names none, or only the payment, is of the payment's dispute.
+    private func caseNumber(_ id: String, namesCase: Bool, _ amount: Money, _ attempt: Attempt)
+        throws(LineFault) -> String
     {
-        var found = payment.refunds.first { $0.trace.sequence == line.reference?.sequence }
-        if line.reference?.sequence == attempt.trace.sequence {
-            found = payment.refunds.first { refund in
-                switch refund.state {
-                case .canceled, .failed(.refused, _): return false
-                case .requested, .pending, .succeeded, .failed(.returned, _): break
-                }
-                let item: SettlementItem =
-                    line.kind == .refund
-                    ? .refund(number: refund.number) : .returnedRefund(number: refund.number)
-                return refund.amount == abs(amount.minorUnits) && !payment.isSettled(item)
-            }
+        guard !payment.disputes.contains(where: { $0.caseNumber == id }) else { return id }
+        let seconds = payment.disputes.map { Self.second(of: $0.caseNumber) }
+        let cases = payment.disputes.filter { !seconds.contains($0.caseNumber) }
+        let alike = cases.filter { $0.amount == amount.minorUnits }
+        guard !namesCase || id == attempt.creditID else {
+            // A step without a case may have come first.
+            return alike.first { $0.caseNumber == attempt.creditID }?.caseNumber ?? id
         }
-        guard let found else { throw .broken(.missingWithUs, "the payment has no such refund") }
-        return found
+        let candidates = alike.isEmpty ? cases : alike
+        guard candidates.count <= 1 else {
+            throw .broken(.state, "a step names no case, and the payment has several disputes")
+        }
+        return candidates.first?.caseNumber ?? attempt.creditID ?? id
     }
 
-    private mutating func follow(_ theirs: ProcessorDispute, _ amount: Money) throws(LineFault) {
+    /// The case of a dispute that was won, and whose money is taken again.
+    private static func second(of id: String) -> String {
+        "\(id.suffix(Dispute.caseNumberByteCountMax - 2))-2"
+    }
+
+    private mutating func follow(_ theirs: ProcessorDispute, as first: String, _ amount: Money)
+        throws(LineFault)
+    {
         try confirmCharge()
-        var id = theirs.id
+        var id = first
         func ours() -> Dispute? { payment.disputes.first { $0.caseNumber == id } }
-        if theirs.stage == .lost, ours()?.status == .won {
-            id = "\(id.suffix(Dispute.caseNumberByteCountMax - 2))-2"
-        }
+        if theirs.stage == .lost, ours()?.status == .won { id = Self.second(of: id) }
         let isInquiry = theirs.stage == .inquiry || theirs.stage == .inquiryClosed
         // The shortest time that the schemes give.
         let due = theirs.evidenceDue ?? context.now.advanced(byMilliseconds: 7 * 86_400_000)

@@ -25,7 +25,10 @@ extension Reading {
     public func input(for effect: Effect, _ operation: LinkOperation) -> PaymentInput? {
         let usual = command(for: effect)
         guard operation.isRegional, case .reversal(let request) = effect.kind else {
-            return usual.map { PaymentInput($0) }
+            guard let usual, let identified = identification(of: effect) else {
+                return usual.map { PaymentInput($0) }
+            }
+            return PaymentInput(first: identified, then: usual)
         }
         // The second command has no consequence where the first withdraws the close.
         let closed = PaymentCommand.effectAcknowledged(number: effect.number)
@@ -42,6 +45,15 @@ extension Reading {
                 first: .payer(.underWay(effect: effect.number, testPage: operation.testPage)),
                 then: .processor(.effectAccepted(number: effect.number)))
         default: return usual.map { PaymentInput($0) }
+        }
+    }
+
+    private func identification(of effect: Effect) -> PaymentCommand? {
+        switch (self, effect.kind) {
+        case (.approved(_, _, let facts?), .refund(let number)),
+            (.accepted(let facts?, _), .refund(let number)):
+            .processor(.refundIdentified(number: number, RefundIdentity(facts.id, .ordered)))
+        default: nil
         }
     }
 

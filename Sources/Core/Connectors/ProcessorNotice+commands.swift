@@ -12,14 +12,18 @@ public import Payments
 //                                             of an offline attempt is proven
 //   refused    refused                        a refund is returned
 //   returned   made, and returned             a refund is returned
+//   ended      declined; a capture of the     an open hold is canceled; otherwise as `done`
+//              whole hold is refused
 //
-// Disputes, and captures that return, change an available balance: see `ProcessorClearing`.
+// Notices that may change an available balance or become a break are decided in `Clearing`: see
+// `needsBooks`.
 
 extension ProcessorNotice {
     /// The input for the payment that has the attempt; empty where the notice tells nothing new.
     public func input(for attempt: Attempt, of payment: Payment) -> PaymentInput {
-        if case .ended = fact {
-            return ProcessorNotice(reference, .done).input(for: attempt, of: payment)
+        if case .ended(let id, let isExpiry) = fact {
+            return payment.end(of: attempt, named: id, isExpiry).map { PaymentInput($0) }
+                ?? ProcessorNotice(reference, .done).input(for: attempt, of: payment)
         }
         if let input = payerInput(for: attempt, of: payment) { return input }
         let request = AcquirerRequest.authorization(attempt: attempt.number)
@@ -40,7 +44,12 @@ extension ProcessorNotice {
             // The processor's page stays open for another card.
             guard attempt.arrangement?.usesPage == false else { break }
             return PaymentInput(.answered(request, .declined(decline)))
-        case .changed, .disputed, .received, .captured, .refunded, .ended, .unknown: break
+        case .captured(let capture):
+            guard payment.hasOrdered(capture, of: attempt), let effect = payment.nextEffect,
+                case .capture = effect.kind
+            else { break }
+            return PaymentInput(.effectAcknowledged(number: effect.number))
+        case .changed, .disputed, .received, .refunded, .ended, .unknown: break
         case .done, .refused, .returned:
             if provesEndedClose(of: attempt, in: payment) {
                 return PaymentInput(.deferral(.proveClose(attempt: attempt.number)))
@@ -57,6 +66,22 @@ extension ProcessorNotice {
             return PaymentInput(command(effect, payment))
         }
         return PaymentInput(nil)
+    }
+
+    /// Whether the treasury has to decide it. Those of a plain payment and its refunds do not.
+    public func needsBooks(for attempt: Attempt, of payment: Payment) -> Bool {
+        switch fact {
+        case .disputed, .refunded, .unknown: return true
+        case .captured(let capture): return !payment.hasOrdered(capture, of: attempt)
+        case .done, .refused, .returned:
+            if let refund = payment.refund(orderedAs: reference) {
+                return id != nil && id != refund.processorID
+            }
+            guard case .returned = fact, case .capture? = effect(of: attempt, in: payment)?.kind
+            else { return false }
+            return true
+        case .approved, .declined, .changed, .received, .ended: return false
+        }
     }
 
     /// With the attempt's own reference, it may also tell of an expiry or of a cancel by hand.
@@ -81,6 +106,12 @@ extension ProcessorNotice {
     private func command(_ effect: Effect, _ payment: Payment) -> PaymentCommand? {
         guard effect.isOpen else {
             guard case .refund(let number) = effect.kind else { return nil }
+            // Our message may have failed beside the refund that was taken for it.
+            if let known = payment.refunds[number].identity, known.origin == .matched,
+                known.id != id
+            {
+                return nil
+            }
             return .concludeRefund(number: number, fact == .done ? .paid : .returned)
         }
         // An effect behind an open one was never sent.
@@ -99,6 +130,42 @@ extension ProcessorNotice {
 }
 
 extension Payment {
+    /// The refund whose message has this reference.
+    public func refund(orderedAs reference: ProcessorReference) -> Refund? {
+        refunds.first { !$0.isAdopted && $0.trace.sequence == reference.sequence }
+    }
+
+    /// Whether a capture is one that we have: Stripe tells ours in the same words as its own.
+    fileprivate func hasOrdered(_ capture: ProcessorMovement, of attempt: Attempt) -> Bool {
+        guard capture.state == .done, attempt.isCalled(capture.attemptID),
+            let units = try? attempt.scale.units(of: attempt.collectible)
+        else { return false }
+        return capture.amount == BookAmount(units, terms.amount.currency.code)
+    }
+
+    /// The consequence of a hold's end; nil for an attempt that we have ended too.
+    fileprivate func end(of attempt: Attempt, named id: String?, _ isExpiry: Bool)
+        -> PaymentCommand?
+    {
+        guard !attempt.isRegional else { return nil }
+        if attempt.isUndecided {
+            // It has overtaken the approval. A page stays open for another card.
+            guard attempt.arrangement?.usesPage == false else { return nil }
+            let request = AcquirerRequest.authorization(attempt: attempt.number)
+            return .answered(request, .declined(Decline(reason: .generic)))
+        }
+        // A stray hold of the same page has the same reference.
+        guard let hold = attempt.hold, attempt.isCalled(id) else { return nil }
+        if status == .requiresCapture(attempt: attempt.number) {
+            return .processor(.unordered(.end(isExpiry: isExpiry)))
+        }
+        // The rest of a hold that was captured in part may expire.
+        guard let effect = nextEffect,
+            effect.kind == .capture(attempt: attempt.number, number: 0, amount: hold.authorized)
+        else { return nil }
+        return .effectRefused(number: effect.number, responseCode: "hold_ended")
+    }
+
     fileprivate func needsClosing(_ attempt: Attempt, approvedAs facts: ProcessorFacts) -> Bool {
         guard attempt.hold == nil else { return false }
         let isKnown = attempt.processor.map { $0.id == facts.id } ?? true
@@ -109,6 +176,11 @@ extension Payment {
                 return effect.isOpen && effect.number != nextEffect?.number
             }
     }
+}
+
+extension Attempt {
+    /// Whether a processor's id is that of the attempt's money; true where none is given.
+    public func isCalled(_ id: String?) -> Bool { id == nil || id == creditID }
 }
 
 extension Effect {

@@ -306,11 +306,17 @@ extension PaymentEvent {
             return "no certain answer to \(request.words) (\(reason)): reversal \(sent(reversal))"
         case .lateApproval(let request, let reversal):
             return "\(request.words) approved too late: reversal \(sent(reversal))"
+        case .captured(let capture)
+        where capture.advice.sequence == payment.attempts[capture.attempt].trace.sequence:
+            return "captured \(money(capture.amount)) at the processor"
         case .captured(let capture):
             return "captured \(money(capture.amount)), advice \(sent(capture.advice))"
         case .released: return "the rest of the hold was released"
         case .canceled(let reason, _, _):
             return "canceled" + (reason.map { " (\($0))" } ?? "")
+        case .refundCreated(let refund) where refund.isAdopted:
+            return "refund \(refund.number) of \(money(refund.amount)), made at the processor as "
+                + CardNumber.masked(in: refund.processorID ?? "")
         case .refundCreated(let refund):
             return "refund \(refund.number) of \(money(refund.amount)), sent \(sent(refund.trace))"
         case .refundCanceled(let number, _): return "refund \(number) canceled before it was sent"
@@ -351,6 +357,12 @@ extension PaymentEvent {
             return "the close of attempt \(attempt) is withdrawn"
                 + (acceptance == nil ? "" : ": it is under way")
         case .processor(.surplus(let event)): return event.words
+        case .processor(.refundIdentified(let number, let identity)):
+            let id = CardNumber.masked(in: identity.id)
+            return identity.origin == .matched
+                ? "the processor's refund \(id) is taken for refund \(number)"
+                : "the processor calls refund \(number) \(id)"
+        case .processor(.holdShortened): return "the processor ends the hold sooner"
         case .cleared(let event): return event.words
         }
     }

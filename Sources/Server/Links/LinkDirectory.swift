@@ -81,6 +81,11 @@ package actor LinkDirectory: LoopActor {
         parts.options.map(\.name).filter { parts.connector(of: $0).abilities.assignsReferences }
     }
 
+    /// The oldest one until this node knows a region's links.
+    package nonisolated var clusterVersion: ClusterVersion {
+        allRegions.first?.node.version ?? SupportedVersions.current.oldest
+    }
+
     /// Whether this node owns the links of any region.
     package var ownsAnyLinks: Bool { regions.contains { $0.host.servingTerm != nil } }
 

@@ -85,8 +85,10 @@ package actor Treasury: AnsweringService, TreasuryRole {
         await sanctions.accountChanged(merchant)
     }
 
-    package func take(_ notice: ProcessorNotice, at place: PaymentIndexEntry) async -> Bool {
-        await Bookkeeper(treasury: self).take(notice, at: place)
+    package func take(_ notice: ProcessorNotice, at place: PaymentIndexEntry, isOwn: Bool) async
+        -> Bool
+    {
+        await NoticeKeeper(treasury: self).take(notice, at: place, isOwn: isOwn)
     }
 
     /// Nil when a change was not committed.
@@ -233,6 +235,7 @@ package actor Treasury: AnsweringService, TreasuryRole {
         guard keepsBooks, shard.host.clusterVersion.supports(.settlement) else {
             return
         }
+        if hasBooks { await LateLines(treasury: self).book() }
         await sendEvidence()
         await auditDisputes()
         for source in sources where !source.isBank { await sweep(source) }

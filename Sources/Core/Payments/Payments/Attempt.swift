@@ -264,7 +264,7 @@ public struct Hold: Hashable, Sendable {
     public package(set) var authorized: Int64
     public let options: HoldOptions
     /// The time at which the issuer releases the rest.
-    public let expires: Timestamp
+    public internal(set) var expires: Timestamp
     public package(set) var captures: [Capture]
     public package(set) var increments: [Increment]
 

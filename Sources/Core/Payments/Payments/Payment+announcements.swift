@@ -122,6 +122,9 @@ extension Payment {
                 Announcement(reason == .automatic ? .chargeExpired : .chargeRefunded, number),
                 Announcement(.paymentCanceled),
             ]
+        case .refundCreated(let refund) where !refund.counts:
+            return [Announcement(.refundCreated, refund.number)]
+                + end(ofRefund: refund.number, tellsAll)
         case .refundCreated(let refund):
             return [Announcement(.refundCreated, refund.number)]
                 + (attemptWithMoney.map { [Announcement(.chargeRefunded, $0)] } ?? [])

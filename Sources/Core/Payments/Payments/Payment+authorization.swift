@@ -108,8 +108,9 @@ extension Payment {
     /// A hold with an arrangement is captured once, and never raised.
     private func grantedOptions(_ attempt: Int, _ context: DecisionContext) -> HoldOptions {
         let options = terms.holdOptions.granted(by: context.offer)
-        return attempts.look(attempt) { $0.arrangement == nil }
-            ? options : options.granted(by: .none)
+        guard attempts.look(attempt, { $0.arrangement != nil }) else { return options }
+        let end = attempts.look(attempt) { $0.processor?.captureBefore }
+        return options.granted(by: end.map { offer(until: $0, at: context.now) } ?? .none)
     }
 
     private func decideDecline(

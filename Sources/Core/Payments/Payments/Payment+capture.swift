@@ -49,6 +49,11 @@ extension Payment {
         guard case .requiresCapture(let number) = status, let hold = sums(ofHold: number) else {
             return unexpectedStatus(.capture)
         }
+        // The timer may be late, and a processor tells the failure of a capture only afterwards.
+        if context.clusterVersion.supports(.processorActs), hasOutlivedHold(number, at: context.now)
+        {
+            return .failure(.unexpectedStatus(operation: .capture, status: .canceled))
+        }
         guard !hold.isBeingRaised else { return .failure(.incrementPending) }
         guard isFinal || hold.options.allowsMulticapture else {
             return .failure(.multicaptureNotGranted)

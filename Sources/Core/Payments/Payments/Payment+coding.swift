@@ -67,9 +67,13 @@ extension RefundFailure: BinaryCodable {
 }
 
 extension Refund: BinaryCodable {
+    /// Stands before the state, with the identity.
+    private static let identityTag: UInt8 = 0x80
+
     public func encode(to writer: inout ByteWriter) {
         writer.fields(number, amount, reason?.rawValue, metadata)
         writer.fields(created, trace)
+        if let identity { writer.fields(Self.identityTag, identity) }
         switch state {
         case .requested: writer.fields(0)
         case .succeeded(let at): writer.fields(1, at)
@@ -87,7 +91,10 @@ extension Refund: BinaryCodable {
         created = try reader.field()
         trace = try reader.field()
         let start = reader.offset
-        switch try reader.readByte() {
+        var tag = try reader.readByte()
+        identity = tag == Self.identityTag ? try reader.field(RefundIdentity.self) : nil
+        if identity != nil { tag = try reader.readByte() }
+        switch tag {
         case 0: state = .requested
         case 1: state = .succeeded(at: try reader.field())
         case 2: state = .failed(try reader.field(), at: try reader.field())

@@ -29,6 +29,8 @@ public enum ProcessorInput: Hashable, Sendable {
     indirect case payer(PayerInput)
     /// The reason in an error's answer to the message with this sequence. It decides nothing.
     indirect case refused(sequence: UInt64, ProcessorRefusal)
+    case refundIdentified(number: Int, RefundIdentity)
+    indirect case unordered(UnorderedAct)
 }
 
 /// The fact of a `ProcessorInput`. From version 9 of the cluster on.
@@ -43,6 +45,10 @@ public enum ProcessorEvent: Hashable, Sendable {
     /// The reason why the processor has refused the attempt's request, or with `effect` that
     /// message. The outcome is another event. From version 20 on.
     indirect case refused(attempt: Int, effect: Int?, ProcessorRefusal, at: Timestamp)
+    /// This and later cases need version 20.
+    case refundIdentified(number: Int, RefundIdentity)
+    /// The processor's deadline has come after the approval.
+    case holdShortened(attempt: Int, expires: Timestamp)
 }
 
 extension Payment {
@@ -76,12 +82,26 @@ extension Payment {
     {
         let event: ProcessorEvent
         switch input {
-        case .identified(let number, let facts):
+        case .identified(let number, var facts):
             guard attempts.indices.contains(number),
                 attempts[number].arrangement != nil
                     || context.clusterVersion.supports(.acquirerIdentities)
             else { return [] }
-            event = .identified(attempt: number, facts)
+            if terms.capture == .automatic || !context.clusterVersion.supports(.processorActs) {
+                facts.captureBefore = nil
+            }
+            if let end = facts.captureBefore, attempts[number].creditID == facts.id,
+                isLive || end > context.now
+            {
+                event = .holdShortened(attempt: number, expires: end)
+            } else {
+                event = .identified(attempt: number, facts)
+            }
+        case .refundIdentified(let number, let identity):
+            guard context.clusterVersion.supports(.processorActs) else { return [] }
+            event = .refundIdentified(number: number, identity)
+        case .unordered(let act):
+            return decide(act, context)
         case .accepted(let number, let action, let seconds, let testPage):
             let deadline = context.now.advanced(byMilliseconds: Int64(seconds) * 1000)
             let page = isLive ? nil : testPage ?? action?.testPage
@@ -101,6 +121,18 @@ extension Payment {
             return []
         }
         return admits(event) ? [.processor(event)] : []
+    }
+
+    /// The options of a hold that the processor ends at this time.
+    func offer(until end: Timestamp, at now: Timestamp) -> HoldOptions {
+        // The test clock may be ahead of a sandbox's.
+        guard isLive || end > now else { return .none }
+        let seconds = end > now ? (end.milliseconds - now.milliseconds) / 1000 : 0
+        return HoldOptions(lifetimeSeconds: UInt32(clamping: seconds))
+    }
+
+    func hasOutlivedHold(_ number: Int, at now: Timestamp) -> Bool {
+        attempts.look(number) { $0.arrangement != nil && ($0.hold?.expires ?? now) <= now }
     }
 
     /// The capture that follows the approval of a hold which the merchant wanted as a sale.
@@ -133,6 +165,11 @@ extension Payment {
         case .refused(let number, let effect, _, _):
             guard attempts.indices.contains(number) else { return false }
             return effect.map(effects.indices.contains) ?? attempts[number].isPending
+        case .refundIdentified(let number, let identity):
+            return refunds.indices.contains(number) && refunds[number].identity == nil
+                && identity.origin != .adopted && refund(withID: identity.id) == nil
+        case .holdShortened(let number, let end):
+            return status == .requiresCapture(attempt: number) && end < (expires ?? end)
         }
     }
 
@@ -151,6 +188,8 @@ extension Payment {
         case .surplus(let event): take(event)
         case .refused(let number, let effect, let refusal, _):
             if effect == nil { attempts[number].refusal = refusal }
+        case .refundIdentified(let number, let identity): refunds[number].identity = identity
+        case .holdShortened(let number, let end): try changeHold(number) { $0.expires = end }
         }
     }
 }
@@ -166,6 +205,8 @@ extension ProcessorInput: BinaryCodable {
         case .returned(let result): writer.fields(3, result)
         case .payer(let input): writer.fields(5, input)
         case .refused(let sequence, let refusal): writer.fields(20, sequence, refusal)
+        case .refundIdentified(let number, let identity): writer.fields(30, number, identity)
+        case .unordered(let act): writer.fields(31, act)
         }
     }
 
@@ -184,6 +225,8 @@ extension ProcessorInput: BinaryCodable {
                 testPage: try reader.field(String.self))
         case 5: self = .payer(try reader.field())
         case 20: self = .refused(sequence: try reader.field(), try reader.field())
+        case 30: self = .refundIdentified(number: try reader.readIndex(), try reader.field())
+        case 31: self = .unordered(try reader.field())
         default: throw .invalid(what: "processor's input", offset: start)
         }
     }
@@ -201,6 +244,8 @@ extension ProcessorEvent: BinaryCodable {
         case .refused(let attempt, let effect, let refusal, let at):
             writer.fields(effect == nil ? 20 : 21, attempt, refusal, at)
             if let effect { writer.fields(effect) }
+        case .refundIdentified(let number, let identity): writer.fields(30, number, identity)
+        case .holdShortened(let attempt, let expires): writer.fields(31, attempt, expires)
         }
     }
 
@@ -220,6 +265,8 @@ extension ProcessorEvent: BinaryCodable {
             let at: Timestamp = try reader.field()
             let effect = tag == 21 ? try reader.readIndex() : nil
             self = .refused(attempt: attempt, effect: effect, refusal, at: at)
+        case 30: self = .refundIdentified(number: try reader.readIndex(), try reader.field())
+        case 31: self = .holdShortened(attempt: try reader.readIndex(), expires: try reader.field())
         default: throw .invalid(what: "processor's event", offset: start)
         }
     }

@@ -104,6 +104,7 @@ extension Payment {
 
 extension Payment {
     mutating func append(_ refund: Refund) throws(Misfit) {
+        guard !refund.isAdopted else { return try append(adopted: refund) }
         guard attemptWithMoney != nil, refund.state == .requested else { throw .unexpectedState }
         guard refund.number == refunds.count, refund.number < PartID.countMax else {
             throw .unexpectedNumber

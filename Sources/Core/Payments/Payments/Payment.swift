@@ -75,6 +75,7 @@ public import Primitives
 // `captureFailed` and `disputeCovered` follow other events (`Payment+consequences.swift`).
 // A processor over HTTPS adds `processor` events, and closes at `expire` and `cancel` what it has
 // accepted (`Payment+processor.swift`).
+// It may also capture, refund or end a hold on its own (`UnorderedAct.swift`).
 // A regional method adds credits and surpluses (`Payment+payer.swift`).
 // A payment without a link may be deferred (`Payment+deferral.swift`).
 // `quoted` precedes the events that need another exchange rate (`Converter.swift`).

@@ -20,6 +20,8 @@ public enum RefundReason: UInt8, Sendable, CaseIterable {
 ///         │  │         │            │      the bank may send money back later
 ///         │  └─────────┴─▶ failed ◀─┘
 ///         └─▶ canceled                     while its message waits behind another
+///
+/// An adopted one has no message, and begins as pending or failed.
 public struct Refund: Hashable, Sendable {
     public enum State: Hashable, Sendable {
         /// Committed here, and not acknowledged by the acquirer yet.
@@ -38,6 +40,12 @@ public struct Refund: Hashable, Sendable {
     public let created: Timestamp
     public let trace: AcquirerTrace
     public package(set) var state: State
+    /// Nil until a processor over HTTPS has named it. From version 20 of the cluster on.
+    public internal(set) var identity: RefundIdentity?
+
+    public var processorID: String? { identity?.id }
+    /// Whether the processor has made it without our order.
+    public var isAdopted: Bool { identity?.origin == .adopted }
 
     public init(
         number: Int, amount: Int64, reason: RefundReason?, metadata: Metadata,
@@ -61,6 +69,33 @@ public struct Refund: Hashable, Sendable {
         case .requested, .pending, .succeeded: true
         case .failed, .canceled: false
         }
+    }
+}
+
+/// The processor's id of a refund. No two refunds of a payment have the same.
+public struct RefundIdentity: Hashable, Sendable {
+    public enum Origin: UInt8, Sendable {
+        /// The id came with our reference.
+        case ordered = 0
+        /// It came without, and was taken for ours by its amount. Ours may exist beside it.
+        case matched
+        case adopted
+    }
+
+    public let id: String
+    public let origin: Origin
+
+    public init(_ id: String, _ origin: Origin) {
+        self.id = id
+        self.origin = origin
+    }
+}
+
+extension RefundIdentity: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) { writer.fields(id, origin.rawValue) }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        self.init(try reader.field(), try reader.readEnum())
     }
 }
 

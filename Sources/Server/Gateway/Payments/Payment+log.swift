@@ -87,6 +87,8 @@ extension PaymentEvent {
         case .processor(.identified): "attempt_identified"
         case .processor(.accepted): "attempt_accepted"
         case .processor(.effectAccepted): "effect_accepted"
+        case .processor(.refundIdentified): "refund_identified"
+        case .processor(.holdShortened): "hold_shortened"
         case .processor(.reopened): "close_withdrawn"
         case .processor(.refused): "call_refused"
         case .processor(.surplus(let event)): event.step.name

@@ -91,7 +91,7 @@ struct ProcessorWatch {
             return false
         }
         var isTaken = reading != .unknown && reading != .rejected
-        guard let connector = connector as? any WebConnector, operation.isRegional,
+        guard let connector = connector as? any WebConnector,
             let last, let answer = try? WebAnswer(encoded: last.bytes)
         else { return isTaken }
         for notice in connector.notices(in: answer, to: operation) where notice.fact != .changed {
@@ -135,26 +135,30 @@ extension ShardGateway {
     /// Commits the consequence of a verified notice. True once that is done, or if it has none.
     ///
     /// - Parameter account: the merchant whose credential has signed it; nil for the link's.
-    package func take(_ notice: ProcessorNotice, link: String, account: MerchantID?) async -> Bool {
+    package func take(_ told: ProcessorNotice, link: String, account: MerchantID?) async -> Bool {
         guard !isClosed else { return false }
-        let key = AggregateKey.attempt(link: link, reference: notice.reference.attempt, in: group)
+        let key = AggregateKey.attempt(link: link, reference: told.reference.attempt, in: group)
         guard case .attempt(let place)? = await replica.fetch(key),
             let payment = await replica.payment(place.payment),
             payment.attempts.indices.contains(place.number),
             payment.attempts[place.number].arrangement != nil,
             let asked = LinkOperation(.lookUp, about: payment.attempts[place.number], of: payment),
-            asked.account == account, asked.attemptReference.isOfAttempt(of: notice.reference),
+            asked.attemptReference.isOfAttempt(of: told.reference),
             // A merchant knows its own account's secret, and can guess the sequences of the
             // messages that followed a fallback.
             payment.effects.allSatisfy({
-                $0.trace.sequence != notice.reference.sequence || $0.trace.link == link
-            })
+                $0.trace.sequence != told.reference.sequence || $0.trace.link == link
+            }),
+            case let attempt = payment.attempts[place.number],
+            let notice = told.known(in: host.clusterVersion),
+            case let needsBooks = notice.needsBooks(for: attempt, of: payment),
+            asked.account == account || needsBooks && host.clusterVersion.supports(.processorActs)
         else {
             // A deposed leader may lack the attempt.
             return await host.readBarrier() && mayAct
         }
-        if notice.changesBalance(of: payment) {
-            return await treasury?.take(notice, at: place) ?? false
+        if needsBooks {
+            return await treasury?.take(notice, at: place, isOwn: asked.account == account) ?? false
         }
         guard notice.fact != .changed else {
             // A payer's money may come in any state.
@@ -166,22 +170,5 @@ extension ShardGateway {
         let isCommitted = await actor.advance(.notice(notice, attempt: place.number))
         passivate(actor)
         return isCommitted
-    }
-}
-
-extension ProcessorNotice {
-    /// Whether it may change an available balance, and so has to go to the treasury.
-    fileprivate func changesBalance(of payment: Payment) -> Bool {
-        switch fact {
-        case .disputed: true
-        case .returned:
-            payment.effects.contains {
-                guard case .capture = $0.kind else { return false }
-                return $0.trace.sequence == reference.sequence
-            }
-        case .approved, .declined, .changed, .done, .refused, .received, .captured, .refunded,
-            .ended, .unknown:
-            false
-        }
     }
 }

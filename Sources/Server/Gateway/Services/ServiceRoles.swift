@@ -11,7 +11,9 @@ package protocol TreasuryRole: ShardService {
     /// Screens a merchant whose account has changed. The caller holds no lane.
     func accountChanged(_ merchant: MerchantID) async
     /// Takes a notice that may change an available balance; true once that is committed.
-    func take(_ notice: ProcessorNotice, at place: PaymentIndexEntry) async -> Bool
+    ///
+    /// - Parameter isOwn: whether the payment went through the account that has signed the notice.
+    func take(_ notice: ProcessorNotice, at place: PaymentIndexEntry, isOwn: Bool) async -> Bool
     /// Removes a file of an erased person. False while an open dispute has it, and nil when the
     /// term ends before.
     func erase(_ id: FileID) async -> Bool?

@@ -15,6 +15,7 @@ import WebWire
 //   link and credential ─▶ signature, on the raw bytes ─▶ each notice to its shard's leader
 //   ─▶ all committed ─▶ the connector's acknowledgement
 //
+// One that has only the processor's id of its payment is first looked up, by the link's owner.
 // After any other answer the processor sends it again.
 
 /// Reasons not to acknowledge a notification. Answers, metrics and logs have the raw values.
@@ -72,6 +73,8 @@ actor NoticeDesk: LoopActor, NoticeReceiver, AskHandler {
     private static let patience = Duration.seconds(8)
     /// Verified notifications that wait for a shard; each holds a body.
     private static let inFlightCountMax = 1024
+    /// One object of a processor has some kilobytes.
+    private static let lookUpByteCountMax = 128 << 10
     /// Those of several checks.
     private static let checkedCountMax = 256
 
@@ -122,7 +125,7 @@ actor NoticeDesk: LoopActor, NoticeReceiver, AskHandler {
         let raw = WebRequest(
             request.method, request.path, headers: request.headers,
             body: request.body.read { Array($0) })
-        let notices: [ProcessorNotice]
+        var notices: [ProcessorNotice]
         do {
             notices = try link.connector.notices(
                 in: raw, credential: credential, isLive: link.options.isLive,
@@ -134,7 +137,17 @@ actor NoticeDesk: LoopActor, NoticeReceiver, AskHandler {
         guard inFlightCount < Self.inFlightCountMax / (isSigned ? 1 : 2) else { throw .overloaded }
         inFlightCount += 1
         defer { inFlightCount -= 1 }
-        for notice in notices where isSigned || notice.fact == .changed {
+        if notices.isEmpty, isSigned, cluster.version.supports(.processorActs),
+            var call = link.connector.lookUp(for: raw)
+        {
+            call.merchant = account
+            guard let answer = await send(call, over: name, by: request.receivedAt + Self.patience),
+                let found = link.connector.notices(in: raw, lookedUp: answer)
+            else { throw .notCommitted }
+            notices = found
+        }
+        for notice in notices.compactMap({ $0.known(in: cluster.version) })
+        where isSigned || notice.fact == .changed {
             if notice.reference.isOfCheck {
                 checked = checked.suffix(Self.checkedCountMax - 1) + [notice]
                 continue
@@ -146,6 +159,36 @@ actor NoticeDesk: LoopActor, NoticeReceiver, AskHandler {
             case .unavailable: throw .notCommitted
             }
         }
+    }
+
+    // MARK: Look-ups
+
+    /// Has the node that owns the link make a call; nil without an answer.
+    private func send(_ call: WebCall, over link: String, by deadline: MonotonicInstant) async
+        -> WebAnswer?
+    {
+        if let reply = await router.links.call(link, call.message) {
+            return if case .answered(let message, _) = reply { WebAnswer(message) } else { nil }
+        }
+        var writer = ByteWriter()
+        writer.fields(link, call)
+        for peer in await cluster.runningPeers where loop.now < deadline {
+            let outcome = await cluster.ask(
+                peer, of: ClusterNode.noticeGroup, writer.bytes, deadline: deadline)
+            if case .answer(let bytes) = outcome { return WebAnswer(LinkMessage(bytes)) }
+        }
+        return nil
+    }
+
+    /// The owner's side. From version 20 of the cluster on.
+    private func lookUp(_ payload: [UInt8]) async -> AskAnswer {
+        var reader = ByteReader(payload)
+        guard let link = try? reader.field(String.self), let call = try? reader.field(WebCall.self),
+            call.method == "GET",
+            case .answered(let message, _)? = await router.links.call(link, call.message),
+            message.bytes.count <= Self.lookUpByteCountMax
+        else { return .moved(to: nil) }
+        return .answer(message.bytes)
     }
 
     // MARK: Checks
@@ -166,6 +209,7 @@ actor NoticeDesk: LoopActor, NoticeReceiver, AskHandler {
     nonisolated func answer(
         _ payload: [UInt8], from asker: MemberID, deadline: MonotonicInstant
     ) async -> AskAnswer {
+        guard payload.isEmpty else { return await lookUp(payload) }
         var writer = ByteWriter()
         writer.fields(await checked)
         return .answer(writer.bytes)

@@ -105,10 +105,11 @@ actor BookReader: LoopActor {
         }
         var known = told[client.source, default: []].intersection(notices)
         for notice in notices where !known.contains(notice) && !isStopped {
+            guard let readable = notice.known(in: directory.clusterVersion) else { continue }
             let own = client.source.merchant.map { view.place(of: $0.stem.slot) }
             let place = own ?? Int(notice.reference.shard)
             guard places.contains(place) else { continue }
-            let linked = LinkedNotice(notice, link: link.name, account: client.source.merchant)
+            let linked = LinkedNotice(readable, link: link.name, account: client.source.merchant)
             if await view.shards[place].ask(linked, deadline: loop.now + Self.patience) != nil {
                 known.insert(notice)
             }

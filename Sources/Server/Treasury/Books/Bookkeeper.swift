@@ -11,7 +11,6 @@ import StateStore
 // A shard's side of the accounts at processors.
 //
 //   a portion of a batch ─▶ lane ─▶ its payments' lanes ─▶ one entry: events, breaks, account
-//   a dispute, a returned capture ─▶ lane ─▶ the payment's lane ─▶ one entry: events, break
 //
 // Every line is booked once: against its payment, against an account of the processor, or as a
 // break against suspense. Absence from a batch proves nothing, so only a capture or refund that the
@@ -80,7 +79,7 @@ struct Bookkeeper {
         }
     }
 
-    private func account(_ source: BookSource) async -> BookAccount {
+    func account(_ source: BookSource) async -> BookAccount {
         let empty = BookAccount(source)
         let key = MoneyRow.account(empty).key(in: replica.group)
         return if case .money(.account(let found))? = await replica.fetch(key) { found } else {
@@ -128,6 +127,7 @@ struct Bookkeeper {
         guard let entries = account.rest(of: portion) else { return }
         let (before, now) = (account, shard.clock.now(isLive: link.isLive))
         var (end, appliedCount, held, breaks) = (portion.end, 0, Held(), [MoneyRow]())
+        var closed: [MoneyRow] = []
         for entry in entries {
             let line = entry.line
             var subject = line.id
@@ -150,13 +150,14 @@ struct Bookkeeper {
                     detail: "\(detail), in batch \(portion.name)", since: now)
                 let money = BreakMoney(line, of: source, link.currencies)
                 breaks.append(.break(found.with(money, in: shard.host.clusterVersion)))
+                closed += await NoticeKeeper(treasury: treasury).handOver(line, to: found)
             }
         }
         account.cursor.advance(
             in: portion.file, to: end, applied: appliedCount, broken: breaks.count)
         if account != before, let progress = account.cursor.progress {
             if progress.isDone { account.last = portion.name }
-            let rows = breaks + [.account(account), .progress(progress)]
+            let rows = breaks + closed + [.account(account), .progress(progress)]
             if await shard.propose(facts(of: held) + [.stored(rows)]), progress.isDone {
                 await treasury.wake()
             }
@@ -186,7 +187,7 @@ struct Bookkeeper {
         return try held[index].clearing.take(line, attempt: place.number)
     }
 
-    private func facts(of held: Held) async -> [ShardEvent] {
+    func facts(of held: Held) async -> [ShardEvent] {
         let breaks = held.compactMap { $1.payment.refusal(in: $1.events).map(MoneyRow.break) }
         return held.compactMap { $1.fact } + (breaks.isEmpty ? [] : [.stored(breaks)])
             + (await consequences(of: held))
@@ -251,38 +252,6 @@ struct Bookkeeper {
             refund.map { "unconfirmed-\($0)" } ?? "unconfirmed", .missingWithThem,
             "no answer, notification or report confirms its \(subject)", payment)
         if !rows.isEmpty { _ = await treasury.store(rows) }
-    }
-
-    // MARK: Notices
-
-    /// True once the notice's consequence is committed.
-    func take(_ notice: ProcessorNotice, at place: PaymentIndexEntry) async -> Bool {
-        await treasury.enterLane()
-        defer { treasury.leaveLane() }
-        // The payment may have been removed during the wait for the lane.
-        guard await replica.payment(place.payment) != nil else { return false }
-        var (actor, clearing) = await treasury.hold(place.payment)
-        var (part, rows, isTaken) = ("capture-0", [MoneyRow](), true)
-        do throws(LineFault) {
-            if case .returned(let code) = notice.fact { try clearing.returnCapture(code: code) }
-            if case .disputed(let dispute) = notice.fact {
-                part = "dispute-\(dispute.id.isToken ? dispute.id : "")"
-                try clearing.take(dispute, attempt: place.number)
-            }
-        } catch {
-            switch error {
-            case .broken(let kind, let detail):
-                rows = await unreported(part, kind, detail, clearing.payment)
-            case .tooEarly: isTaken = false
-            }
-        }
-        let facts = await facts(of: [(actor, clearing)]) + (rows.isEmpty ? [] : [.stored(rows)])
-        if !facts.isEmpty {
-            isTaken = await shard.proposeCertainly(facts)
-            await treasury.wake()
-        }
-        await actor.release()
-        return isTaken && !shard.hasEnded
     }
 
     /// The break about a part of a payment, unless that has one.

@@ -1,0 +1,260 @@
+public import Connectors
+import Payments
+import Primitives
+
+// Finds the capture or refund that a notice, a look-up or a line is about, or adopts it. Each id of
+// the processor ends at exactly one refund, so facts may come twice and in any order. A refund is
+//
+//   1. the one with its id; or else
+//   2. the one with its reference, unless another id was taken for that one; or else
+//   3. ours of its amount that has no id yet, and may be meant; or else
+//   4. adopted.
+//
+// If ours exists beside the one that 3 took for it, 4 adopts it: the processor has paid both.
+
+/// A refund as a processor tells it.
+private struct ToldRefund {
+    /// Empty where the processor gives none.
+    let id: String
+    /// Positive, in the API's units.
+    let amount: Int64
+    let state: ProcessorMovement.State
+    let reference: ProcessorReference?
+    let attemptID: String?
+    /// Whether it may be a refund of ours that the processor has confirmed already.
+    let mayBe: (Refund) -> Bool
+}
+
+extension PaymentClearing {
+    var adopts: Bool { context.clusterVersion.supports(.processorActs) }
+
+    /// Takes a notice that `needsBooks`.
+    public mutating func take(_ notice: ProcessorNotice, attempt number: Int) throws(LineFault) {
+        var next = self
+        try next.apply(notice, payment.attempts[number])
+        self = next
+    }
+
+    private mutating func apply(_ notice: ProcessorNotice, _ attempt: Attempt) throws(LineFault) {
+        switch notice.fact {
+        case .disputed(let dispute): try take(dispute, attempt: attempt.number)
+        case .captured(let capture): try take(capture: capture, attempt)
+        case .refunded(let refund):
+            // The line of a surplus's refund finds it.
+            guard surplus(refund.attemptID, refund.amount, attempt) == nil else { return }
+            // Notices of our refunds have their reference.
+            let told = ToldRefund(
+                id: refund.id, amount: try money(refund.amount, of: attempt).minorUnits,
+                state: refund.state, reference: nil, attemptID: refund.attemptID
+            ) { _ in false }
+            try confirm(told, attempt)
+        case .done, .refused, .returned:
+            if let ours = payment.refund(orderedAs: notice.reference) {
+                try take(notice, about: ours, attempt)
+            } else if case .returned(let code) = notice.fact {
+                try returnCapture(code: code)
+            }
+        case .unknown(let type, _):
+            let name = type.isToken ? " \(type)" : ""
+            throw .broken(
+                .missingWithUs, "an event of the unknown type\(name) may have moved money")
+        case .approved, .declined, .changed, .received, .ended: break
+        }
+    }
+
+    /// Takes a capture or refund that a restore has lost. It settles nothing, as its batch follows.
+    ///
+    /// - Parameter sequence: of the capture's message.
+    mutating func take(listed line: BookLine, attempt number: Int, sequence: UInt64)
+        throws(LineFault)
+    {
+        let attempt = payment.attempts[number]
+        let amount = try money(line.gross, of: attempt)
+        guard line.kind == .capture else {
+            // A listing has pending refunds too.
+            if case .pending? = line.reference.flatMap(payment.refund(orderedAs:))?.state { return }
+            try confirmRefund(line, amount, attempt, isListed: true)
+            return
+        }
+        try adoptCapture(of: amount.minorUnits, attempt, called: nil, sequence: sequence)
+        guard payment.amountCaptured == amount.minorUnits else {
+            throw .broken(
+                .amount, "it has captured \(payment.amountCaptured), not \(amount.minorUnits)")
+        }
+        try confirmCharge()
+    }
+
+    // MARK: Captures
+
+    private mutating func take(capture: ProcessorMovement, _ attempt: Attempt) throws(LineFault) {
+        guard capture.state != .pending, !attempt.isRegional else { return }
+        let amount = try money(capture.amount, of: attempt).minorUnits
+        try adoptCapture(of: amount, attempt, called: capture.attemptID)
+        let captured = payment.attempts[attempt.number].captured
+        let isAdopted = captureEffect?.trace.sequence == attempt.trace.sequence
+        if capture.state == .failed {
+            // It may have failed because ours has taken the hold.
+            guard isAdopted, captured == amount, attempt.isCalled(capture.attemptID) else { return }
+            return try returnCapture(code: "returned")
+        }
+        guard captured > 0, attempt.isCalled(capture.attemptID) else {
+            throw .broken(.state, "they have captured \(amount) of a hold that is not open with us")
+        }
+        guard captured == amount else {
+            throw .broken(.amount, "\(captured) with us, \(amount) with them")
+        }
+        let wasReturned = payment.ledger.contains {
+            $0.cause == .captureReturned(attempt: attempt.number, capture: 0)
+        }
+        guard wasReturned || payment.amountReceived > 0 else {
+            throw .broken(.state, "they have captured \(amount), and refused our capture")
+        }
+        try confirmCharge()
+    }
+
+    /// Has no consequence unless the attempt's hold is open.
+    ///
+    /// - Parameter sequence: of our message, which a restore has lost.
+    mutating func adoptCapture(
+        of amount: Int64, _ attempt: Attempt, called id: String?, sequence: UInt64? = nil
+    ) throws(LineFault) {
+        guard payment.status == .requiresCapture(attempt: attempt.number), attempt.isCalled(id)
+        else { return }
+        guard amount > 0, amount <= payment.amountCapturable else {
+            throw .broken(.amount, "\(payment.amountCapturable) held, \(amount) captured")
+        }
+        let sequence = sequence ?? attempt.trace.sequence
+        try run(.processor(.unordered(.capture(amount: amount, sequence: sequence))))
+    }
+
+    // MARK: Refunds
+
+    /// Brings the refund of a line to the line's state, and returns its number.
+    ///
+    /// - Parameter isListed: for a line of a listing, which may repeat one that is settled.
+    @discardableResult
+    mutating func confirmRefund(
+        _ line: BookLine, _ amount: Money, _ attempt: Attempt, isListed: Bool = false
+    ) throws(LineFault) -> Int {
+        let (isReturn, before) = (line.kind == .refundReturned, payment)
+        guard (amount.minorUnits > 0) == isReturn else {
+            throw .broken(.amount, "a line \(line.kind.rawValue) of \(amount.minorUnits)")
+        }
+        // A report may leave our reference out.
+        let told = ToldRefund(
+            id: line.id, amount: abs(amount.minorUnits), state: isReturn ? .failed : .done,
+            reference: line.reference, attemptID: line.attemptID
+        ) { refund in
+            let number = refund.number
+            return isListed
+                || !before.isSettled(
+                    isReturn ? .returnedRefund(number: number) : .refund(number: number))
+        }
+        // A return's line proves that the refund had been paid.
+        return try confirm(told, attempt, wasPaid: true)
+    }
+
+    /// A notice with the reference of our refund, and an id that this does not have.
+    private mutating func take(_ notice: ProcessorNotice, about ours: Refund, _ attempt: Attempt)
+        throws(LineFault)
+    {
+        let id = notice.id ?? ""
+        let holder = payment.refund(withID: id)
+        if holder?.number == ours.number || holder == nil && ours.identity?.origin != .matched {
+            try identify(ours, id, .ordered)
+            let input = notice.input(for: attempt, of: payment)
+            for case let command? in [input.first, input.command] { try run(command) }
+            return
+        }
+        // A second refund that was never made needs no record.
+        if case .refused = notice.fact, holder == nil { return }
+        let told = ToldRefund(
+            id: id, amount: ours.amount, state: notice.fact == .done ? .done : .failed,
+            reference: notice.reference, attemptID: nil
+        ) { [payment] in !payment.isSettled(.refund(number: $0.number)) }
+        try confirm(told, attempt)
+    }
+
+    @discardableResult
+    private mutating func confirm(_ told: ToldRefund, _ attempt: Attempt, wasPaid: Bool = false)
+        throws(LineFault) -> Int
+    {
+        // A refund proves its capture, whose notice may be lost.
+        if adopts, attempt.isCalled(told.attemptID) { try confirmCharge() }
+        // A refund behind an open effect was never sent.
+        let head = payment.nextEffect
+        let refund =
+            if let found = try find(told, attempt) { found } else { try adopt(told, attempt) }
+        guard refund.amount == told.amount else {
+            throw .broken(.amount, "\(refund.amount) with us, \(told.amount) with them")
+        }
+        let number = refund.number
+        if let head, head.kind == .refund(number: number) {
+            let isPaid = wasPaid || told.state == .done
+            try run(.effectAcknowledged(number: head.number, isDeferred: !isPaid))
+        }
+        if wasPaid || told.state == .done { try run(.concludeRefund(number: number, .paid)) }
+        if told.state == .failed { try run(.concludeRefund(number: number, .returned)) }
+        return number
+    }
+
+    private mutating func find(_ told: ToldRefund, _ attempt: Attempt) throws(LineFault) -> Refund?
+    {
+        if let known = payment.refund(withID: told.id) { return known }
+        if let ours = told.reference.flatMap(payment.refund(orderedAs:)) {
+            if ours.identity?.origin != .matched || told.id.isEmpty {
+                try identify(ours, told.id, .ordered)
+                return ours
+            }
+        } else if let sequence = told.reference?.sequence, sequence != attempt.trace.sequence,
+            !adopts
+        {
+            return nil
+        }
+        let matched = payment.refunds.first { refund in
+            guard refund.amount == told.amount, refund.identity == nil || told.id.isEmpty else {
+                return false
+            }
+            switch refund.state {
+            // Only the first of the outbox may have been sent. The failure of another's refund
+            // says nothing about it.
+            case .requested:
+                return payment.nextEffect?.kind == .refund(number: refund.number)
+                    && told.state != .failed
+            case .pending, .succeeded, .failed(.returned, _): return told.mayBe(refund)
+            case .canceled, .failed(.refused, _): return false
+            }
+        }
+        guard let matched, !adopts || attempt.isCalled(told.attemptID) else { return nil }
+        try identify(matched, told.id, .matched)
+        return matched
+    }
+
+    private mutating func identify(_ refund: Refund, _ id: String, _ origin: RefundIdentity.Origin)
+        throws(LineFault)
+    {
+        guard !id.isEmpty else { return }
+        try run(.processor(.refundIdentified(number: refund.number, RefundIdentity(id, origin))))
+    }
+
+    private mutating func adopt(_ told: ToldRefund, _ attempt: Attempt) throws(LineFault) -> Refund
+    {
+        guard adopts, !told.id.isEmpty, attempt.isCalled(told.attemptID) else {
+            throw .broken(.missingWithUs, "the payment has no such refund")
+        }
+        guard attempt.collectible > 0 else {
+            throw .broken(.state, "they have refunded \(told.amount), and nothing is captured")
+        }
+        let act = UnorderedAct.refund(
+            amount: told.amount, id: told.id, hasFailed: told.state == .failed)
+        try run(.processor(.unordered(act)))
+        if let adopted = payment.refund(withID: told.id) { return adopted }
+        guard payment.refunds.count < PartID.countMax else {
+            throw .broken(.state, "they have refunded \(told.amount), beyond a payment's refunds")
+        }
+        throw .broken(
+            .amount,
+            "they have refunded \(told.amount), and \(payment.amountRefundable) is neither "
+                + "refunded nor disputed")
+    }
+}

@@ -1,0 +1,130 @@
+import Clearing
+import Cluster
+import Connectors
+import Gateway
+import Links
+import Payments
+import Primitives
+
+/// Takes the notices that may change an available balance, or become a break.
+///
+///     notice ─▶ the treasury's lane ─▶ the payment's lane ─▶ one entry: events, or a break
+struct NoticeKeeper {
+    let treasury: Treasury
+    private var shard: ShardGateway { treasury.shard }
+    private var replica: Replica<GatewayMachine> { treasury.replica }
+
+    /// True once the notice's consequence is committed.
+    func take(_ notice: ProcessorNotice, at place: PaymentIndexEntry, isOwn: Bool) async -> Bool {
+        await treasury.enterLane()
+        defer { treasury.leaveLane() }
+        // The payment may have been removed during the wait for the lane.
+        guard await replica.payment(place.payment) != nil else { return false }
+        var (actor, clearing) = await treasury.hold(place.payment)
+        let payment = clearing.payment
+        let id = isOwn ? notice.breakID(in: payment) : "\(payment.id):other-account"
+        let known = await replica.clearingBreak(id)
+        var (rows, isTaken) = ([MoneyRow](), true)
+        do throws(LineFault) {
+            guard isOwn else {
+                throw .broken(
+                    .otherAcquirer, "an account that it did not go through tells of money")
+            }
+            // An operator, or the break of its line, has dealt with this money.
+            if known?.resolution == nil || !notice.mayAdopt(into: payment) {
+                try clearing.take(notice, attempt: place.number)
+            }
+        } catch {
+            if case .broken(let kind, let detail) = error, known == nil {
+                let link = payment.attempts[place.number].trace.link
+                let found = ClearingBreak(
+                    id: id, kind: kind, source: link, subject: "\(payment.id)", detail: detail,
+                    since: shard.clock.now(isLive: payment.isLive))
+                let currencies = shard.routing.links?.options(of: link)?.currencies ?? .standard
+                let money = notice.amount?.money(in: currencies).map(BreakMoney.noted)
+                rows = [.break(found.with(money, in: shard.host.clusterVersion))]
+            }
+            isTaken = error != .tooEarly
+        }
+        let facts =
+            await Bookkeeper(treasury: treasury).facts(of: [(actor, clearing)])
+            + (rows.isEmpty ? [] : [.stored(rows)])
+        if !facts.isEmpty {
+            isTaken = await shard.proposeCertainly(facts)
+            await treasury.wake()
+        }
+        await actor.release()
+        return isTaken && !shard.hasEnded
+    }
+
+    /// Leaves a refund or capture to the break of its line. The break of its notice ends, or is
+    /// stored as ended, so that no later notice books money that an operator has booked.
+    func handOver(_ line: BookLine, to found: ClearingBreak) async -> [MoneyRow] {
+        guard found.money?.difference != nil,
+            let payment = PaymentID(found.subject), found.kind != .duplicate,
+            line.kind == .capture || line.kind == .refund
+        else { return [] }
+        let id = ClearingBreak.id(ofRefund: line.kind == .refund ? line.id : nil, in: payment)
+        let known = await replica.clearingBreak(id)
+        guard known?.resolution == nil, known != nil || line.kind == .refund else { return [] }
+        var ended =
+            known
+            ?? ClearingBreak(
+                id: id, kind: found.kind, source: found.source, subject: found.subject,
+                detail: found.detail, since: found.since)
+        ended.resolution = "its line has come: \(found.id)"
+        return [.break(ended)]
+    }
+}
+
+extension ClearingBreak {
+    /// The id for the notice of a refund that we did not order; with nil, of such a capture.
+    static func id(ofRefund id: String?, in payment: PaymentID) -> String {
+        "\(payment):" + (id.map { "refunded-\(part($0))" } ?? "captured")
+    }
+
+    /// A processor's id as a part of ours.
+    fileprivate static func part(_ id: String) -> String {
+        let end = String(id.suffix(64))
+        guard end.isToken, CardNumber.masked(in: end) == end else {
+            return "\(CRC32C.checksum(Array(id.utf8), from: 0))"
+        }
+        return end
+    }
+}
+
+extension ProcessorNotice {
+    fileprivate func breakID(in payment: Payment) -> String {
+        switch fact {
+        case .disputed(let dispute): "\(payment.id):dispute-\(dispute.id.isToken ? dispute.id : "")"
+        case .captured: ClearingBreak.id(ofRefund: nil, in: payment.id)
+        case .unknown(let type, _): "\(payment.id):event-\(ClearingBreak.part(id ?? type))"
+        default:
+            refundID.map { ClearingBreak.id(ofRefund: $0, in: payment.id) }
+                ?? "\(payment.id):capture-0"
+        }
+    }
+
+    private var refundID: String? {
+        switch fact {
+        case .refunded(let refund): refund.id
+        case .done, .refused, .returned: id
+        default: nil
+        }
+    }
+
+    fileprivate func mayAdopt(into payment: Payment) -> Bool {
+        refundID.map { payment.refund(withID: $0) == nil } ?? false
+    }
+
+    /// Positive where the account gains.
+    fileprivate var amount: BookAmount? {
+        switch fact {
+        case .captured(let capture): capture.amount
+        case .refunded(let refund): BookAmount(-refund.amount.units, refund.amount.currency)
+        case .disputed(let dispute): BookAmount(0 &- dispute.amount.units, dispute.amount.currency)
+        case .unknown(_, let amount): amount
+        default: nil
+        }
+    }
+}

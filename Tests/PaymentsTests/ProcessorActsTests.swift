@@ -1,0 +1,159 @@
+import Clearing
+import Connectors
+import Payments
+import Primitives
+import Testing
+
+@Suite("Acts of a processor that we did not order") struct ProcessorActsTests {
+    private func dispute(
+        _ id: String, _ stage: ProcessorDispute.Stage, _ amount: Int64 = 400, namesCase: Bool = true
+    ) -> ProcessorNotice.Fact {
+        .disputed(
+            ProcessorDispute(
+                id: id, stage: stage, amount: BookAmount(amount, "usd"), namesCase: namesCase))
+    }
+
+    private func refund(_ amount: Int64) -> PaymentCommand {
+        .refund(amount: amount, reason: nil, metadata: [])
+    }
+
+    @Test(
+        "no order of answers, notices and lines loses or doubles a refund",
+        arguments: [true, false])
+    func explored(hasReferences: Bool) {
+        var explorer = ActsExplorer(hasReferences: hasReferences)
+        explorer.explore()
+        print("acts of processors: \(explorer.stateCount) states")
+        #expect(explorer.violations == [])
+        #expect(explorer.witnesses == ["ours exists beside its match", "a match spares ours"])
+    }
+
+    @Test("a hold ends at the processor's deadline, and is not captured afterwards")
+    func deadline() {
+        let end = Fixture.start.advanced(byMilliseconds: 86_400_000)
+        var late = HeldPayment()
+        late.run(
+            .processor(.identified(attempt: 0, ProcessorFacts(id: "psp", captureBefore: end)!)))
+        for var held in [HeldPayment(captureBefore: end), late] {
+            #expect(held.payment.expires == end)
+            #expect((try? Payment(encoded: held.payment.encoded)) == held.payment)
+            held.now = end
+            let decision = held.run(.capture(amount: nil))
+            #expect(decision == .failure(.unexpectedStatus(operation: .capture, status: .canceled)))
+        }
+        let far = end.advanced(byMilliseconds: 30 * 86_400_000)
+        #expect(HeldPayment(captureBefore: far).payment.expires == HeldPayment().payment.expires)
+    }
+
+    @Test("a hold that the processor ends is canceled without a message", arguments: [true, false])
+    func ended(isExpiry: Bool) {
+        var held = HeldPayment()
+        held.hear(.ended(attemptID: "stray", isExpiry: isExpiry))
+        #expect(held.payment.amountCapturable == 1000)
+        for _ in 0..<2 { held.hear(.ended(attemptID: "psp", isExpiry: isExpiry)) }
+        #expect(held.payment.status == .canceled(at: held.now, reason: isExpiry ? .automatic : nil))
+        #expect(!held.payment.hasUnfinishedWork)
+        #expect(held.hear(.captured(.init("c", 1000))) == .state)
+    }
+
+    @Test("the end of a hold fails an open capture of all of it, and not of a part")
+    func endedUnderCapture() {
+        for (amount, status) in [(1000, Refusal.StatusName.canceled), (600, .succeeded)] {
+            var held = HeldPayment()
+            held.run(.capture(amount: Int64(amount)))
+            held.hear(.ended(attemptID: "psp", isExpiry: true))
+            #expect(held.payment.statusName == status)
+        }
+    }
+
+    @Test("a capture is adopted within its hold, and taken back when it fails") func capture() {
+        var held = HeldPayment()
+        #expect(held.hear(.captured(.init("c", 1001))) == .amount)
+        #expect(held.hear(.captured(.init("c", 600, of: "stray"))) == .state)
+        #expect(held.hear(.captured(.init("c", 600))) == nil)
+        #expect(held.payment.amountReceived == 600 && !held.payment.hasUnfinishedWork)
+        for state in [ProcessorMovement.State.failed, .done] {
+            #expect(held.hear(.captured(.init("c", 600, state))) == nil)
+        }
+        #expect(held.payment.statusName == .canceled)
+
+        var ours = HeldPayment.captured
+        #expect(ours.hear(.captured(.init("c", 1000, .failed))) == nil)
+        #expect(ours.hear(.captured(.init("c", 600))) == .amount)
+        #expect(ours.payment == HeldPayment.captured.payment)
+    }
+
+    @Test("a refund that does not fit is a break, and moves no money") func misfits() {
+        var held = HeldPayment.captured
+        #expect(held.hear(.refunded(.init("a", 1001))) == .amount)
+        #expect(held.hear(.refunded(.init("a", 100, of: "stray"))) == .missingWithUs)
+        #expect(held.hear(.unknown(type: "NEW", nil)) == .missingWithUs)
+        #expect(held.read(.refund, "a", 100) == .amount)
+        #expect(held.payment == HeldPayment.captured.payment)
+        for number in 0..<PartID.countMax {
+            #expect(held.hear(.refunded(.init("r\(number)", 1))) == nil)
+        }
+        #expect(held.hear(.refunded(.init("last", 1))) == .state)
+        #expect(held.payment.amountRefunded == Int64(PartID.countMax))
+    }
+
+    @Test("a refund takes only what a dispute has left, until that is won") func disputed() {
+        var held = HeldPayment.captured
+        held.hear(dispute("case", .open))
+        #expect(held.hear(.refunded(.init("a", 600))) == nil)
+        #expect(held.read(.refund, "b", -400) == .amount)
+        held.hear(dispute("case", .won))
+        #expect(held.read(.refund, "b", -400) == nil)
+        #expect(held.payment.amountRefunded == 1000)
+    }
+
+    @Test("our refunds that were never sent make room, and one that may be sent stays")
+    func unsent() {
+        var held = HeldPayment.captured
+        for amount: Int64 in [100, 200, 300] { held.run(refund(amount)) }
+        #expect(held.hear(.refunded(.init("a", 901))) == .amount)
+        #expect(held.hear(.refunded(.init("a", 650))) == nil)
+        #expect(held.payment.refunds.map(\.counts) == [true, true, false, true])
+    }
+
+    @Test("the refusal of our refund does not fail the one that was taken for it") func refused() {
+        var held = HeldPayment.captured
+        held.run(refund(1000))
+        held.hear(.refunded(.init("a", 1000)))
+        for id in ["ours", nil] {
+            #expect(held.hear(.refused(code: "13"), refund: 0, id: id) == nil)
+        }
+        #expect(held.payment.refunds.map(\.state) == [.succeeded(at: held.now)])
+    }
+
+    @Test("a step without a case belongs to the payment's dispute, whichever comes first")
+    func secondChargeback() {
+        let unnamed = dispute("other", .lost, namesCase: false)
+        var held = HeldPayment.captured
+        #expect(held.read(.chargeback, "case", -400) == nil)
+        var overtaken = held
+        #expect(held.read(.chargebackReversed, "case", 400) == nil)
+        for fact in [unnamed, dispute("psp", .lost)] { #expect(held.hear(fact) == nil) }
+        #expect(held.read(.secondChargeback, "case", -400) == nil)
+        #expect(held.payment.disputes.map(\.status) == [.won, .lost])
+
+        // These two breaks cancel out.
+        overtaken.hear(unnamed)
+        #expect(overtaken.read(.chargebackReversed, "case", 400) == .state)
+        #expect(overtaken.read(.secondChargeback, "case", -400) == .state)
+        var early = HeldPayment.captured
+        for fact in [unnamed, dispute("case", .open)] { #expect(early.hear(fact) == nil) }
+        for one in [overtaken, early] { #expect(one.payment.disputes.map(\.status) == [.lost]) }
+    }
+
+    @Test("an older cluster stores nothing new") func older() {
+        let end = Fixture.start.advanced(byMilliseconds: 1000)
+        var held = HeldPayment(captureBefore: end, version: .nineteenth)
+        #expect(held.payment == HeldPayment().payment)
+        held.hear(.ended(attemptID: "psp", isExpiry: true))
+        held.run(.capture(amount: nil))
+        held.hear(.refunded(.init("a", 100)))
+        #expect(held.read(.refund, "a", -100) == .missingWithUs)
+        #expect(held.payment.statusName == .succeeded && held.payment.refunds.isEmpty)
+    }
+}
