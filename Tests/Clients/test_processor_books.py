@@ -79,6 +79,62 @@ def test_a_batch_settles_its_payments_and_accounts_for_the_rest(
     demo.assert_reconciled()
 
 
+@pytest.mark.parametrize("notices", ["reset", "notices never"])
+@pytest.mark.parametrize("kind", KINDS)
+def test_a_capture_and_two_refunds_in_the_dashboard_are_adopted(
+    demo: ProcessorDemo, kind: str, notices: str
+) -> None:
+    shop, processor, currency = Merchant(demo, "manual"), demo.processor(kind), ONLY[kind]
+    hold = shop.pay(9000, currency=currency, capture_method="manual")
+    processor.control(notices)
+    try:
+        processor.control("capture 8000")
+        for _ in range(2):
+            processor.control("refund 1500")
+        if notices == "reset":
+            eventually(lambda: shop.balance(currency) == (4970, 0), what="the notices are taken")
+        settle(demo, processor)
+    finally:
+        processor.control("reset")
+    assert shop.balance(currency) == (0, 4970)
+    assert shop.v1.payment_intents.retrieve(hold.id).amount_received == 8000
+    assert [(it.amount, it.status) for it in shop.v1.refunds.list()] == [(1500, "succeeded")] * 2
+    assert shop.events("payment_intent.succeeded") == ["payment_intent.succeeded"]
+    assert shop.events("charge.refunded") == ["charge.refunded"] * 2
+    eventually(lambda: all(it["subject"] != hold.id for it in breaks(demo)))
+
+
+@pytest.mark.parametrize("kind, act", [("stripe", "expire"), ("adyen", "cancel")])
+def test_a_hold_that_the_processor_ends_is_not_captured(
+    demo: ProcessorDemo, kind: str, act: str
+) -> None:
+    shop = Merchant(demo, "manual")
+    hold = shop.pay(9100, currency=ONLY[kind], capture_method="manual")
+    demo.processor(kind).control(act)
+    eventually(lambda: shop.events("payment_intent.canceled"))
+    with pytest.raises(stripe.InvalidRequestError, match="canceled"):
+        shop.v1.payment_intents.capture(hold.id)
+    assert shop.events("payment_intent.succeeded") == []
+
+
+def test_a_line_that_comes_too_early_is_booked_later(demo: ProcessorDemo) -> None:
+    shop, adyen = Merchant(demo, "manual"), demo.processor("adyen")
+    sale = shop.pay(9200, currency="eur")
+    eventually(lambda: shop.balance("eur") == (9170, 0))
+    adyen.control("notices never")
+    try:
+        # The first refund has come back, and its return is read after the second refund.
+        for act in ("refund", "return", "refund"):
+            adyen.control(act)
+        settle(demo, adyen)
+    finally:
+        adyen.control("reset")
+    eventually(lambda: shop.balance("eur") == (0, -30), what="the second refund is booked")
+    assert [it.status for it in shop.v1.refunds.list()] == ["succeeded", "failed"]
+    assert all(it["subject"] != sale.id for it in breaks(demo))
+    assert [it["unexplained"] for it in account(demo, adyen.id)["sums"]] == [0]
+
+
 def test_reconcile_does_not_call_different_sums_the_same(demo: ProcessorDemo) -> None:
     Merchant(demo, "manual").pay(2700, currency="eur")
     assert "The sums can differ" in demo.tell("reconcile", "--wait", "60")
