@@ -2,7 +2,7 @@ public import Acquirer
 public import Environment
 import Primitives
 public import Processors
-import WebWire
+package import WebWire
 
 /// The shell of a simulated processor, in a real process or in the simulator.
 ///
@@ -147,7 +147,7 @@ public actor ProcessorHost: LoopActor, ControlledHost {
     /// The journal. The newest lines may not be committed yet: then no answer about them has left.
     public var lines: [ProcessorLine] { instance.lines }
     /// The acts that the processor has done on its own.
-    public var acts: [ProcessorAct] { instance.acts }
+    public var acts: [(act: ProcessorAct, payment: String)] { instance.acts }
     /// The notifications that are not acknowledged yet.
     public var waitingNoticeCount: Int { courier.waitingCount }
 
@@ -206,7 +206,7 @@ public actor ProcessorHost: LoopActor, ControlledHost {
             if count > 0 { lines.append("lines \(kind.rawValue) \(count)") }
         }
         for verb in ProcessorAct.all.map(\.verb) {
-            let count = instance.acts.count { $0.verb == verb }
+            let count = instance.acts.count { $0.act.verb == verb }
             if count > 0 { lines.append("acts \(verb) \(count)") }
         }
         return lines + [
@@ -259,7 +259,8 @@ public actor ProcessorHost: LoopActor, ControlledHost {
     }
 
     /// Takes requests that came as files, and returns a part of the state once it is journaled.
-    func take<Part>(_ requests: [WebRequest], read: (any SimulatedProcessor) -> Part) async -> Part
+    package func take<Part>(_ requests: [WebRequest], read: (any SimulatedProcessor) -> Part) async
+        -> Part
     {
         for request in requests { perform(.request(request, nil)) }
         let part = read(instance.processor)

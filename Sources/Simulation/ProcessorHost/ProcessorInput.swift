@@ -44,7 +44,7 @@ struct ProcessorInstance: Sendable {
     private(set) var accounts: [ProcessorAccount] = []
     private(set) var lines: [ProcessorLine] = []
     /// The acts that it has done on its own.
-    private(set) var acts: [ProcessorAct] = []
+    private(set) var acts: [(act: ProcessorAct, payment: String)] = []
     private(set) var omitsOptionalMembers = false
     private(set) var inputCount = 0
     private var notificationCount = 0
@@ -80,8 +80,8 @@ struct ProcessorInstance: Sendable {
             }
         case .command(let command): output.changedCount = processor.onCommand(command, &turn)
         case .act(let act, let payment):
-            if perform(act, on: payment, &turn) {
-                acts.append(act)
+            if let payment = perform(act, on: payment, &turn) {
+                acts.append((act, payment))
                 output.changedCount = 1
             } else if isQuiet {
                 output.needsReplay = false
@@ -101,15 +101,16 @@ struct ProcessorInstance: Sendable {
         return output
     }
 
+    /// Returns the payment that it has changed.
     private mutating func perform(
         _ act: ProcessorAct, on payment: String?, _ turn: inout ProcessorTurn
-    ) -> Bool {
-        if let payment { return processor.onAct(act, payment: payment, &turn) }
+    ) -> String? {
+        if let payment { return processor.onAct(act, payment: payment, &turn) ? payment : nil }
         for line in lines.reversed() where [.hold, .request, .capture, .credit].contains(line.kind)
         {
-            if processor.onAct(act, payment: line.payment, &turn) { return true }
+            if processor.onAct(act, payment: line.payment, &turn) { return line.payment }
         }
-        return false
+        return nil
     }
 
     /// The id of the newest payment with this id or reference, in lower case.

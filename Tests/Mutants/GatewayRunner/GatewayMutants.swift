@@ -57,6 +57,8 @@ private enum PlayedWorld: String, CaseIterable {
     case explored
     /// Three nodes with links to Stripe, Adyen and an ISO 8583 host, under faults.
     case processors
+    /// Three nodes whose Stripe and Adyen act on their own.
+    case acts
     /// Three nodes whose payers send money by regional methods, under faults.
     case methods
     /// Three to six nodes whose shards split, and which are replaced.
@@ -120,6 +122,7 @@ private enum PlayedWorld: String, CaseIterable {
                 return try RotationScenario.run(seed: seed).first
             case .money: return try MoneyScenario.run(seed: seed).violations.first
             case .processors: return try ProcessorScenario.run(seed: seed).violations.first
+            case .acts: return try ActScenario.run(seed: seed).violations.first
             case .explored:
                 // Every seed is the same; the third is the first that is played without a bug.
                 guard seed == 3 else { return nil }

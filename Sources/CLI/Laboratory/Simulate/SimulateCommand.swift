@@ -19,8 +19,8 @@ package struct SimulateCommand: ParsableCommand {
             """,
         subcommands: [
             SimulateGatewayCommand.self, SimulateMoneyCommand.self, SimulateProcessorsCommand.self,
-            SimulateMethodsCommand.self, SimulateGrowthCommand.self, SimulateReleasesCommand.self,
-            SimulateRecordsCommand.self, SimulateRaftCommand.self,
+            SimulateActsCommand.self, SimulateMethodsCommand.self, SimulateGrowthCommand.self,
+            SimulateReleasesCommand.self, SimulateRecordsCommand.self, SimulateRaftCommand.self,
             SimulateNodesCommand.self, SimulateReputationCommand.self, SimulateDevicesCommand.self,
         ])
 

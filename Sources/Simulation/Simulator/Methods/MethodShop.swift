@@ -56,7 +56,8 @@ final class MethodShop {
         client.send("POST", "/v1/payment_intents/\(id)/cancel", "") { _ in next() }
     }
 
-    private static func method(_ kind: Instrument.Kind) -> String {
+    /// The parameters that confirm a payment with it.
+    static func method(_ kind: Instrument.Kind) -> String {
         let data = "&payment_method_data"
         let own =
             switch kind {

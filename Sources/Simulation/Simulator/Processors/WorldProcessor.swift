@@ -26,8 +26,11 @@ final class WorldProcessor: @unchecked Sendable {
     /// A bank for debits has a folder, and no credential.
     private(set) var source: ClearingSource?
     private(set) var credential: CredentialChange?
-    /// As of the last `look`.
+    /// Set before the start: the time between two looks of its host at the clock.
+    var tick = Duration.milliseconds(500)
+    /// As of the last `look` or `peek`.
     private(set) var lines: [ProcessorLine] = []
+    private(set) var acts: [(act: ProcessorAct, payment: String)] = []
     private(set) var waitingNoticeCount = 0
     private var account: ProcessorAccount
     private unowned let gateway: GatewayWorld
@@ -95,7 +98,7 @@ final class WorldProcessor: @unchecked Sendable {
             var options = ProcessorHost.Options(
                 id: link.name, address: SocketAddress(host: link.name, port: 80),
                 accounts: [account], seed: seed)
-            options.tick = .milliseconds(500)
+            options.tick = tick
             let processor: any SimulatedProcessor =
                 switch (kind, witness) {
                 case (.stripe, let witness?): Witnessed<SimulatedStripe>(by: witness)
@@ -120,9 +123,22 @@ final class WorldProcessor: @unchecked Sendable {
     }
 
     /// Copies the host's journal, as soon as the world runs.
-    func look() {
-        perform { [unowned self] in (lines, waitingNoticeCount) = ($0.lines, $0.waitingNoticeCount)
-        }
+    func look() { perform { [unowned self] in copy($0) } }
+
+    /// The same now, between two steps.
+    func peek() {
+        guard let host, let loop = process.incarnation?.loop else { return }
+        gateway.world.peek(on: loop) { host.onLoop { copy($0) } }
+    }
+
+    private func copy(_ host: isolated ProcessorHost) {
+        (lines, acts, waitingNoticeCount) = (host.lines, host.acts, host.waitingNoticeCount)
+    }
+
+    /// Takes a request of another caller than the gateway.
+    func take(_ request: WebRequest) {
+        guard let host else { return }
+        process.incarnation?.loop.start(host) { await $0.take([request]) { _ in } }
     }
 
     /// Performs a line of its control port.

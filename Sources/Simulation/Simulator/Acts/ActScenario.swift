@@ -1,0 +1,328 @@
+import BackOffice
+import Clearing
+import Gateway
+import Links
+import Node
+import Payments
+import Primitives
+import ProcessorHost
+import Processors
+import Routing
+import Treasury
+import WebWire
+
+/// Some seeded days of two shops on three nodes, whose Stripe and Adyen act on their own. Of four
+/// seeds, one also has Pix, and one Paystack.
+///
+///     shops, acts, faults, days ─▶ all is mended ─▶ the last batches ─▶ payouts ─▶ `ActChecks`
+public enum ActScenario {
+    public static func run(seed: UInt64, onTraceLine: (@Sendable (String) -> Void)? = nil) throws
+        -> MoneyScenario.Verdict
+    {
+        var parameters = WorldParameters()
+        parameters.escapes = .failRun
+        parameters.onTraceLine = onTraceLine
+        return try World.simulate(seed: seed, parameters: parameters) { try ActRun($0).play() }
+    }
+}
+
+// Proof: a world and all its loops run on one thread.
+private final class ActRun: @unchecked Sendable {
+    private let world: World
+    private let gateway: GatewayWorld
+    private let balancer: WorldBalancer
+    private let processors: [WorldProcessor]
+    private let shops: [ActShop]
+    private let bankJournal: FileJournal
+    private var desk: SimulatedOperator {
+        SimulatedOperator(gateway: gateway, pauseMax: .milliseconds(500))
+    }
+    /// Only in some worlds, so that in the others every notice has to count.
+    private let losesNotices: Bool
+    private let currency: String
+    private var requests: Set<String> = []
+    private var deadHolds: Set<String> = []
+    private var clockLead: Int64 = 0
+    private var cases: [String] = []
+
+    private static let stepCount = 30
+    /// The longest time for which a call or a notice is held up.
+    private static let stallMilliseconds: Int64 = 1500
+    /// Beyond the end of a hold, and the day on which money is overdue.
+    private static let restDayCount: Int64 = 8
+    /// For a payout's way to the bank, and for money that has become due during the rest.
+    private static let lastDayCountMax = 8
+
+    /// A world has one currency, so that its sums are numbers.
+    private static let thirds: [(kind: ProcessorKind, method: Instrument.Kind, currency: String)?] =
+        [nil, nil, (.pix, .pix, "brl"), (.paystack, .mobileMoney, "kes")]
+    /// More than all refunds and disputes together.
+    private static let largeAmount: Int64 = 2_000_000
+
+    private static let unknownOutcomes = ["silence", "disconnect after", "cut", "500", "502"]
+    private static let otherFaults = ["stall", "late", "disconnect before", "429", "503"]
+
+    init(_ world: World) throws {
+        self.world = world
+        let gateway = try GatewayWorld(
+            world, nodeCount: 3, shardCount: 1, grows: false, hostForgets: false)
+        self.gateway = gateway
+        gateway.addMerchants(1)
+        gateway.holdSeconds = Hold.lifetimeSeconds
+        losesNotices = world.random.chance(1, in: 3)
+        // The second shop has no account of its own, so one link always pays the gateway.
+        let own = [0, 1, nil, nil].randomElement(using: &world.random)!
+        let third = Self.thirds[Int(world.seed % 4)]
+        let kinds = [ProcessorKind.stripe, .adyen] + (third.map { [$0.kind] } ?? [])
+        let currency = third?.currency ?? "usd"
+        self.currency = currency
+        processors = try kinds.enumerated().map { place, kind in
+            let processor = try WorldProcessor(
+                kind, payee: place == own ? .merchant : .gateway, takesCardNumbers: place < 2,
+                gateway)
+            if let third, kind == third.kind { processor.link.methods = [third.method] }
+            processor.link.answerTimeout = .seconds(1)
+            processor.link.quietPeriod = .milliseconds(500)
+            processor.tick = .milliseconds(200)
+            return processor
+        }
+        var routing = RoutingSettings()
+        routing.policy.strategy = .weighted
+        (gateway.otherLinks, gateway.routing) = (processors.map(\.link), routing)
+        gateway.folders = try SimulatedFolders(world, isMapped: false, speaksISO20022: false)
+        gateway.folders?.otherSources = []
+        gateway.folders?.isFaulty = false
+        bankJournal = try FileJournal(path: nil)
+        balancer = WorldBalancer(gateway)
+        shops = gateway.merchants.map {
+            ActShop(gateway, secretKey: $0.secretKey, currency: currency, regional: third?.method)
+        }
+    }
+
+    func play() throws -> MoneyScenario.Verdict {
+        gateway.start()
+        balancer.start()
+        gateway.folders?.startBank(on: world.addProcess("bank"), bankJournal)
+        for processor in processors { try processor.start(seed: world.random.next()) }
+        try live()
+        try rest()
+        try readLastBatches()
+        var checks = try checkNextDay()
+        for _ in 1..<Self.lastDayCountMax where !checks.violations.isEmpty {
+            checks = try checkNextDay()
+        }
+        return MoneyScenario.Verdict(
+            traceHash: world.traceHash,
+            counts: Dictionary((cases + checks.cases).map { ($0, 1) }, uniquingKeysWith: +),
+            violations: checks.violations + shops.flatMap(checks.deadCaptures)
+                + processors.flatMap(\.process.haltReasons))
+    }
+
+    private func live() throws {
+        for processor in processors {
+            processor.tell("life \(world.random.next() >> 1) 250")
+        }
+        if world.random.chance(1, in: 2) {
+            sellBesideGateway(at: pick(Array(processors[..<2])), 9000)
+        }
+        let killStep = Int.random(in: 5..<Self.stepCount, using: &world.random)
+        for step in 0..<Self.stepCount {
+            if world.random.chance(1, in: 3) { disturb() }
+            playPayers()
+            if step == killStep { killLeader() }
+            if world.random.chance(1, in: 12) {
+                let lead = lead(days: 1)
+                desk.begin { try await MoneyOperations($0).setTestClock(lead: lead) }
+            }
+            noteDeadHolds()
+            let shop = pick(shops)
+            if step < 4 { shop.pay() } else { shop.act(deadHolds: deadHolds) }
+            try world.run(for: .milliseconds(Int64.random(in: 0...300, using: &world.random)))
+        }
+    }
+
+    private func disturb() {
+        let (processor, count) = (pick(processors), " count \(pick([1, 2]))")
+        let line: String
+        switch Int.random(in: 0..<10, using: &world.random) {
+        case 0: line = pick(["settle", "settle", "return", "fail-captures"])
+        case 1...5:
+            let name = pick(["early", "twice", "late"] + (losesNotices ? ["never", "never"] : []))
+            line = "notices \(name) all\(name == "late" ? delay : "") count \(pick([1, 3]))"
+            cases.append("fault_notices_\(name)")
+        default:
+            let name = pick(Self.unknownOutcomes + Self.otherFaults)
+            let group = pick(["authorization", "advice", "advice", "reversal"])
+            line = "\(name) \(group)\(["stall", "late"].contains(name) ? delay : "")" + count
+            if Self.unknownOutcomes.contains(name) { cases.append("fault_unknown_outcome") }
+        }
+        world.note("fault: \(processor.kind) \(line)")
+        processor.tell(line)
+    }
+
+    /// Pays each request once.
+    private func playPayers() {
+        for processor in processors[2...] {
+            processor.peek()
+            for line in processor.lines
+            where line.kind == .request && requests.insert(line.reference).inserted {
+                let path = PayerPage.url(of: line.reference, at: "")
+                processor.take(WebRequest("POST", path, body: Array("act=pay".utf8)))
+            }
+        }
+    }
+
+    private var delay: String { " \(pick([200, 700, Self.stallMilliseconds]))" }
+
+    private func killLeader() {
+        for node in gateway.nodes where node.servingTerm(of: gateway.askedGroup) != nil {
+            world.note("fault: the leader \(node.process.name) loses power")
+            node.crash(.powerLoss)
+            node.restart()
+            return cases.append("fault_leader_killed")
+        }
+    }
+
+    /// The gateway knows of every hold that has ended, once it has acknowledged all notices.
+    private func noteDeadHolds() {
+        for processor in processors where !losesNotices {
+            processor.peek()
+            guard processor.waitingNoticeCount == 0 else { continue }
+            for line in processor.lines where line.kind == .cancel || line.kind == .expiry {
+                deadHolds.insert(line.payment)
+            }
+        }
+    }
+
+    /// A sale of another system at the same account.
+    private func sellBesideGateway(at processor: WorldProcessor, _ amount: Int64) {
+        let key = processor.kind.account.apiKey
+        let card: JSONValue = [
+            "type": "scheme", "number": "4242424242424242", "expiryMonth": "12",
+            "expiryYear": "2034",
+        ]
+        let sale: JSONValue = [
+            "merchantAccount": "Shop", "reference": "till", "returnUrl": "https://shop.example",
+            "amount": ["value": JSONValue(amount), "currency": .string(currency.uppercased())],
+            "paymentMethod": card,
+        ]
+        let form = "amount=\(amount)&currency=\(currency)&confirm=true&payment_method=pm_card_visa"
+        processor.take(
+            processor.kind == .stripe
+                ? WebRequest(
+                    "POST", "/v1/payment_intents?" + form,
+                    headers: [("Authorization", "Bearer \(key)")])
+                : WebRequest(
+                    "POST", "/v72/payments",
+                    headers: [("X-API-Key", key), ("Content-Type", "application/json")],
+                    body: sale.bytes))
+    }
+
+    /// Mends everything, and waits until no message is due in either direction.
+    private func rest() throws {
+        for processor in processors { processor.tell("reset") }
+        // Paystack deducts refunds only from a settlement that is large enough.
+        if processors.last?.kind == .paystack { shops[0].pay(Self.largeAmount, by: .mobileMoney) }
+        let calmAt = world.elapsed + .milliseconds(Self.stallMilliseconds)
+        try desk.wait("the shops' requests") {
+            shops.allSatisfy { $0.client.openCount == 0 } && world.elapsed >= calmAt
+        }
+        try waitForMessages()
+    }
+
+    private func waitForMessages() throws {
+        var open: [Payment] = []
+        do {
+            try desk.wait("the messages") {
+                playPayers()
+                guard isQuiet else { return false }
+                open = try GatewaySnapshot.read(gateway).payments.filter {
+                    $0.nextEffect?.state == .open || $0.attempts.last?.state == .pending
+                }
+                return open.isEmpty && isQuiet
+            }
+        } catch WorldFailure.violated(let text, let elapsed) {
+            let checks = try check()
+            let counts = processors.map(\.waitingNoticeCount)
+            throw WorldFailure.violated(
+                "\(text): notices \(counts), \(open.compactMap(checks.story))", elapsed: elapsed)
+        }
+    }
+
+    /// Whether every notice is acknowledged.
+    private var isQuiet: Bool {
+        for processor in processors { processor.peek() }
+        return processors.allSatisfy { $0.waitingNoticeCount == 0 }
+    }
+
+    /// A processor pays out no negative balance, so a large sale brings the last rows into a batch.
+    private func readLastBatches() throws {
+        for processor in processors[..<2] { sellBesideGateway(at: processor, Self.largeAmount) }
+        try pass(days: Self.restDayCount)
+        for processor in processors { processor.tell("settle") }
+        // Each day is a batch of Pix. A world begins at midnight, and lasts for seconds.
+        let yesterday = CivilDay(world.parameters.wallStart.advanced(byMilliseconds: clockLead))
+            .advanced(by: -1)
+        try desk.wait("the last batches") {
+            var names: [String?] = []
+            for case .accounts(let all) in try desk.operate({
+                try await MoneyOperations($0).ask(.books(.accounts))
+            }) {
+                names += all.map(\.last)
+            }
+            return isQuiet
+                && processors.allSatisfy { processor in
+                    let payout = processor.lines.last { $0.kind == .payout }?.payment
+                    let last = processor.kind == .pix ? "\(yesterday)" : payout
+                    return last != nil && names.contains(last)
+                }
+        }
+        try waitForMessages()
+    }
+
+    /// Moves the clocks of the processors, and returns their lead.
+    private func lead(days: Int64) -> Int64 {
+        clockLead += days * CivilDay.milliseconds
+        for processor in processors {
+            processor.perform { [clockLead] in $0.set(clockLead: clockLead) }
+        }
+        return clockLead
+    }
+
+    private func pass(days: Int64) throws {
+        let lead = lead(days: days)
+        _ = try desk.operate {
+            try await MoneyOperations($0).setTestClock(lead: lead)
+            return []
+        }
+    }
+
+    private func checkNextDay() throws -> ActChecks {
+        try pass(days: 1)
+        // The day's payouts reach the bank.
+        try world.run(for: .milliseconds(700))
+        return try check()
+    }
+
+    private func check() throws -> ActChecks {
+        var (breaks, held) = ([ClearingBreak](), Int64(0))
+        for case .breaks(let all) in try desk.operate({
+            try await MoneyOperations($0).ask(.breaks(areOpen: true))
+        }) {
+            breaks += all
+        }
+        for shop in shops {
+            let balance = try shop.client.get("/v1/balance")
+            held += ["available", "pending"].flatMap { balance[$0]?.elements ?? [] }.sum("amount")
+        }
+        let books = try GatewaySnapshot.read(gateway)
+        for processor in processors { processor.peek() }
+        return ActChecks(
+            books, breaks: breaks, held: held, processors,
+            bank: try bankJournal.files().flatMap(\.lines), losesNotices: losesNotices)
+    }
+
+    private func pick<Value>(_ values: [Value]) -> Value {
+        values.randomElement(using: &world.random)!
+    }
+}

@@ -1,0 +1,30 @@
+import Simulator
+import Testing
+
+@Suite struct ActScenarioTests {
+    @Test("the merchants get what the processors paid, whatever those do unasked", .tags(.long))
+    func seeds() throws {
+        var seen: Set<String> = []
+        for seed in 3...20 as ClosedRange<UInt64> {
+            let verdict = try ActScenario.run(seed: seed)
+            #expect(verdict.violations == [], "seed \(seed)")
+            seen.formUnion(verdict.counts.keys)
+        }
+        let verbs = [
+            "refund", "capture", "cancel", "expire", "dispute", "reverse-dispute", "dispute-again",
+        ]
+        let paths =
+            verbs.flatMap { ["stripe_\($0)", "adyen_\($0)"] } + [
+                "adopted_refund", "adopted_capture", "adopted_second_dispute",
+                "break_settled_elsewhere", "fault_notices_never", "fault_leader_killed",
+                "paid_to_merchant", "merchants_paid",
+            ]
+        #expect(paths.filter { !seen.contains($0) } == [])
+    }
+
+    @Test("two seeds keep every promise, and one goes the same way twice") func replay() throws {
+        let verdicts = try [1, 2, 1].map { try ActScenario.run(seed: $0) }
+        #expect(verdicts.flatMap(\.violations) == [])
+        #expect(verdicts[0].traceHash == verdicts[2].traceHash)
+    }
+}
