@@ -43,8 +43,8 @@ struct JournaledPayment {
 
     /// The fees that the processor has kept from its payouts.
     var fees: Int64 {
-        guard !isElsewhere, kind != .pix else { return 0 }
-        return ProcessorTerms.fee(ofCharge: sum(.capture) + sum(.credit))
+        guard kind != .pix else { return 0 }
+        return ProcessorTerms.fee(ofCharge: isElsewhere ? 0 : sum(.capture) + sum(.credit))
             + ProcessorTerms.disputeFee * Int64(count(.dispute))
     }
 
