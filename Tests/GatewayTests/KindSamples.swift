@@ -101,6 +101,10 @@ enum KindSamples {
                 try Payout.create(PayoutID(stem: stem), terms, metadata: [], payable: 100).get()),
             .file(file.stored), .report(run), .branding(Branding(owner: owner)),
             .sanctions(SanctionsCase(of: Samples.merchant)),
+            .adjustment(
+                Adjustment(
+                    stem: stem, owner: owner, created: now, link: "east", subjects: ["1"],
+                    amount: terms.amount, from: .suspense, to: .merchantAvailable)),
             .balance(Balance(owner: owner, funds: [])),
         ]
     }

@@ -37,7 +37,7 @@ import Testing
         "a tag names one kind, or the family of money or checkout", arguments: RecordKind.allCases)
     func uniqueTags(_ kind: RecordKind) {
         let families: [Set<RecordKind>] = [
-            [.payout, .plan, .file, .balance, .branding, .reportRun, .sanctionsCase],
+            [.payout, .plan, .file, .balance, .branding, .reportRun, .sanctionsCase, .adjustment],
             [.session, .paymentLink],
         ]
         func sharing(_ column: (RecordSchema.Tags) -> UInt8?) -> Set<RecordKind> {

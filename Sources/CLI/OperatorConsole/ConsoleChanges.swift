@@ -16,7 +16,8 @@ final class ConsoleChanges: Sendable {
     /// All that the page can have signed.
     struct Change: Decodable, Sendable {
         enum Kind: String, Decodable {
-            case drain, undrain, transfer, split, lift, rollback
+            case drain, undrain, transfer, split, lift, rollback, skip
+            case endBreak = "end_break"
             case setFeature = "set_feature"
             case unsetFeature = "unset_feature"
             case drainLink = "drain_link"
@@ -32,6 +33,13 @@ final class ConsoleChanges: Sendable {
         let flag: String?
         let value: String?
         let merchant: String?
+        /// Of a break, or the account of a skip.
+        let id: String?
+        let action: String?
+        let note: String?
+        let payment: String?
+        let amount: Int64?
+        let currency: String?
 
         /// Nil when a part is missing.
         fileprivate var target: AdminTarget? {
@@ -50,6 +58,17 @@ final class ConsoleChanges: Sendable {
                 let input = FeatureInput(
                     flag: flag, value: sets ? value : nil, region: region, merchant: merchant)
                 return AdminTarget(sets ? .set : .unset, input)
+            case .endBreak:
+                guard let id, let note, let action = action.flatMap(BreakInput.Action.init) else {
+                    return nil
+                }
+                let input = BreakInput(
+                    id: id, note: note, payment: payment, merchant: merchant, amount: amount,
+                    currency: currency)
+                return AdminTarget(action, input)
+            case .skip:
+                guard let id, let value else { return nil }
+                return AdminTarget(.skip, SkipInput(account: id, through: value))
             case .rollback: return AdminTarget(.rollback, ReleaseInput())
             case .lift: return address.map { AdminTarget(.lift, BanInput(address: $0)) }
             case .drainLink, .undrainLink:

@@ -165,6 +165,7 @@ struct ConsoleSite: Sendable {
         case ("GET", "/api/firewall"): return .json(bytes: try firewall(request.parameters))
         case ("GET", "/api/compliance"): return .json(bytes: try compliance(request.parameters))
         case ("GET", "/api/features"): return .json(bytes: try features(request.parameters))
+        case ("GET", "/api/breaks"): return .json(bytes: try adminPage("settlement?breaks=open"))
         case ("GET", "/api/release"): return .json(bytes: try adminPage("release"))
         case ("GET", "/api/edges"): return .json(bytes: try adminPage("edges"))
         case ("GET", "/api/chart"): return .json(bytes: try chart(request.parameters))
@@ -189,7 +190,7 @@ struct ConsoleSite: Sendable {
 
     private static func role(for request: LocalSite.Request) -> ConsolePerson.Role {
         switch (request.method, request.path) {
-        case (_, "/api/payments"), (_, "/api/chart"): .support
+        case (_, "/api/payments"), (_, "/api/chart"), (_, "/api/breaks"): .support
         // Pages that a node shows only to operators name people.
         case (_, "/api/compliance")
         where !AdminRoutes.isOpen(page: request.parameters["page"] ?? ""):

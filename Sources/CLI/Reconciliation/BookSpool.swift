@@ -10,6 +10,8 @@ package final class BookSpool {
     private let database: Database
     /// The accounts that have a credential. The payments of others cannot be compared.
     package var accounts: Set<String> = []
+    /// Those at a bank, whose statements may repeat a booking.
+    package var bankAccounts: Set<String> = []
     /// The accounts whose processor has a listing.
     private var listed: Set<String> = []
 
@@ -17,9 +19,10 @@ package final class BookSpool {
         self.database = database
         try database.execute(
             sql: """
-                CREATE TABLE booked (account TEXT, key TEXT, read INTEGER, line BLOB);
+                CREATE TABLE booked (account TEXT, key TEXT, read INTEGER, line BLOB, at INTEGER);
                 CREATE TABLE arranged (
-                    account TEXT, key TEXT, number INTEGER, moved INTEGER, json BLOB);
+                    account TEXT, key TEXT, number INTEGER, moved INTEGER, json BLOB,
+                    created INTEGER);
                 """)
     }
 
@@ -41,11 +44,11 @@ package final class BookSpool {
     }
 
     private func add(_ lines: [BookLine], of account: String, isRead: Bool?) throws {
-        let insert = try database.cachedStatement(sql: "INSERT INTO booked VALUES (?, ?, ?, ?)")
+        let insert = try database.cachedStatement(sql: "INSERT INTO booked VALUES (?, ?, ?, ?, ?)")
         for line in lines where line.kind.account == nil && line.kind != .other {
             guard let reference = line.reference, !reference.isOfCheck else { continue }
             try insert.execute(arguments: [
-                account, reference.attemptKey, isRead, Data(line.encoded),
+                account, reference.attemptKey, isRead, Data(line.encoded), line.at?.milliseconds,
             ])
         }
     }
@@ -53,13 +56,29 @@ package final class BookSpool {
     func add(_ attempt: PaymentRecord.Attempt, of payment: PaymentRecord, json: [UInt8]) throws {
         let link = attempt.trace.link
         try database.cachedStatement(
-            sql: "INSERT INTO arranged VALUES (?, ?, ?, \(Spool.moved), ?)"
+            sql: "INSERT INTO arranged VALUES (?, ?, ?, \(Spool.moved), ?, ?)"
         )
         .execute(arguments: [
             attempt.paidTo == "merchant" ? "\(link)/\(payment.merchant)" : link,
             attempt.trace.reference + payment.id.suffix(5), attempt.number, payment.id,
-            Int64(clamping: payment.version), Data(json),
+            Int64(clamping: payment.version), Data(json), payment.created,
         ])
+    }
+
+    package func markUnread(_ account: String) throws {
+        try database.execute(
+            sql: "UPDATE booked SET read = 0 WHERE account = ? AND read", arguments: [account])
+    }
+
+    /// Keeps the payments of a period with all their lines, and its lines that have no payment.
+    func keep(_ period: Range<Int64>) throws {
+        for sql in [
+            """
+            DELETE FROM booked WHERE (account, key) IN
+                (SELECT account, key FROM arranged WHERE created < ?1 OR created >= ?2)
+            OR (at < ?1 OR at >= ?2) AND (account, key) NOT IN (SELECT account, key FROM arranged)
+            """, "DELETE FROM arranged WHERE created < ?1 OR created >= ?2",
+        ] { try database.execute(sql: sql, arguments: [period.lowerBound, period.upperBound]) }
     }
 
     func compare(into report: inout ReconciliationReport) throws {
@@ -75,8 +94,10 @@ package final class BookSpool {
             var theirs = ListedLines(isComplete: listed.contains(account))
             let part = payment.only(attempt: row["number"])
             var surpluses = (part.surpluses ?? []).map { (ours: $0, theirs: theirs) }
+            var seen: Set<BookLine> = []
             for found in try Row.fetchAll(lines, arguments: [account, key]) {
                 let line = try BookLine(encoded: Array(found[0] as Data))
+                if bankAccounts.contains(account), !seen.insert(line).inserted { continue }
                 if let place = surpluses.firstIndex(where: { $0.ours.has(line) }) {
                     surpluses[place].theirs.add(line, isRead: found[1])
                 } else {

@@ -82,6 +82,9 @@ public struct ReconciliationReport: Codable, Hashable, Sendable {
         public var lostByGateway: Int64 = 0
         /// Positive in the currencies of converted charges, negative in their merchants'.
         public var converted: Int64 = 0
+        /// The differences that operators have booked, and the gateway's own part of them.
+        public var adjusted: Int64 = 0
+        public var writtenOff: Int64 = 0
     }
 
     /// More of each are counted, and not listed.
@@ -98,6 +101,8 @@ public struct ReconciliationReport: Codable, Hashable, Sendable {
     public var flows: [Flows] = []
     public var losses: [Loss] = []
     public var payoutCount = 0
+    /// The payments, payouts and references whose differences an operator has booked.
+    var explained: Set<String> = []
     var unlistedBreakCount = 0
     var unlistedInFlightCount = 0
 
@@ -130,6 +135,8 @@ extension ReconciliationReport {
     }
 
     mutating func add(_ found: Break) {
+        guard !explained.contains(found.reference), found.payment.map(explained.contains) != true
+        else { return }
         if breaks.count < Self.listedCountMax {
             breaks.append(found)
         } else {

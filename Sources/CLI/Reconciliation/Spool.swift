@@ -13,6 +13,7 @@ package final class Spool {
     private let database: Database
     /// By source, the last file that the gateway had read at the start.
     private let readThrough: [String: Int]
+    private let period: Range<Int64>?
     package let books: BookSpool
     private let hostReferences: HostReferences
     private var acquirers: [String] = []
@@ -28,9 +29,10 @@ package final class Spool {
 
     private static let rangeCount = 2000
 
-    package static func run<Value>(readThrough: [String: Int], _ body: (Spool) throws -> Value)
-        throws -> Value
-    {
+    /// - Parameter period: compares only the payments of this time, in milliseconds since 1970.
+    package static func run<Value>(
+        readThrough: [String: Int], period: Range<Int64>? = nil, _ body: (Spool) throws -> Value
+    ) throws -> Value {
         // SQLite removes a database without a name, after a kill too.
         try DatabaseQueue(path: "").inDatabase { database in
             try database.execute(
@@ -40,18 +42,20 @@ package final class Spool {
                     CREATE TABLE before (id TEXT, version INTEGER);
                     CREATE TABLE attempts (
                         reference TEXT, number INTEGER, moved INTEGER, json BLOB, exponent INTEGER,
-                        link TEXT, terminal TEXT, stan INTEGER, host TEXT);
+                        link TEXT, terminal TEXT, stan INTEGER, host TEXT, created INTEGER);
                     CREATE TABLE payouts (source TEXT, reference TEXT, moved INTEGER, json BLOB);
                     CREATE TABLE issued (source TEXT, reference TEXT, file INTEGER, text TEXT);
                     CREATE TABLE sums (
                         source TEXT, file TEXT, currency TEXT, sent INTEGER, received INTEGER,
                         shown INTEGER);
                     """)
-            return try body(try Spool(database, readThrough))
+            return try body(try Spool(database, readThrough, period))
         }
     }
 
-    private init(_ database: Database, _ readThrough: [String: Int]) throws {
+    private init(_ database: Database, _ readThrough: [String: Int], _ period: Range<Int64>?) throws
+    {
+        self.period = period
         self.database = database
         books = try BookSpool(database)
         hostReferences = try HostReferences(database)
@@ -110,10 +114,12 @@ package final class Spool {
 
     package func add(_ payment: PaymentRecord, json: [UInt8]) throws {
         if report.paymentCount == 0 { try run(Self.indexOfBefore) }
-        report.paymentCount += 1
         units.noteLinks(of: payment)
-        report.noteLoss(of: payment)
-        for (code, amount) in payment.converted ?? [:] { report.add(amount, code, to: \.converted) }
+        if isInPeriod(payment.created) {
+            report.paymentCount += 1
+            report.noteLoss(of: payment)
+            for (code, sum) in payment.converted ?? [:] { report.add(sum, code, to: \.converted) }
+        }
         for attempt in payment.attempts {
             guard attempt.paidTo == nil else {
                 try books.add(attempt, of: payment, json: json)
@@ -123,12 +129,12 @@ package final class Spool {
                 missingJournals.insert(attempt.trace.link)
             }
             try run(
-                "INSERT INTO attempts VALUES (?, ?, \(Self.moved), ?, ?, ?, ?, ?, ?)",
+                "INSERT INTO attempts VALUES (?, ?, \(Self.moved), ?, ?, ?, ?, ?, ?, ?)",
                 [
                     attempt.trace.reference, attempt.number, payment.id,
                     Int64(clamping: payment.version), Data(json), attempt.exponent,
                     attempt.trace.link, attempt.trace.terminal, attempt.trace.stan,
-                    attempt.trace.hostReference,
+                    attempt.trace.hostReference, payment.created,
                 ])
         }
     }
@@ -138,6 +144,32 @@ package final class Spool {
         try run(
             "INSERT INTO payouts VALUES (?, ?, \(Self.moved), ?)",
             [payout.bank, payout.id, payout.id, Int64(clamping: payout.version), Data(json)])
+    }
+
+    package func add(_ adjustment: AdjustmentRecord) {
+        report.explained.formUnion(adjustment.subjects)
+        report.add(adjustment.amount, adjustment.currency, to: \.adjusted)
+        report.add(adjustment.writtenOff, adjustment.currency, to: \.writtenOff)
+    }
+
+    private func isInPeriod(_ time: Int64?) -> Bool {
+        time.flatMap { period?.contains($0) } ?? true
+    }
+
+    /// Keeps the payments of a period with all their rows, and its rows that have no payment.
+    private func keep(_ period: Range<Int64>) throws {
+        let bounds: StatementArguments = [period.lowerBound, period.upperBound]
+        let outside = "FROM attempts WHERE created < ?1 OR created >= ?2"
+        if !acquirers.isEmpty {
+            try run(
+                """
+                DELETE FROM theirs WHERE rrn IN (SELECT reference \(outside))
+                OR (created_at < ?1 OR created_at >= ?2)
+                AND rrn NOT IN (SELECT reference FROM attempts)
+                """, bounds)
+        }
+        try run("DELETE \(outside)", bounds)
+        try books.keep(period)
     }
 
     package func compare() throws -> ReconciliationReport {
@@ -150,6 +182,7 @@ package final class Spool {
                 CREATE INDEX issued_by_reference ON issued (source, reference);
                 """)
         try removed.map(RemovedRows.init)?.leaveOut(of: database, acquirers: acquirers, &report)
+        if let period { try keep(period) }
         let next = """
             SELECT reference FROM attempts WHERE reference >= ?1
             UNION SELECT rrn FROM theirs WHERE rrn >= ?1
@@ -162,8 +195,15 @@ package final class Spool {
         }
         try compare(from: start, to: "\u{10FFFF}")
         try books.compare(into: &report)
-        for bank in banks { try comparePayouts(of: bank) }
-        try together { try compareTransfers() }
+        if period == nil {
+            for bank in banks { try comparePayouts(of: bank) }
+            try together { try compareTransfers() }
+        } else {
+            // Files and payouts cut across periods, so their sums cannot be compared.
+            report.flows = []
+        }
+        // The nodes' own breaks count whatever was decided before.
+        report.explained = []
         return report
     }
 

@@ -23,6 +23,40 @@ public enum BreakMoney: Hashable, Sendable {
         self = source.merchant == nil ? .moved(money, line) : .noted(money)
     }
 
+    /// A sum in the API's units; nil for zero, and for an unknown currency.
+    public init?(moved amount: BookAmount) {
+        guard let currency = Currency(code: amount.currency), amount.units != 0 else { return nil }
+        self = .moved(Money(minorUnits: amount.units, currency: currency), nil)
+    }
+
+    /// The money of a line in Sunny's format, or of a bank's; nil where it is no amount here.
+    ///
+    /// - Parameter currencies: nil for a bank, which counts in the API's units.
+    public init?(_ line: ClearingLine, _ currencies: AcquirerCurrencies?) {
+        let given = BookAmount(line.amount, line.currency)
+        let known = currencies.map { given.money(in: $0) } ?? BreakMoney(moved: given)?.amount
+        guard let money = known, line.amount != 0 else { return nil }
+        // A bank's notification is followed by the same booking in its statement.
+        let isEarly = line.item.hasPrefix(PayoutBookings.Channel.notification.rawValue)
+        let isBooking = line.kind == .payoutPaid || line.kind == .payoutReturned
+        let own = line.settledAmount < 0 || line.kind == .payoutPaid ? money.negated : money
+        self = line.settledAmount != 0 || isBooking && !isEarly ? .moved(own, nil) : .noted(own)
+    }
+
+    /// The money of a line in a foreign file; nil where it states none.
+    public init?(_ content: ForeignLine.Content) {
+        let found: BreakMoney? =
+            switch content {
+            case .bank(let line): BreakMoney(line, nil)
+            case .acquirer(let line):
+                BreakMoney(moved: BookAmount(line.net.units + line.fee, line.net.currency))
+            case .debit(let line): line.bookLine.flatMap { BreakMoney(moved: $0.gross) }
+            case .unclear, .ignored: nil
+            }
+        guard let found else { return nil }
+        self = found
+    }
+
     /// The money of an item that waits for its line; nil where the payment has no such item.
     public init?(awaiting item: SettlementItem, of payment: Payment) {
         let amount: Int64

@@ -1,7 +1,8 @@
 public import Payments
 public import Primitives
 
-/// A disagreement with an acquirer or a bank, for people to look at. It moves no money.
+/// A disagreement with an acquirer or a bank, for people to look at. It moves no money until an
+/// operator decides it.
 public struct ClearingBreak: Hashable, Sendable {
     public enum Kind: String, Hashable, Sendable, CaseIterable, BinaryCodable {
         case missingWithUs = "missing_with_us"
@@ -27,6 +28,8 @@ public struct ClearingBreak: Hashable, Sendable {
     public var resolution: String?
     /// Nil where it is about no sum, and for a break from before version 20 of the cluster.
     public private(set) var money: BreakMoney?
+    /// Nil until an operator has decided its money.
+    public var booking: BreakBooking?
 
     /// Masks card numbers: the subject and the detail repeat parts of others' files.
     public init(
@@ -90,14 +93,17 @@ public enum LineFault: Error, Hashable, Sendable {
 extension ClearingBreak: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         // No id is empty.
-        if let money { writer.fields("", money) }
+        if money != nil || booking != nil { writer.fields("", money, booking) }
         writer.fields(id, kind, source, subject)
         writer.fields(detail, since, resolution)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let first: String = try reader.field()
-        money = first.isEmpty ? try reader.field(BreakMoney.self) : nil
+        if first.isEmpty {
+            money = try reader.field()
+            booking = try reader.field()
+        }
         id = first.isEmpty ? try reader.field() : first
         kind = try reader.field()
         source = try reader.field()

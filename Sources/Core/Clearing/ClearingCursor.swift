@@ -112,6 +112,14 @@ public struct ClearingCursor: Hashable, Sendable {
         }
     }
 
+    /// Passes the rest of the file that was begun, or else the next file as if it had no lines.
+    public mutating func skip(on day: CivilDay) {
+        let header = ClearingHeader(source: source, number: next.file, day: day)
+        let empty = ClearingSummary(header: header, lineCount: 0, checksum: 0)
+        let file = progress.flatMap { $0.isDone ? nil : $0.file } ?? empty
+        advance(in: file, to: file.lineCount, applied: 0, broken: 0)
+    }
+
     /// Whether the files of all days before `today` were read.
     public func isCurrent(on today: CivilDay) -> Bool {
         closing.map { $0.day >= today.advanced(by: -1) } ?? false

@@ -109,6 +109,14 @@ public struct PayoutBookings: Hashable, Sendable {
         }
     }
 
+    /// The sum by which the bank's bookings differ from the payout's state; nil where none does.
+    public func money(against payout: Payout) -> BreakMoney? {
+        let count = Int64((payout.status == .paid ? 1 : 0) - max(0, standingCount))
+        let amount = payout.terms.amount
+        guard count != 0, !debits.isEmpty || !credits.isEmpty else { return nil }
+        return .moved(Money(minorUnits: count * amount.minorUnits, currency: amount.currency), nil)
+    }
+
     /// The debits that were not credited back.
     private var standingCount: Int { Self.count(debits) - Self.count(credits) }
 

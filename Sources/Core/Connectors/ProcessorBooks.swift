@@ -14,12 +14,8 @@ public protocol ProcessorBooks: Sendable {
     func batch(after last: String?, since: Timestamp, send: Send) async throws(BooksFault)
         -> ProcessorBatch?
 
-    /// The captures and refunds since a time, in a batch or not, the oldest first. Nil, the
-    /// default, where the processor has no such list.
-    func lines(since: Timestamp, send: Send) async throws(BooksFault) -> [BookLine]?
-
-    /// A part of a period's captures and refunds, in a batch or not. Nil where the processor has no
-    /// such list. The default has all of `lines(since:send:)` that is in the period.
+    /// A part of a period's captures and refunds, in a batch or not. Nil, the default, where the
+    /// processor has no such list.
     func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
 
     /// The present state of the disputes that were opened since a time, as `Fact.disputed`. None,
@@ -32,14 +28,9 @@ public protocol ProcessorBooks: Sendable {
 }
 
 extension ProcessorBooks {
-    public func lines(since: Timestamp, send: Send) async throws(BooksFault) -> [BookLine]? { nil }
-
     public func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
     {
-        try await lines(since: period.start, send: send).map { all in
-            BookListing(
-                all.filter { line in period.end.map { line.at ?? period.start < $0 } ?? true })
-        }
+        nil
     }
 
     public func disputes(since: Timestamp, send: Send) async throws(BooksFault) -> [ProcessorNotice]

@@ -8,9 +8,11 @@ import Treasury
 
 /// `/admin/books`: a processor's books, fetched through the link. Only an owner of links has them.
 ///
-///     no parameters             the accounts
-///     account=NAME&after=BATCH  the next batch; without `after`, the first
-///     account=NAME&since=TIME   the listing since that time, in milliseconds
+///     no parameters                   the accounts
+///     account=NAME&after=BATCH        the next batch; without `after`, the first
+///     account=NAME&from=TIME          the first batch since that time, in milliseconds
+///     account=NAME&since=TIME         the listing since that time
+///     account=NAME&since=TIME&part=1  its first part; `rest` has the parameters of the next
 package struct BooksPage: Codable, Sendable {
     package private(set) var accounts: [String] = []
     /// Those at a bank, whose listings are its statements.
@@ -19,6 +21,8 @@ package struct BooksPage: Codable, Sendable {
     package private(set) var batch: String?
     /// Encoded, in hexadecimal digits; nil without a batch or a listing.
     private var encodedLines: [String]?
+    /// Nil behind the last part of a listing.
+    package private(set) var rest: [String: String]?
     package private(set) var fault: String?
     /// Whether a later try may succeed.
     package private(set) var isPassing = false
@@ -42,13 +46,27 @@ package struct BooksPage: Codable, Sendable {
         }
         do throws(BooksFault) {
             let lines: [BookLine]?
-            if let since = parameters["since"].flatMap({ Int64($0) }) {
-                lines = try await client.lines(
-                    since: max(client.since, Timestamp(milliseconds: since)))
+            func time(_ name: String) -> Timestamp? {
+                let given = parameters[name].flatMap { Int64($0) }
+                // Until the year 3000: connectors count days from it.
+                return given.map { max(client.since, Timestamp(milliseconds: min($0, 1 << 45))) }
+            }
+            if let since = time("since"), parameters["part"] != nil {
+                let cursor = parameters["cursor"].flatMap { $0.isToken ? $0 : nil }
+                let part = try await client.listing(
+                    of: BookPeriod(start: since, end: time("until"), cursor: cursor))
+                lines = part?.lines
+                if let next = part?.rest {
+                    rest = ["since": "\(next.start.milliseconds)"]
+                    rest?["until"] = next.end.map { "\($0.milliseconds)" }
+                    rest?["cursor"] = next.cursor
+                }
+            } else if let since = time("since") {
+                lines = try await client.lines(since: since)
             } else {
                 let after = parameters["after"].flatMap { $0.isToken ? $0 : nil }
                 let skipped = parts.lazy.compactMap { $0.skipped(after: after) }.first
-                let found = try await client.batch(after: skipped ?? after)
+                let found = try await client.batch(after: skipped ?? after, from: time("from"))
                 (batch, lines) = (found?.name, found?.lines)
             }
             encodedLines = lines?.map { Hexadecimal.text($0.encoded) }

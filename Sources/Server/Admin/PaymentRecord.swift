@@ -149,6 +149,8 @@ public struct PaymentRecord: Codable, Hashable, Sendable {
     /// By currency, in the API's units: taken from the merchant for conversion, or, where negative,
     /// given for that. Nil for a payment that is not converted.
     public var converted: [String: Int64]?
+    /// In milliseconds since 1970; nil from an older release.
+    public var created: Int64?
 
     package init(
         id: String, merchant: String, isLive: Bool, version: UInt64, currency: String,
@@ -171,6 +173,7 @@ extension PaymentRecord {
         merchant = "\(payment.merchant)"
         isLive = payment.isLive
         version = payment.version
+        created = payment.created.milliseconds
         currency = payment.terms.amount.currency.code
         attempts = payment.attempts.map { Attempt($0, in: payment.terms.amount.currency) }
         // Only captured money is refunded, and only one attempt has any.

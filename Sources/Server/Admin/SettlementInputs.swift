@@ -1,7 +1,7 @@
 import Clearing
 import Gateway
 import Links
-import Node
+package import Node
 import Payments
 import Primitives
 import Treasury
@@ -32,7 +32,8 @@ package struct ClockInput: AdminInput {
 /// An operator's decision about a break of reconciliation.
 package struct BreakInput: AdminInput {
     package enum Action: String, CaseIterable, Sendable {
-        case resolve, correct, resend, fail, `return`, repaid
+        case resolve, correct, resend, fail, `return`, repaid, book, charge, elsewhere
+        case writeOff = "write-off"
     }
     package static let route = ChangeRoute(
         "settlement", rule: .business, audit: AuditPolicy(.compliance),
@@ -41,20 +42,30 @@ package struct BreakInput: AdminInput {
 
     let id: String
     let note: String
+    let payment: String?
+    let merchant: String?
+    /// For a break that states none.
+    let amount: Int64?
+    let currency: String?
 
-    package init(id: String, note: String) {
-        (self.id, self.note) = (id, note)
+    package init(
+        id: String, note: String, payment: String? = nil, merchant: String? = nil,
+        amount: Int64? = nil, currency: String? = nil
+    ) {
+        (self.id, self.note, self.payment, self.merchant) = (id, note, payment, merchant)
+        (self.amount, self.currency) = (amount, currency)
     }
 
     package func perform(_ action: Action, _ call: AdminCall) async throws(AdminError)
         -> ChangeAnswer
     {
-        guard !note.isEmpty, note.isShortLine else {
-            throw .invalid("a note is one line of up to 100 characters")
+        try checkNote()
+        if let line = try await end(by: action, isTrial: false, call.node) {
+            return ChangeAnswer(line)
         }
         let line =
             switch action {
-            case .resolve: try await resolve(call)
+            case .resolve, .book, .charge, .elsewhere, .writeOff: try await resolve(call)
             case .correct: try await correct(call)
             case .resend, .fail: try await decideOrder(fails: action == .fail, call)
             case .return, .repaid: try await decideSurplus(isRepaid: action == .repaid, call)
@@ -62,13 +73,67 @@ package struct BreakInput: AdminInput {
         return ChangeAnswer(line)
     }
 
+    package func plan(_ action: Action, on node: Node) async -> PlanPage? {
+        do throws(AdminError) {
+            try checkNote()
+            var plan = PlanPage()
+            plan.warnings = [try await end(by: action, isTrial: true, node)].compactMap { $0 }
+            return plan
+        } catch { return PlanPage(refusal: error.text) }
+    }
+
+    private func checkNote() throws(AdminError) {
+        guard !note.isEmpty, note.isShortLine else {
+            throw .invalid("a note is one line of up to 100 characters")
+        }
+    }
+
+    /// Nil for an action that is older than `BreakAction`.
+    private func end(by given: Action, isTrial: Bool, _ node: Node) async throws(AdminError)
+        -> String?
+    {
+        let action: BreakAction
+        switch given {
+        case .book:
+            guard let id = payment.flatMap({ PaymentID($0) }) else { throw .wrong("payment") }
+            action = .book(id)
+        case .charge:
+            var named: MerchantID?
+            if let merchant { named = try MerchantID(parameter: merchant) }
+            action = .charge(named)
+        case .elsewhere: action = .elsewhere
+        case .writeOff: action = .writeOff
+        case .fail:
+            guard PayoutBookings.payout(ofName: id) == nil, await MoneyOperations(node).booksBreaks
+            else { return nil }
+            action = .fail
+        case .resolve, .correct, .resend, .return, .repaid: return nil
+        }
+        var money: Money?
+        if amount != nil || currency != nil {
+            guard let amount else { throw .wrong("amount") }
+            guard let currency = currency.flatMap({ Currency(code: $0) }) else {
+                throw .wrong("currency")
+            }
+            money = Money(minorUnits: amount, currency: currency)
+        }
+        let answer: BreakAnswer
+        do {
+            answer = try await MoneyOperations(node).end(
+                id, action, amount: money, note: note, isTrial: isTrial)
+        } catch { throw AdminError(error) }
+        return try answer.line()
+    }
+
     private func resolve(_ call: AdminCall) async throws(AdminError) -> String {
         let answers = try await call.money { money throws(MoneyObstacle) in
             try await money.ask(.resolve(id: id, note: note))
         }
         for case .breaks(let found) in answers {
-            if let resolution = found.first?.resolution {
-                return "\(id) is resolved: \(resolution)"
+            if let one = found.first, let resolution = one.resolution {
+                let isHidden = one.money?.difference != nil && one.booking == nil
+                return
+                    "\(id) is resolved\(isHidden ? ", and no money is booked" : ""): \(resolution)"
             }
         }
         throw AdminError(404, "there is no such break; that of a file ends once it is read")
@@ -76,7 +141,9 @@ package struct BreakInput: AdminInput {
 
     private func correct(_ call: AdminCall) async throws(AdminError) -> String {
         let unknown = AdminError(404, "there is no such payment")
-        guard let id = PaymentID(id) else { throw unknown }
+        // The break of a share names its payment too.
+        let name = id.hasSuffix(":share") ? String(id.dropLast(":share".count)) : id
+        guard let id = PaymentID(name) else { throw unknown }
         let isChanged = try await call.money { money throws(MoneyObstacle) in
             try await money.correct(id, note: note)
         }
@@ -130,7 +197,7 @@ package struct BreakInput: AdminInput {
     }
 }
 
-/// Reads a processor's account from behind a batch on.
+/// Reads a processor's account from behind a batch on, or a folder from behind a file.
 package struct SkipInput: AdminInput {
     package enum Action: String, CaseIterable, Sendable { case skip }
     package static let route = ChangeRoute(
@@ -150,9 +217,18 @@ package struct SkipInput: AdminInput {
         guard through.isToken else {
             throw .invalid("a batch is named by its payout's id, or by its number")
         }
+        let operations = MoneyOperations(call.node)
+        if operations.sources.contains(where: { $0.name == account && $0.makeReader == nil }),
+            let number = Int32(through)
+        {
+            let answer = try await call.money { money throws(MoneyObstacle) in
+                try await money.decide(.skip(source: account, file: Int(number)))
+            }
+            return ChangeAnswer(try answer.line())
+        }
         let unknown = AdminError(404, "there is no such link to a processor")
         guard let source = BookSource(account),
-            MoneyOperations(call.node).linksWithBooks.contains(where: { $0.name == source.link })
+            operations.linksWithBooks.contains(where: { $0.name == source.link })
         else { throw unknown }
         let accounts = try await call.money { money throws(MoneyObstacle) in
             try await money.accounts(.skip(source, through: through))
@@ -160,19 +236,35 @@ package struct SkipInput: AdminInput {
         guard !accounts.isEmpty else { throw unknown }
         return ChangeAnswer("\(source) is read from behind batch \(through)")
     }
+
+    package func plan(_ action: Action, on node: Node) async -> PlanPage? { PlanPage() }
+}
+
+extension BreakAnswer {
+    fileprivate func line() throws(AdminError) -> String {
+        switch self {
+        case .done(let text): return text
+        case .refused(let reason): throw AdminError(409, reason)
+        case .noSuchBreak: throw AdminError(404, "there is no such break")
+        }
+    }
 }
 
 extension AdminCall {
     func money<Value>(_ request: (MoneyOperations) async throws(MoneyObstacle) -> Value)
         async throws(AdminError) -> Value
     {
-        do { return try await request(MoneyOperations(node)) } catch {
-            switch error {
-            case .tooOld(let name): throw .tooOld(name)
-            case .noLeader: throw AdminError(503, "the leader of a shard did not answer")
-            case .noSuchMerchant: throw .noSuchMerchant
-            case .folder(let reason): throw AdminError(503, reason)
-            }
+        do { return try await request(MoneyOperations(node)) } catch { throw AdminError(error) }
+    }
+}
+
+extension AdminError {
+    fileprivate init(_ obstacle: MoneyObstacle) {
+        switch obstacle {
+        case .tooOld(let name): self = .tooOld(name)
+        case .noLeader: self.init(503, "the leader of a shard did not answer")
+        case .noSuchMerchant: self = .noSuchMerchant
+        case .folder(let reason): self.init(503, reason)
         }
     }
 }

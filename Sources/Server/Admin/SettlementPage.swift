@@ -90,6 +90,13 @@ package struct SettlementPage: Codable, Sendable {
         package let owner: String
         package let detail: String
         package let resolution: String?
+        /// In the API's units, positive where the gateway gets it; nil where it states none.
+        package var amount: Int64?
+        package var currency: String?
+        /// The source's movements less the ledger's; nil where the break explains no difference.
+        package var difference: Int64?
+        /// The commands that end it.
+        package var actions: [String]?
     }
 
     package private(set) var testTime = ""
@@ -107,10 +114,14 @@ package struct SettlementPage: Codable, Sendable {
     /// The oldest first; refused files always, and others with `breaks=open` or `breaks=all`.
     package private(set) var breaks: [Break] = []
 
+    /// Whether `/admin/adjustments` has operators' bookings; nil from an older release.
+    package private(set) var hasAdjustments: Bool?
+
     /// Nil when a shard does not answer; empty in a cluster of an older version.
     package init?(_ node: Node, _ parameters: [String: String]) async {
         let now = await node.now
         testTime = CivilText.text(now)
+        hasAdjustments = await MoneyOperations(node).booksBreaks
         do throws(MoneyObstacle) {
             var shards: [ShardStanding] = []
             for case .standing(let shard) in try await MoneyOperations(node).ask(.standing) {
@@ -230,7 +241,7 @@ package struct SettlementPage: Codable, Sendable {
             Break(
                 id: "\(name):\(last.next.file)", kind: "file", source: name, subject: subject,
                 ageSeconds: max(0, now.seconds - obstacle.since.seconds), owner: name,
-                detail: obstacle.text, resolution: nil))
+                detail: obstacle.text, resolution: nil, actions: [BreakCommand.skip.rawValue]))
     }
 
     private mutating func add(_ found: ClearingBreak, _ real: Timestamp, _ links: [LinkOptions]) {
@@ -242,7 +253,10 @@ package struct SettlementPage: Codable, Sendable {
             Break(
                 id: found.id, kind: found.kind.rawValue, source: found.source,
                 subject: found.subject, ageSeconds: max(0, now.seconds - found.since.seconds),
-                owner: found.owner, detail: found.detail, resolution: found.resolution))
+                owner: found.owner, detail: found.detail, resolution: found.resolution,
+                amount: found.money?.amount.minorUnits, currency: found.money?.amount.currency.code,
+                difference: found.difference?.minorUnits,
+                actions: found.resolution == nil ? found.commands.map(\.rawValue) : []))
     }
 
     private mutating func addFiles(

@@ -173,12 +173,13 @@ public actor GatewayRouter: LoopActor, MerchantGateway {
         ) { if case .payment(let recorded) = $0 { line(recorded.payment) } else { nil } }
     }
 
-    /// The same for payouts.
-    package nonisolated func payoutPortions(_ line: @escaping @Sendable (Payout) -> [UInt8])
-        -> PaymentPortions
-    {
-        PaymentPortions(shards.filter { $0.host.isReplica }.map(\.replica), .payout, loop: loop) {
-            if case .record(.money(.payout(let payout))) = $0 { line(payout) } else { nil }
+    /// The same for the records of a kind.
+    package nonisolated func recordPortions<Record: StoredRecord>(
+        _ line: @escaping @Sendable (Record) -> [UInt8]
+    ) -> PaymentPortions {
+        let replicas = shards.filter { $0.host.isReplica }.map(\.replica)
+        return PaymentPortions(replicas, AggregateKind(Record.kind), loop: loop) {
+            $0.record.flatMap { Record(record: $0) }.map(line)
         }
     }
 

@@ -58,7 +58,7 @@ extension MerchantRecord {
         case .privacy(let job): job
         case .device(let device): device
         case .deviceSale(let sale): sale
-        case .money(.sanctions), .offlineSettings: nil
+        case .money(.sanctions), .money(.adjustment), .offlineSettings: nil
         case .rules, .auditLine, .teamMember, .money(.plan), .money(.branding), .lookupKey,
             .assessments, .identityProvider, .charts, .flags,
             .oauthClient, .oauthGrant, .credentials, .methodConfiguration, .firewall:
@@ -85,7 +85,7 @@ extension RecordKind {
         case .method, .session, .file, .account, .auditLine, .payout, .plan, .paymentLink,
             .oauthClient, .oauthGrant,
             .teamMember, .identityProvider, .ruleBook, .credentialBook, .lookupKey, .branding,
-            .assessmentBook, .balance, .chartBook, .sanctionsCase, .flagBook,
+            .assessmentBook, .balance, .chartBook, .sanctionsCase, .flagBook, .adjustment,
             .methodConfiguration, .offlineSettings, .firewallBook:
             nil
         }

@@ -19,12 +19,14 @@ private enum Export: String {
             case .customers: "name email phone description metadata"
             case .payouts:
                 "amount currency status arrival_utc description metadata "
-                    + PayoutTotals.names.joined(separator: " ")
+                    + PayoutTotals.names.dropLast().joined(separator: " ")
             case .balanceTransactions:
                 "amount fee net currency type source available_utc payment checkout_session "
                     + "description metadata payout payout_status payout_arrival available_local"
             }
-        return "id created_utc \(rest) created_local time_zone".split(separator: " ")
+        // Behind the released columns, whose places stay.
+        let last = self == .payouts ? " adjustments" : ""
+        return "id created_utc \(rest) created_local time_zone\(last)".split(separator: " ")
             .map(String.init)
     }
 
@@ -277,6 +279,9 @@ extension CSVWriter {
             case .payout(let own):
                 csv.texts(nil, nil, own.terms.description)
                 csv.metadata(own.metadata)
+            case .adjustment(let own):
+                csv.texts(own.payment?.description, nil, transaction.shownDescription)
+                csv.metadata([])
             }
             if let payout {
                 csv.texts(payout?.id.description, payout?.status.name, payout?.arrival.description)
@@ -313,9 +318,11 @@ extension CSVWriter {
             csv.time(payout.terms.arrival.start)
             csv.text(payout.terms.description)
             csv.metadata(payout.metadata)
-            for place in PayoutTotals.names.indices {
+            for place in PayoutTotals.names.indices.dropLast() {
                 if let totals { csv.amount(totals[place], amount.currency) } else { csv.text(nil) }
             }
+        } last: { csv in
+            if let sum = totals?.last { csv.amount(sum, amount.currency) } else { csv.text(nil) }
         }
     }
 }

@@ -18,14 +18,18 @@ struct PayoutTotals: Sendable {
         case charges, refunds, disputes, fees
         /// Payouts by hand, and those that came back.
         case otherPayouts = "other_payouts"
+        case adjustments
     }
 
     /// `carried` was held back for refunds, is a fraction that could not be paid, or is from before
     /// balance transactions.
-    static let names = Line.allCases.map(\.rawValue) + ["carried"]
+    static let names = Line.allCases.dropLast().map(\.rawValue) + ["carried", "adjustments"]
 
     /// By `names`, in minor units. They add up to the payout's amount.
-    var amounts: [Int64] { sums + [payout.terms.amount.minorUnits - sums.reduce(0, +)] }
+    var amounts: [Int64] {
+        let carried = payout.terms.amount.minorUnits - sums.reduce(0, +)
+        return Array(sums.dropLast()) + [carried, sums[sums.count - 1]]
+    }
 
     var cursor: String {
         ([payout.id.description, last?.description ?? "", "\(count)"] + sums.map { "\($0)" })
@@ -62,7 +66,8 @@ struct PayoutTotals: Sendable {
                     .refunds
                 case .dispute, .disputeWon, .disputeLost, .disputeCovered, .disputeCorrected:
                     .disputes
-                case .payout, .settlement, .batchLine: .otherPayouts
+                case .payout, .settlement: .otherPayouts
+                case .batchLine: .adjustments
                 }
             for (place, one) in Line.allCases.enumerated() {
                 if one == line { sums[place] += entry.merchantNet + entry.fee }

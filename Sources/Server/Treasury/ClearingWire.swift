@@ -31,6 +31,7 @@ package enum ClearingAsk: Hashable, Sendable {
     /// its founding. From version 13 on.
     indirect case within(SlotRange, ClearingAsk)
     case sanctions(SanctionsAsk)
+    case `break`(BreakAsk)
     /// The message of another service, which was released inside this ask. Its tag is F0.
     case forwarded(message: [UInt8])
 }
@@ -52,6 +53,7 @@ package enum ClearingAnswer: Hashable, Sendable {
     /// The asker's slot map is outdated, and nothing was done.
     case otherSlots
     case sanctions(SanctionsStanding)
+    case `break`(BreakAnswer)
     /// The answer of another service.
     case forwarded([UInt8])
 }
@@ -82,6 +84,7 @@ extension ClearingAsk: ServiceAsk {
         case .resolve(let id, let note): writer.fields(7, id, note)
         case .correct(let id, let note): writer.fields(8, id, note)
         case .sanctions(let ask): writer.fields(223 as UInt8, ask)
+        case .break(let ask): writer.fields(40, ask)
         case .books(let ask): writer.fields(9, ask)
         case .resend(let id, let note): writer.fields(10, id, note)
         case .inbox(let source, let ask): writer.fields(20, source, ask)
@@ -113,6 +116,7 @@ extension ClearingAsk: ServiceAsk {
         case 10: self = .resend(id: try reader.field(), note: try reader.field())
         case 20: self = .inbox(source: try reader.field(), try reader.field())
         case 30: self = .find(source: try reader.field(), try reader.field())
+        case 40: self = .break(try reader.field())
         case 100:
             self = .surplus(
                 try reader.field(), number: try reader.field(), isRepaid: try reader.field(),
@@ -138,6 +142,7 @@ extension ClearingAnswer: BinaryCodable {
         case .resent(let outcome): writer.fields(7, outcome)
         case .inbox(let answer): writer.fields(20, answer)
         case .found(let times): writer.fields(30, times)
+        case .break(let answer): writer.fields(40, answer)
         case .sanctions(let standing): writer.fields(223 as UInt8, standing)
         case .forwarded(let answer): writer.writeRaw([240] + answer)
         case .otherSlots: writer.fields(150 as UInt8)
@@ -157,6 +162,7 @@ extension ClearingAnswer: BinaryCodable {
         case 7: self = .resent(try reader.field())
         case 20: self = .inbox(try reader.field())
         case 30: self = .found(try reader.field())
+        case 40: self = .break(try reader.field())
         case 150: self = .otherSlots
         case 240: self = .forwarded(Array(try reader.readRaw(reader.remainingCount)))
         case 223: self = .sanctions(try reader.field())

@@ -110,6 +110,8 @@ actor FolderReader: LoopActor {
 
     private func obstruct(_ places: [Int], at number: Int, _ reason: String) async {
         let untold = places.filter { cursors[$0]?.obstacle?.text != reason }
+        // An operator may skip the file, so these are asked for their cursors again.
+        for place in places where !untold.contains(place) { cursors[place] = nil }
         for place in untold {
             await ask(.obstruct(source: source.name, file: number, reason: reason), of: place)
         }

@@ -30,12 +30,19 @@ extension Treasury {
         let next = try bookings.take(line, about: payout, isResent: isResent, at: now)
         var rows: [MoneyRow] = bookings == before ? [] : [.bookings(bookings)]
         let (id, found) = (bookings.name, bookings.disagreement(with: next))
-        if let found, found != before.disagreement(with: payout) {
+        let money = bookings.money(against: next)
+        let isOther = money != before.money(against: payout)
+        if isOther || found != before.disagreement(with: payout) {
+            guard let undone = await BreakDesk(treasury: self).undoing(id) else { throw .tooEarly }
+            rows += undone
+        }
+        if let found, isOther || found != before.disagreement(with: payout) {
             rows.append(
                 .break(
                     ClearingBreak(
                         id: id, kind: found.kind, source: bank.name, subject: "\(payout.id)",
-                        detail: found.detail, since: now)))
+                        detail: found.detail, since: now
+                    ).with(money, in: shard.host.clusterVersion)))
         } else if found == nil, before.disagreement(with: payout) != nil,
             var ended = await replica.clearingBreak(id), ended.resolution == nil
         {

@@ -105,7 +105,8 @@ extension Treasury {
                     .break(
                         ClearingBreak(
                             id: id, kind: kind, source: source.name, subject: intake.subject,
-                            detail: detail, since: intake.now)))
+                            detail: detail, since: intake.now
+                        ).with(money(of: entry.line, from: source), in: shard.host.clusterVersion)))
             }
         }
         let before = cursor
@@ -117,10 +118,16 @@ extension Treasury {
         for (actor, _) in intake.payments { await actor.release() }
     }
 
+    private func money(of line: ClearingLine, from source: ClearingSource) -> BreakMoney? {
+        let own = shard.routing.links?.options(of: source.name)?.currencies
+        return BreakMoney(line, source.isBank ? nil : own ?? .standard)
+    }
+
     /// The effects of lines, in one entry with the position after them.
     func propose(_ intake: Intake, with rows: [MoneyRow]) async -> Bool {
         var facts = intake.facts + intake.payments.compactMap { $0.clearing.fact }
         facts += await Bookkeeper(treasury: self).consequences(of: intake.payments)
+        let rows = await BreakDesk(treasury: self).admitting(rows)
         return await shard.propose(facts + [.stored(await lateArrivals(in: intake) + rows)])
     }
 
@@ -268,7 +275,7 @@ extension Treasury {
     /// Records an overdue item, once. In the lane.
     func report(
         _ id: String, _ kind: ClearingBreak.Kind, _ source: ClearingSource, subject: String,
-        _ detail: String
+        _ detail: String, money: BreakMoney? = nil
     ) async {
         guard await replica.clearingBreak(id) == nil else { return }
         let now = shard.clock.now(isLive: source.isLive)
@@ -276,7 +283,8 @@ extension Treasury {
             .break(
                 ClearingBreak(
                     id: id, kind: kind, source: source.name, subject: subject, detail: detail,
-                    since: now))
+                    since: now
+                ).with(money, in: shard.host.clusterVersion))
         ])
     }
 }

@@ -15,8 +15,8 @@ import Topology
 //   a payout ─────────▶ lane ─▶ balance ─▶ entry
 //   a file ends, the clock moves, 30 s pass ─▶ chores: overdue items, payouts, evidence
 //
-// Only lines, payouts and rising shares of disputes change an available balance, and the lane
-// admits one of them at a time: a payout is decided on the balance that it will meet.
+// Only lines, payouts, adjustments and rising shares of disputes change an available balance, and
+// the lane admits one of them at a time: a payout is decided on the balance that it will meet.
 package actor Treasury: AnsweringService, TreasuryRole {
     let shard: ShardGateway
     nonisolated let replica: Replica<GatewayMachine>
@@ -131,7 +131,13 @@ package actor Treasury: AnsweringService, TreasuryRole {
                 await replica.list(query).compactMap {
                     if case .money(.progress(let file)) = $0 { file } else { nil }
                 })
-        case .breaks(let areOpen): return .breaks(await replica.breaks(areOpen: areOpen))
+        case .breaks(let areOpen):
+            var found = await replica.breaks(areOpen: areOpen)
+            for place in found.indices where areOpen {
+                found[place] = await BreakDesk(treasury: self).completed(found[place])
+            }
+            return .breaks(found)
+        case .break(let ask): return await BreakDesk(treasury: self).answer(ask).map { .break($0) }
         case .resolve(let id, let note):
             return await inLane { treasury in
                 guard var found = await treasury.replica.clearingBreak(id) else {
@@ -224,7 +230,7 @@ package actor Treasury: AnsweringService, TreasuryRole {
             let today = CivilDay(shard.clock.now(isLive: bank.isLive))
             guard await replica.cursor(of: bank.name).payoutDay == today else { return now }
         }
-        for kind in [AggregateKind.payout, .submission, .progress] {
+        for kind in [AggregateKind.payout, .submission, .progress, .clearingBreak] {
             guard await replica.openPage(kind, after: nil).aggregates.isEmpty else { return now }
         }
         return nil
@@ -234,6 +240,10 @@ package actor Treasury: AnsweringService, TreasuryRole {
         let hasBooks = !shard.routing.directory.linksWithBooks.isEmpty
         guard keepsBooks, shard.host.clusterVersion.supports(.settlement) else {
             return
+        }
+        await forEachOpen(.clearingBreak) { treasury, aggregate in
+            guard case .money(.break(let found)) = aggregate else { return }
+            await BreakDesk(treasury: treasury).deliver(found)
         }
         if hasBooks { await LateLines(treasury: self).book() }
         await sendEvidence()

@@ -3,6 +3,7 @@ import {
   Card, Empty, formatDuration, Link, Loaded, NavigationGroup, Notice, Page, Polled, Shell, usePath,
 } from "../design";
 import { signOut } from "./api";
+import { BreaksPage } from "./BreaksPage";
 import { ChangeDialog } from "./ChangeDialog";
 import { ChartsPage } from "./ChartsPage";
 import { CompliancePage } from "./CompliancePage";
@@ -29,6 +30,7 @@ const NAVIGATION: NavigationGroup[] = [
       { to: "/shards", label: "Shards", key: "s" },
       { to: "/links", label: "Acquirer links", key: "a" },
       { to: "/payments", label: "Payments", key: "p" },
+      { to: "/breaks", label: "Breaks", key: "b" },
       { to: "/charts", label: "Charts", key: "z" },
       { to: "/firewall", label: "Firewall", key: "f" },
       { to: "/releases", label: "Releases", key: "e" },
@@ -61,6 +63,7 @@ const LIVE_PAGES: Record<string, LivePage> = {
 const OTHER_PAGES: Record<string, () => JSX.Element> = {
   "/payments": PaymentsPage,
   "/payments/one": PaymentPage,
+  "/breaks": BreaksPage,
   "/releases": ReleasesPage,
   "/firewall": FirewallPage,
   "/compliance": CompliancePage,
@@ -131,7 +134,7 @@ export function App({ identity }: { identity: Identity }): JSX.Element {
   const navigation = useMemo(() => NAVIGATION.map((group) => ({
     ...group,
     items: group.items.filter(({ to }) =>
-      !["/payments", "/charts"].includes(to) || identity.person?.role !== "viewer"),
+      !["/payments", "/breaks", "/charts"].includes(to) || identity.person?.role !== "viewer"),
   })), [identity]);
   return (
     <ConsoleContext.Provider value={context}>

@@ -4,6 +4,7 @@ import {
   asError, Button, Dialog, DialogActions, Failure, Loaded, Notice, Select, usePolling,
 } from "../design";
 import { post } from "./api";
+import { ACTIONS } from "./BreaksPage";
 import { scopeOf } from "./FeaturesPage";
 import { ConsoleContext } from "./parts";
 import { PlanView } from "./PlanView";
@@ -54,6 +55,11 @@ function describe(change: Change): { title: string; verb: string; lead: string; 
         lead: `The next wider rule decides for ${scopeOf(change)}. Without one the feature is on.`,
         done: `${change.flag} has no rule for ${scopeOf(change)}.`,
       };
+    case "end_break":
+    case "skip": {
+      const [verb, lead] = ACTIONS[change.kind === "skip" ? "skip" : change.action] ?? ["End", ""];
+      return { title: `${verb}: ${change.id}`, verb, lead, done: `${change.id} is decided.` };
+    }
     case "rollback":
       return {
         title: "Roll back to blue",

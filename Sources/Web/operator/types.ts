@@ -147,6 +147,11 @@ export type Change =
   | { kind: "transfer"; shard: number; node: string }
   | { kind: "split"; shard: number }
   | { kind: "rollback" }
+  | { kind: "skip"; id: string; value: string }
+  | {
+    kind: "end_break"; id: string; action: string; note: string;
+    payment?: string; merchant?: string; amount?: number; currency?: string;
+  }
   | { kind: "lift"; address: string }
   | { kind: "set_feature"; flag: string; value: string; region?: string; merchant?: string }
   | { kind: "unset_feature"; flag: string; region?: string; merchant?: string }

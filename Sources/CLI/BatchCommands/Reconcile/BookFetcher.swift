@@ -43,12 +43,13 @@ struct BookFetcher {
     ///
     /// - Returns: the reason for such an end.
     func forEachBatch(
-        of account: String, after last: String?, _ body: (String, [BookLine]) throws -> Void
+        of account: String, after last: String?, from start: Int64? = nil,
+        _ body: (String, [BookLine]) throws -> Void
     ) throws -> String? {
         var last = last
         while true {
-            let page = try page(
-                [("account", account)] + (last.map { [("after", $0)] } ?? []), account)
+            let place = last.map { ("after", $0) } ?? start.map { ("from", "\($0)") }
+            let page = try page([("account", account)] + (place.map { [$0] } ?? []), account)
             guard let name = page.batch, name != last, let lines = try page.lines else {
                 return page.fault
             }
@@ -60,6 +61,22 @@ struct BookFetcher {
     /// Nil where the processor has no listing.
     func listing(of account: String, since milliseconds: Int64) throws -> [BookLine]? {
         let page = try page([("account", account), ("since", "\(milliseconds)")], account)
+        return try lines(of: page, account)
+    }
+
+    /// Passes the listing in parts, which come in any order; none where the processor has none.
+    func forEachPart(of account: String, since start: Int64, _ body: ([BookLine]) throws -> Void)
+        throws
+    {
+        var rest: [String: String]? = ["since": "\(start)"]
+        while let query = rest?.sorted(by: { $0.key < $1.key }).map({ ($0.key, $0.value) }) {
+            let page = try page([("account", account), ("part", "1")] + query, account)
+            if let lines = try lines(of: page, account) { try body(lines) }
+            rest = page.rest
+        }
+    }
+
+    private func lines(of page: BooksPage, _ account: String) throws -> [BookLine]? {
         guard let fault = page.fault else { return try page.lines }
         throw CommandFailure(
             .unavailable, "the listing of \(account) is \(fault)", remedy: "see sunny links check")

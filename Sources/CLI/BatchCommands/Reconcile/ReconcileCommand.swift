@@ -19,6 +19,7 @@ struct ReconcileCommand: ParsableCommand {
         discussion: """
             EXAMPLE:
               sunny reconcile --dir /tmp/shop
+              sunny reconcile --from 2026-12-01 --to 2026-12-31 --dir /tmp/shop
               sunny reconcile --admin 127.0.0.1:8081 --journal acquirer=acquirer.sqlite
 
             Of a demo, or of any nodes and acquirers; nodes that hold only some of the shards have \
@@ -54,6 +55,11 @@ struct ReconcileCommand: ParsableCommand {
     @Option(help: "How many seconds to wait for requests in flight.")
     var wait = 60
 
+    @Option(help: "Compare only the payments from this day on, such as 2026-12-01.")
+    var from: String?
+    @Option(help: "Compare only the payments through this day.")
+    var to: String?
+
     @Flag(help: "Take over what has happened since a restore, and open the cluster.")
     var adopt = false
     @Flag(help: "Open it even though some of that does not fit.")
@@ -66,7 +72,23 @@ struct ReconcileCommand: ParsableCommand {
 
     private var reader: AdminReader { AdminReader(as: .find(named: operatorFolder, demo: dir)) }
 
+    /// In milliseconds since 1970, by days at UTC; nil for all time.
+    private var period: Range<Int64>? {
+        guard from != nil || to != nil else { return nil }
+        let start = from.flatMap { CivilDay(written: $0) }?.start.milliseconds ?? 0
+        let end = to.flatMap { CivilDay(written: $0) }?.advanced(by: 1).start.milliseconds ?? .max
+        return start..<max(start, end)
+    }
+
     mutating func validate() throws {
+        guard [from, to].allSatisfy({ $0.map { CivilDay(written: $0) != nil } ?? true }),
+            period?.isEmpty != true
+        else {
+            throw ValidationError("--from and --to take days such as 2026-12-01, in this order")
+        }
+        guard !adopt || period == nil else {
+            throw ValidationError("--adopt takes no period")
+        }
         guard adopt || !acceptConflicts else {
             throw ValidationError("--accept-conflicts goes with --adopt")
         }
@@ -198,7 +220,7 @@ struct ReconcileCommand: ParsableCommand {
         let page = try settlement(sides)
         let readThrough = Dictionary((page?.sources ?? []).map { ($0.name, $0.readThrough) }) { $1 }
         do {
-            var report = try Spool.run(readThrough: readThrough) { spool in
+            var report = try Spool.run(readThrough: readThrough, period: period) { spool in
                 try fill(spool, sides, page)
                 Console.progress("comparing")
                 return try spool.compare()
@@ -246,7 +268,7 @@ struct ReconcileCommand: ParsableCommand {
     }
 
     private func fill(_ spool: Spool, _ sides: Sides, _ settlement: SettlementPage?) throws {
-        let hasPayouts = settlement != nil && !sides.banks.isEmpty
+        let hasPayouts = settlement != nil && !sides.banks.isEmpty && period == nil
         Console.progress("reading the ledger")
         for page in hasPayouts ? ["payments", "payouts"] : ["payments"] {
             try spool.together {
@@ -276,6 +298,10 @@ struct ReconcileCommand: ParsableCommand {
         try spool.together {
             try forEach(PaymentRecord.self, in: "payments", of: sides, spool.add)
             if hasPayouts { try forEach(PayoutRecord.self, in: "payouts", of: sides, spool.add) }
+            guard settlement?.hasAdjustments == true else { return }
+            try forEach(AdjustmentRecord.self, in: "adjustments", of: sides) { found, _ in
+                spool.add(found)
+            }
         }
         if settlement != nil { spool.removed = try read("retention?removed=true", sides) }
         guard let missing = spool.missingJournals.min() else { return }
@@ -286,19 +312,27 @@ struct ReconcileCommand: ParsableCommand {
 
     private func fill(_ spool: BookSpool, _ sides: Sides, _ read: [SettlementPage.Account]) throws {
         let books = try BookFetcher(nodes: sides.nodes.map(\.address), reader)
-        spool.accounts = Set(books.accounts)
+        (spool.accounts, spool.bankAccounts) = (Set(books.accounts), Set(books.bankAccounts))
         for account in books.accounts {
             Console.progress("fetching the books of \(account)")
-            var readCount = read.first { $0.name == account }?.readThrough ?? 0
-            _ = try books.forEachBatch(of: account, after: nil) { name, lines in
+            // A payment's lines may be much later than its period, but only by a clock earlier.
+            let start = period.map { max(0, $0.lowerBound - CivilDay.milliseconds) }
+            let own = read.first { $0.name == account }
+            var readCount = own?.readThrough ?? 0
+            // The batches of a period cannot be counted from the first, only told by name.
+            if start != nil, readCount > 0 { readCount = .max }
+            _ = try books.forEachBatch(of: account, after: nil, from: start) { name, lines in
                 try spool.add(batch: name, lines, of: account, isRead: readCount > 0)
-                readCount -= 1
+                readCount = name == own?.lastBatch ? 0 : readCount - 1
             }
-            guard let lines = try books.listing(of: account, since: 0) else { continue }
-            if books.bankAccounts.contains(account) {
-                try spool.add(batch: "statements", lines, of: account, isRead: true)
-            } else {
-                try spool.add(listing: lines, of: account)
+            // The last batch that the gateway has read is from before the period.
+            if start != nil, readCount > 0 { try spool.markUnread(account) }
+            try books.forEachPart(of: account, since: start ?? 0) { lines in
+                if books.bankAccounts.contains(account) {
+                    try spool.add(batch: "statements", lines, of: account, isRead: true)
+                } else {
+                    try spool.add(listing: lines, of: account)
+                }
             }
         }
     }
@@ -392,6 +426,7 @@ private protocol LedgerRecord: Decodable {
 
 extension PaymentRecord: LedgerRecord {}
 extension PayoutRecord: LedgerRecord {}
+extension AdjustmentRecord: LedgerRecord {}
 
 private struct Version: LedgerRecord {
     let id: String

@@ -60,6 +60,8 @@ enum ReconcileText {
             parts.append("In flight, \(lines.count):\n" + lines.joined(separator: "\n"))
         }
         switch report.verdict {
+        case .balanced where report.flows.contains(where: { $0.adjusted != 0 }):
+            parts.append("No break. The sums differ by operators' bookings.")
         case .balanced where report.totals.contains(where: { $0.ours != $0.theirs }):
             parts.append("No break. The sums can differ until every processor has reported.")
         case .balanced:
@@ -91,6 +93,10 @@ enum ReconcileText {
             if flow.keptByAcquirers != 0 {
                 table.add(flow.currency, "their fees", "\(-flow.keptByAcquirers)", "-")
             }
+            for (side, sum) in [
+                ("operators' bookings", flow.adjusted), ("written off", flow.writtenOff),
+            ]
+            where sum != 0 { table.add(flow.currency, side, "\(sum)", "-") }
             if hasBank {
                 table.add(flow.currency, "bank", "\(flow.receivedByBank)", "\(flow.paidOutByBank)")
             }

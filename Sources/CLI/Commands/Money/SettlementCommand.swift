@@ -15,6 +15,8 @@ struct SettlementCommand: ParsableCommand {
             """,
         subcommands: [
             SettlementListCommand.self, SettlementShowCommand.self, SettlementBreaksCommand.self,
+            SettlementBookCommand.self, SettlementChargeCommand.self,
+            SettlementWriteOffCommand.self, SettlementElsewhereCommand.self,
             SettlementResolveCommand.self, SettlementCorrectCommand.self,
             SettlementResendCommand.self, SettlementFailCommand.self, SettlementSkipCommand.self,
             SettlementReturnCommand.self, BatchCommand.settlementInspect,
@@ -116,7 +118,7 @@ struct SettlementResolveCommand: ParsableCommand {
             EXAMPLE:
               sunny settlement resolve acquirer-1:2:7 --note "sent twice" --dir /tmp/shop
 
-            Moves no money: only a right line in a later file does. sunny audit shows the note.
+            Moves no money, as book, charge and write-off do. sunny audit shows the note.
             """)
 
     @Argument(help: "The break, as `sunny settlement breaks` names it.")
@@ -161,14 +163,15 @@ struct SettlementCorrectCommand: ParsableCommand {
 
 struct SettlementSkipCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "skip", abstract: "Go on behind a batch of a processor.",
+        commandName: "skip", abstract: "Go on behind a batch, or a file.",
         discussion: """
             EXAMPLE:
               sunny settlement skip adyen --through 411 --dir /tmp/shop
 
             For an account whose earlier batches are not this cluster's, or a batch that is gone \
             for good. The payments of skipped batches stay pending. Naming a batch before the last \
-            one that was read books the later ones' fees again.
+            one that was read books the later ones' fees again. Of a folder, only a file that is \
+            missing or refused can be skipped.
             """)
 
     @Argument(help: "The link, or LINK/acct_… for a merchant's own account.")
@@ -193,7 +196,12 @@ extension AdminOption {
     func decideBreak(
         _ decision: BreakInput.Action, _ id: String, note: String, _ output: OutputOption
     ) throws {
-        let input = BreakInput(id: id, note: note)
+        try decideBreak(decision, id, BreakInput(id: id, note: note), output)
+    }
+
+    func decideBreak(
+        _ decision: BreakInput.Action, _ id: String, _ input: BreakInput, _ output: OutputOption
+    ) throws {
         let answer = try change(decision, input, remedy: "sunny settlement breaks shows them")
         output.tell(["id": id, "result": answer.line], answer.line)
     }
@@ -242,11 +250,14 @@ enum SettlementText {
             let foreign = hasNames ? [file.ignored.map { "\($0)" } ?? "-", name] : []
             read.add(row: [file.id, file.day, kind] + counts + [state] + foreign)
         }
-        var broken = TextTable("BREAK", "KIND", "AGE", "OWNER", "SUBJECT", "WHAT")
+        var broken = TextTable(
+            "BREAK", "KIND", "AGE", "OWNER", "SUBJECT", "AMOUNT", "ENDS BY", "WHAT")
         for one in breaks {
             broken.add(
                 one.id, one.kind, age(one.ageSeconds), one.resolution == nil ? one.owner : "-",
-                one.subject, one.detail + (one.resolution.map { "; resolved: \($0)" } ?? ""))
+                one.subject, one.amount.map { "\($0) \(one.currency ?? "")" } ?? "-",
+                one.resolution == nil ? one.actions?.joined(separator: ",") ?? "-" : "-",
+                one.detail + (one.resolution.map { "; resolved: \($0)" } ?? ""))
         }
         if breaks.isEmpty { return read.text }
         return files.isEmpty ? broken.text : read.text + "\n\n" + broken.text

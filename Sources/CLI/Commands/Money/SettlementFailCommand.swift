@@ -4,19 +4,20 @@ import CommandKit
 
 struct SettlementFailCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "fail", abstract: "Fail a payout that was sent again, and then rejected.",
+        commandName: "fail", abstract: "Fail a refund, capture or payout that will never be made.",
         discussion: """
             EXAMPLE:
+              sunny settlement fail pi_1a0…:unconfirmed-0 --note "they have none" --dir /tmp/shop
               sunny settlement fail po_1a0…:bank --note "the bank pays neither" --dir /tmp/shop
 
-            A rejection does not say which order it means. Ask the bank first: the amount becomes \
-            available, and is paid out anew. sunny audit shows the note.
+            Ask the processor or the bank first: the merchant gets the amount of a refund or \
+            payout back, and may send it again. sunny audit shows the note.
             """)
 
-    @Argument(help: "The rejection's break, as `sunny settlement breaks` names it.")
+    @Argument(help: "The break, as `sunny settlement breaks` names it.")
     var id: String
 
-    @Option(help: "How you know that the bank will pay none of the orders.")
+    @Option(help: "How you know that it will not be made.")
     var note: String
 
     @OptionGroup var node: AdminOption

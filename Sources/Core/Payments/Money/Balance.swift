@@ -24,7 +24,7 @@ public struct Balance: Hashable, Sendable {
     }
 }
 
-/// `txn_`, the stem of a payment or payout, and the place among its posted entries in base 62.
+/// `txn_`, the stem of its source, and the place among the posted entries of that in base 62.
 public struct BalanceTransactionID: Hashable, Sendable, CustomStringConvertible {
     public let stem: IdentifierStem
     public let place: Int
@@ -59,6 +59,7 @@ public struct BalanceTransaction: Hashable, Sendable {
     public enum Source: Hashable, Sendable {
         indirect case payment(Payment)
         indirect case payout(Payout)
+        indirect case adjustment(Adjustment)
     }
 
     public let id: BalanceTransactionID
@@ -91,6 +92,7 @@ extension BalanceTransaction.Source {
         switch self {
         case .payment(let payment): MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
         case .payout(let payout): payout.terms.owner
+        case .adjustment(let adjustment): adjustment.owner
         }
     }
 
@@ -98,6 +100,7 @@ extension BalanceTransaction.Source {
         switch self {
         case .payment(let payment): payment.settlementCurrency
         case .payout(let payout): payout.terms.amount.currency
+        case .adjustment(let adjustment): adjustment.credited.currency
         }
     }
 
@@ -112,6 +115,7 @@ extension BalanceTransaction.Source {
                 transactions(in: payment.ledger, payment.id.stem)
             }
         case .payout(let payout): transactions(in: payout.ledger, payout.id.stem)
+        case .adjustment(let adjustment): transactions(in: adjustment.ledger, adjustment.stem)
         }
     }
 
@@ -197,6 +201,7 @@ extension BalanceTransaction.Source: BinaryCodable {
         switch self {
         case .payment(let payment): writer.fields(0, payment)
         case .payout(let payout): writer.fields(1, payout)
+        case .adjustment(let adjustment): writer.fields(2, adjustment)
         }
     }
 
@@ -205,6 +210,7 @@ extension BalanceTransaction.Source: BinaryCodable {
         switch try reader.readByte() {
         case 0: self = .payment(try reader.field())
         case 1: self = .payout(try reader.field())
+        case 2: self = .adjustment(try reader.field())
         default: throw .invalid(what: "source of a transaction", offset: start)
         }
     }

@@ -20,8 +20,8 @@ extension BalanceTransaction {
             } else {
                 ("payout_failure", "payout_reversal")
             }
-        case .settlement: ("adjustment", "other_adjustment")
-        case .disputeLost, .batchLine: preconditionFailure("\(id) changes no balance")
+        case .settlement, .batchLine: ("adjustment", "other_adjustment")
+        case .disputeLost: preconditionFailure("\(id) changes no balance")
         }
     }
 
@@ -32,12 +32,14 @@ extension BalanceTransaction {
 
     package var shownDescription: String? {
         switch (source, entry.cause) {
-        case (_, .disputeCorrected): "Correction: \(sourceID) had taken too little"
-        case (_, .settlement): "Exchange difference: \(sourceID) at the processor's rate"
+        case (_, .disputeCorrected): "Correction: \(sourceID ?? "") had taken too little"
+        case (_, .settlement): "Exchange difference: \(sourceID ?? "") at the processor's rate"
         case (_, .payout(.held)): "Held back for pending refunds"
         case (_, .payout(.released)): "Left in the balance for pending refunds"
         case (.payment(let payment), _): payment.terms.description
         case (.payout(let payout), _): payout.terms.description
+        case (.adjustment(let adjustment), _):
+            "Adjustment by the gateway" + (adjustment.payment.map { " for \($0)" } ?? "")
         }
     }
 
@@ -46,11 +48,13 @@ extension BalanceTransaction {
         case refund(Refund, Payment)
         case dispute(Dispute, Payment)
         case payout(Payout)
+        case adjustment
     }
 
     package var subject: Subject {
         switch source {
         case .payout(let payout): return .payout(payout)
+        case .adjustment: return .adjustment
         case .payment(let payment):
             switch entry.cause {
             case .charge(let number, _), .captureReturned(let number, _),
@@ -68,12 +72,14 @@ extension BalanceTransaction {
         }
     }
 
-    package var sourceID: String {
+    /// Nil for an adjustment, which is no object of the API.
+    package var sourceID: String? {
         switch subject {
         case .charge(let attempt, let payment): payment.chargeID(attempt)
         case .refund(let refund, let payment): payment.refundID(refund)
         case .dispute(let dispute, let payment): payment.disputeID(dispute)
         case .payout(let payout): payout.id.description
+        case .adjustment: nil
         }
     }
 }

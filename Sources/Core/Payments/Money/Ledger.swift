@@ -77,7 +77,7 @@ public struct LedgerEntry: Hashable, Sendable {
         case payout(PayoutStep)
         /// A capture has failed after it was posted. This and later cases need version 9.
         case captureReturned(attempt: Int, capture: Int)
-        /// A line of a processor's batch.
+        /// A line of a processor's batch, or an operator's `Adjustment` for one.
         case batchLine
     }
 

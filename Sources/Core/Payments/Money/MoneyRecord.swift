@@ -19,6 +19,7 @@ public enum MoneyRecord: Hashable, Sendable {
     case branding(Branding)
     case report(ReportRun)
     case sanctions(SanctionsCase)
+    case adjustment(Adjustment)
     /// Stored only as the object of an event.
     case balance(Balance)
 
@@ -30,6 +31,7 @@ public enum MoneyRecord: Hashable, Sendable {
         case .branding(let branding): branding.owner
         case .report(let run): run.owner
         case .sanctions(let found): found.header.owner
+        case .adjustment(let adjustment): adjustment.owner
         case .balance(let balance): balance.owner
         }
     }
@@ -76,6 +78,7 @@ extension MoneyRecord: BinaryCodable {
         case .branding(let branding): writer.fields(93, branding)
         case .report(let run): writer.fields(221 as UInt8, run)
         case .sanctions(let found): writer.fields(223 as UInt8, found)
+        case .adjustment(let adjustment): writer.fields(60, adjustment)
         case .balance(let balance): writer.fields(3, balance)
         }
     }
@@ -91,6 +94,7 @@ extension MoneyRecord: BinaryCodable {
             var file: EvidenceFile = try reader.field()
             file.purpose = .logo
             self = .file(file)
+        case 60: self = .adjustment(try reader.field())
         case 93: self = .branding(try reader.field())
         case 223: self = .sanctions(try reader.field())
         case 221: self = .report(try reader.field())

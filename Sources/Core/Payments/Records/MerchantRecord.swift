@@ -49,6 +49,7 @@ public enum MerchantRecord: Hashable, Sendable {
         case .money(.branding(let record)): visitor.visit(record) { .money(.branding($0)) }
         case .money(.sanctions(let record)): visitor.visit(record) { .money(.sanctions($0)) }
         case .money(.report(let record)): visitor.visit(record) { .money(.report($0)) }
+        case .money(.adjustment(let record)): visitor.visit(record) { .money(.adjustment($0)) }
         case .checkout(.session(let record)): visitor.visit(record) { .checkout(.session($0)) }
         case .checkout(.link(let record)): visitor.visit(record) { .checkout(.link($0)) }
         case .teamMember(let record): visitor.visit(record) { .teamMember($0) }
@@ -119,7 +120,7 @@ extension MerchantRecord: BinaryCodable {
         case .endpoint: self = .endpoint(try reader.field())
         case .auditLine: self = .auditLine(try reader.field())
         case .setupIntent: self = .setupIntent(try reader.field())
-        case .payout, .plan, .file, .balance, .branding, .reportRun, .sanctionsCase:
+        case .payout, .plan, .file, .balance, .branding, .reportRun, .sanctionsCase, .adjustment:
             self = .money(try reader.field())
         case .session, .paymentLink: self = .checkout(try reader.field())
         case .teamMember: self = .teamMember(try reader.field())

@@ -38,6 +38,7 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
     case privacyJob = 234
     case device = 152
     case deviceSale = 153
+    case adjustment = 154
     /// Has no row: only events keep it.
     case balance = 0
 
@@ -66,6 +67,7 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
         case .plan, .balance: RecordSchema(.init(record: 6), needs: .settlement)
         case .branding: RecordSchema(.init(record: 6), needs: .branding)
         case .sanctionsCase: RecordSchema(.init(record: 6), needs: .sanctions)
+        case .adjustment: RecordSchema(.init(record: 6), needs: .breakActions)
         case .reportRun:
             RecordSchema(
                 .init(record: 6, query: 221, list: 221), needs: .reports)
@@ -169,6 +171,10 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
             .init(.followsMerchant, unknown, .period(.payments, .others), .noPerson, .absent)
         case .deviceSale:
             .init(.followsMerchant, .carried, .period(.payments, .others), .noPerson, .absent)
+        case .adjustment:
+            .init(
+                .followsMerchant, .rebuilt(from: "operators' decisions"),
+                .period(.payments, .others), .noPerson, .screened(by: "the readers of files"))
         case .balance:
             .init(
                 .followsMerchant, .rebuilt(from: "the books"), .forever(because: "has no row"),

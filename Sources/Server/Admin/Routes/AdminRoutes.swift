@@ -1,6 +1,7 @@
 import MerchantAPI
 import MerchantConsole
 import Node
+import Payments
 import Requests
 import Settings
 
@@ -74,7 +75,14 @@ package enum AdminRoutes {
         .dump("decisions") { await RiskPage.decisions(of: $0.node) },
         .dump("payments") { await $0.node.paymentLines { JSON.line(PaymentRecord($0)) } },
         .dump("payouts") {
-            await MoneyOperations($0.node).payoutLines { JSON.line(PayoutRecord($0)) }
+            await MoneyOperations($0.node).recordLines(of: Payout.self) {
+                JSON.line(PayoutRecord($0))
+            }
+        },
+        .dump("adjustments") {
+            await MoneyOperations($0.node).recordLines(of: Adjustment.self) {
+                JSON.line(AdjustmentRecord($0))
+            }
         },
     ]
 

@@ -7,9 +7,15 @@ package import Topology
 // A shard's log of the changes that the lake needs, from its first export on. A line names two
 // versions of an object; their rows are made from the object's own history when they are asked for.
 
-/// A place in the order of a first export: payments by id, and then payouts.
+/// A place in the order of a first export: payments by id, payouts, and adjustments.
 package struct ExportPlace: Hashable, Comparable, Sendable {
-    package enum Kind: UInt8, Sendable { case payment, payout, end }
+    package enum Kind: UInt8, Sendable {
+        case payment, payout, end
+        /// From version 20 of the cluster on.
+        case adjustment
+
+        fileprivate var rank: UInt8 { self == .end ? .max : rawValue }
+    }
 
     package let kind: Kind
     /// Nil before all objects of the kind.
@@ -17,7 +23,9 @@ package struct ExportPlace: Hashable, Comparable, Sendable {
 
     package init(kind: Kind, stem: IdentifierStem? = nil) { (self.kind, self.stem) = (kind, stem) }
 
-    package var rowKind: AggregateKind { kind == .payment ? .payment : .payout }
+    package var rowKind: AggregateKind {
+        kind == .payment ? .payment : kind == .adjustment ? AggregateKind(.adjustment) : .payout
+    }
 
     package func key(in group: GroupID) -> AggregateKey {
         AggregateKey(group: group, kind: rowKind, name: stem.map { AggregateName($0) } ?? "")
@@ -26,7 +34,7 @@ package struct ExportPlace: Hashable, Comparable, Sendable {
     package func lies(in slots: SlotRange) -> Bool { stem.map { slots.contains($0.slot) } ?? false }
 
     package static func < (left: ExportPlace, right: ExportPlace) -> Bool {
-        guard left.kind == right.kind else { return left.kind.rawValue < right.kind.rawValue }
+        guard left.kind == right.kind else { return left.kind.rank < right.kind.rank }
         guard let end = right.stem else { return false }
         return left.stem.map { $0 < end } ?? true
     }
@@ -54,6 +62,8 @@ package struct ChangeLine: Hashable, Sendable {
             (object, after) = (
                 ExportPlace(kind: .payout, stem: payout.id.stem), PayoutStage(payout).version
             )
+        case .record(.money(.adjustment(let adjustment)))? where aggregate?.transactions != []:
+            (object, after) = (ExportPlace(kind: .adjustment, stem: adjustment.stem), 1)
         default: return nil
         }
     }
@@ -144,7 +154,7 @@ package struct ChangeLog {
                 }
             }
         case .recordChanged(.money(.payout), _), .recordCarried(.money(.payout)), .erased,
-            .changesKept:
+            .recordChanged(.money(.adjustment), _), .changesKept:
             true
         default: false
         }

@@ -20,6 +20,33 @@ extension GatewayMachine {
         ]
     }
 
+    static func keys(of adjustment: Adjustment, _ group: GroupID) -> [AggregateKey] {
+        let (owner, currency) = (adjustment.owner, adjustment.credited.currency)
+        return [
+            .books(owner, adjustment.amount.currency, with: adjustment.link, in: group),
+            .books(owner, currency, with: adjustment.link, in: group),
+            .books(owner, currency, in: group), .purse(owner, currency, in: group),
+        ]
+    }
+
+    private static func post(
+        _ adjustment: Adjustment, _ context: EntryContext, _ table: inout Table
+    ) {
+        let link = adjustment.link
+        func postToLink(_ entry: LedgerEntry?, in currency: Currency) {
+            guard let entry else { return }
+            let key = AggregateKey.books(adjustment.owner, currency, with: link, in: context.group)
+            var books = LedgerBalances(table.take(key))
+            books.post(entry) { _ in true }
+            table.set(key, .books(books, owner: "link:\(link)"))
+        }
+        postToLink(adjustment.exchange, in: adjustment.amount.currency)
+        guard adjustment.to.belongsToMerchant, !adjustment.isVoid else {
+            return postToLink(adjustment.ledger.first, in: adjustment.credited.currency)
+        }
+        post(adjustment.ledger, of: .adjustment(adjustment), with: link, context, &table)
+    }
+
     /// Posts a payment's entries from a place on. Of a converted one the link's books have all
     /// that is in its own currency.
     static func post(
@@ -106,6 +133,7 @@ extension GatewayMachine {
             post(
                 Array(payout.ledger[count...]), of: .payout(payout), with: payout.terms.bank,
                 context, &table)
+        case .adjustment(let adjustment): post(adjustment, context, &table)
         case .file(let file):
             guard file.state == .removed else { return }
             for number in 0..<file.pieceCount {

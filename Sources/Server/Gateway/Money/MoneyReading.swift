@@ -77,6 +77,9 @@ extension Replica where Machine == GatewayMachine {
     package func transaction(_ id: BalanceTransactionID) async -> BalanceTransaction? {
         var source = await payment(PaymentID(stem: id.stem)).map(BalanceTransaction.Source.payment)
         if source == nil { source = await payout(PayoutID(stem: id.stem)).map { .payout($0) } }
+        if source == nil, let found: Adjustment = await stored(id.stem) {
+            source = .adjustment(found)
+        }
         return source?.transactions.first { $0.id == id }
     }
 
@@ -100,13 +103,15 @@ extension Replica where Machine == GatewayMachine {
 }
 
 extension GatewayAggregate {
-    /// Those of a payment or a payout.
+    /// Those of a payment, a payout or an adjustment.
     package var transactions: [BalanceTransaction] {
         switch self {
         case .payment(let recorded):
             BalanceTransaction.Source.payment(recorded.payment).transactions
         case .record(.money(.payout(let payout))):
             BalanceTransaction.Source.payout(payout).transactions
+        case .record(.money(.adjustment(let adjustment))):
+            BalanceTransaction.Source.adjustment(adjustment).transactions
         default: []
         }
     }

@@ -123,7 +123,10 @@ extension MoneyRow {
         case .account: (Self.accountList, 0, false)
         case .progress(let done): (done.file.header.source, Int64(done.file.header.number), false)
         case .break(let found):
-            (Self.breakList(isOpen: found.resolution == nil), found.since.milliseconds, false)
+            (
+                Self.breakList(isOpen: found.resolution == nil), found.since.milliseconds,
+                found.booking?.isDue == true
+            )
         case .piece(_, _, let bytes): ("", bytes.isEmpty ? AggregateKey.notDue : .max, false)
         case .submission(let one): ("", 0, !one.isSent)
         }

@@ -12,6 +12,9 @@ extension AggregateKind {
         (RecordKind.allCases.filter { $0 != .balance }.map(\.rawValue)
         + RowKind.allCases.map(\.rawValue) + RowKind.reservedForModels).map { Self(rawValue: $0) }
 
+    /// The kinds whose rows have balance transactions.
+    package static let transactionSources: [AggregateKind] = [.payment, .payout, Self(.adjustment)]
+
     /// The only other numbers that a shard decodes are those reserved for models.
     package var policy: KindPolicy {
         RowKind(rawValue: rawValue)?.policy ?? RecordKind(rawValue: rawValue)?.policy

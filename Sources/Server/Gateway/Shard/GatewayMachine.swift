@@ -63,6 +63,9 @@ public enum GatewayMachine: ShardMachine {
                 if case .money(.payout(let payout)) = record {
                     keys.known += Self.keys(of: payout.terms, group)
                 }
+                if case .money(.adjustment(let adjustment)) = record {
+                    keys.known += Self.keys(of: adjustment, group)
+                }
             case .delivered(let progress):
                 keys.known += progress.map { .delivery($0.endpoint, in: group) }
             case .cardsResealed(let cards):

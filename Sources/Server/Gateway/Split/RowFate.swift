@@ -49,7 +49,7 @@ package enum RowFate: Hashable, Sendable {
         self = stem.map { .follows($0.slot) } ?? other
     }
 
-    init(_ row: MoneyRow) {
+    package init(_ row: MoneyRow) {
         switch row {
         case .transaction(let line), .share(let line): self.init(line.id.stem)
         case .purse(let purse): self.init(purse.owner.merchant.stem)

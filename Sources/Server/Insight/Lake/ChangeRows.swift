@@ -56,6 +56,7 @@ package struct ChangeRows: Sendable {
         case .payment(let recorded)?: recorded.state(at: version).map { ObjectRows($0).rows }
         case .record(.money(.payout(let payout)))?:
             ObjectRows(payout, at: PayoutStage(version: version)).rows
+        case .record(.money(.adjustment(let adjustment)))?: ObjectRows(adjustment).rows
         default: nil
         }
     }

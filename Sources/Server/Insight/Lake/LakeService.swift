@@ -162,6 +162,10 @@ package actor LakeService: AnsweringService {
     private func scan(after place: ExportPlace, _ slots: SlotRange) async throws(Gap)
         -> ([ExportPlace: [UInt8]], ExportPlace)
     {
+        let hasAdjustments = replica.host.clusterVersion.supports(.breakActions)
+        let next: ExportPlace.Kind =
+            place.kind == .payment
+            ? .payout : place.kind == .payout && hasAdjustments ? .adjustment : .end
         let page = await replica.page(place.rowKind, after: place.stem?.text) { aggregates, last in
             var objects: [ExportPlace: [UInt8]] = [:]
             for aggregate in aggregates {
@@ -171,7 +175,7 @@ package actor LakeService: AnsweringService {
                 objects[line.object] = ChangeRows.encoded(line, of: aggregate)
             }
             let end = last.map { ExportPlace(kind: place.kind, stem: IdentifierStem($0)) }
-            return (objects, end ?? ExportPlace(kind: place.kind == .payment ? .payout : .end))
+            return (objects, end ?? ExportPlace(kind: next))
         }
         guard let page else { throw .unavailable }
         return page

@@ -72,6 +72,11 @@ struct ObjectRows {
         }
     }
 
+    init(_ adjustment: Adjustment) {
+        (owner, account) = (adjustment.owner, .text(adjustment.owner.merchant.description))
+        for one in BalanceTransaction.Source.adjustment(adjustment).transactions { add(one, nil) }
+    }
+
     private mutating func add(_ attempt: Attempt, of payment: Payment) {
         let (failure, risk, instrument) = (attempt.failure, attempt.risk, attempt.method.instrument)
         let outcome =
@@ -105,7 +110,7 @@ struct ObjectRows {
             .balanceTransactions, transaction.id.description, entry.at, transaction.source.currency,
             attempt,
             [
-                .text(transaction.sourceID), .text(words.type), .text(words.category),
+                .text(transaction.sourceID ?? ""), .text(words.type), .text(words.category),
                 .number(entry.merchantGross),
                 .number(entry.fee), .number(entry.merchantNet),
             ])

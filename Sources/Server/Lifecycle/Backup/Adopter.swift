@@ -258,6 +258,12 @@ actor Adopter: LoopActor {
         if case .recordChanged(let record, _) = event {
             return shard.holds(record.merchant.stem.slot)
         }
+        if case .stored(let rows) = event {
+            // The break of a line stays in the shard that has read the line.
+            return rows.filter { $0.carried != nil }.allSatisfy {
+                RowFate($0).slot.map(shard.holds) ?? (log.group == replica.group)
+            }
+        }
         if case .opaque(let rows) = event {
             return rows.compactMap { RetentionRows.fate(of: $0).slot }.allSatisfy(shard.holds)
         }
@@ -331,11 +337,25 @@ extension ShardEvent {
         case .erased: true
         case .opaque(let rows): rows.contains(where: RetentionRows.outlivesRestore)
         case .recordChanged(let record, _): record.outlivesRestore
+        case .stored(let rows): rows.contains { $0.carried != nil }
         default: false
         }
     }
 
     fileprivate var carried: ShardEvent {
-        if case .recordChanged(let record, _) = self { .recordCarried(record) } else { self }
+        switch self {
+        case .recordChanged(let record, _): .recordCarried(record)
+        case .stored(let rows): .stored(rows.compactMap { $0.carried.map(MoneyRow.break) })
+        default: self
+        }
+    }
+}
+
+extension MoneyRow {
+    /// A break that an operator has booked. The restore has lost its entries: they are due again.
+    fileprivate var carried: ClearingBreak? {
+        guard case .break(var found) = self, found.booking != nil else { return nil }
+        found.booking?.isDue = true
+        return found
     }
 }

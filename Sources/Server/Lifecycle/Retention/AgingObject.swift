@@ -51,6 +51,7 @@ package struct AgingObject: Sendable {
         case .payment(let recorded): describe(recorded)
         case .money(.break(let found)) where found.kind != .file:
             (lastUsed, isOpen, source) = (found.since, found.resolution == nil, found.source)
+            if found.booking?.isDue == true { isOpen = true }
             parent = PaymentID(found.subject)?.stem ?? PayoutID(found.subject)?.stem
         case .backup(.adopted(_, let payment)): parent = payment.stem
         default:

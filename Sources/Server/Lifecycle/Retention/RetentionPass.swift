@@ -177,7 +177,7 @@ actor RetentionPass: LoopActor {
 
     /// A report reads the carried sums and the transactions at different times.
     private func isInReport(_ object: AgingObject) async -> Bool {
-        guard object.key.kind == .payment || object.key.kind == .payout else { return false }
+        guard AggregateKind.transactionSources.contains(object.key.kind) else { return false }
         return await replica.openAggregates(AggregateKind(.reportRun)).contains {
             $0.record?.owner == object.owner
         }
@@ -221,7 +221,7 @@ actor RetentionPass: LoopActor {
             if verdict == .erase { erased.append(key) }
             guard verdict == .remove else { continue }
             removed += object.rows(of: aggregate)
-            guard key.kind == .payment || key.kind == .payout else { continue }
+            guard AggregateKind.transactionSources.contains(key.kind) else { continue }
             sums.add(aggregate.transactions, lastUsed: object.lastUsed)
             record.movements.add(aggregate, lastUsed: object.lastUsed)
             carries = true

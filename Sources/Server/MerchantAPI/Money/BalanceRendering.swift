@@ -66,6 +66,7 @@ extension JSONWriter {
             case .refund(let refund, let payment): writer.refund(refund, of: payment, expansion)
             case .dispute(let dispute, let payment): writer.dispute(dispute, of: payment, expansion)
             case .payout(let payout): writer.payout(payout, expansion)
+            case .adjustment: break
             }
         }
         member("status", transaction.availableSince == nil ? "pending" : "available")

@@ -110,6 +110,7 @@ components:
             - $ref: "#/components/schemas/RefundId"
             - $ref: "#/components/schemas/Charge"
             - $ref: "#/components/schemas/Refund"
+            - type: "null"
         status: {type: string, enum: [pending, available]}
         type:
           type: string

@@ -82,6 +82,29 @@ package actor MoneyOperations: NodePart {
         return .noSuchBreak
     }
 
+    /// Whether breaks have their money, and its actions.
+    package var booksBreaks: Bool { cluster.version.supports(.breakActions) }
+
+    /// - Parameter amount: for a break that lacks its own.
+    package func end(
+        _ id: String, _ action: BreakAction, amount: Money? = nil, note: String,
+        isTrial: Bool = false
+    ) async throws(MoneyObstacle) -> BreakAnswer {
+        try await decide(.end(id: id, action, amount: amount, note: note, isTrial: isTrial))
+    }
+
+    /// The answer of the shard that has the break; of several, the first that has done it.
+    package func decide(_ ask: BreakAsk) async throws(MoneyObstacle) -> BreakAnswer {
+        try checkVersion(.breakActions)
+        var found = BreakAnswer.noSuchBreak
+        for case .break(let answer) in try await self.ask(.break(ask)) where answer != .noSuchBreak
+        {
+            if case .done = answer { return answer }
+            found = answer
+        }
+        return found
+    }
+
     package func sanctions(_ ask: SanctionsAsk) async throws(MoneyObstacle) -> [SanctionsStanding] {
         try checkVersion(.sanctions)
         return try await self.ask(.sanctions(ask)).compactMap {
@@ -162,8 +185,9 @@ package actor MoneyOperations: NodePart {
     }
 
     /// Like `Node.paymentLines`.
-    package func payoutLines(_ line: @escaping @Sendable (Payout) -> [UInt8]) async -> PaymentLines?
-    {
-        await router.catchUp() ? PaymentLines(router.payoutPortions(line)) : nil
+    package func recordLines<Record: StoredRecord>(
+        of _: Record.Type, _ line: @escaping @Sendable (Record) -> [UInt8]
+    ) async -> PaymentLines? {
+        await router.catchUp() ? PaymentLines(router.recordPortions(line)) : nil
     }
 }

@@ -175,7 +175,7 @@ extension AggregateKey {
     fileprivate static func sources(of id: BalanceTransactionID, in group: GroupID)
         -> [AggregateKey]
     {
-        [AggregateKind.payment, .payout].map {
+        AggregateKind.transactionSources.map {
             AggregateKey(group: group, kind: $0, name: AggregateName(id.stem))
         }
     }

@@ -157,6 +157,7 @@ struct Bookkeeper {
             in: portion.file, to: end, applied: appliedCount, broken: breaks.count)
         if account != before, let progress = account.cursor.progress {
             if progress.isDone { account.last = portion.name }
+            breaks = await BreakDesk(treasury: treasury).admitting(breaks)
             let rows = breaks + closed + [.account(account), .progress(progress)]
             if await shard.propose(facts(of: held) + [.stored(rows)]), progress.isDone {
                 await treasury.wake()

@@ -38,12 +38,30 @@ package struct BooksClient: Sendable {
     /// Whether its listing is of money that is settled.
     package var isAtBank: Bool { books is StatementBooks }
 
-    package func batch(after last: String?) async throws(BooksFault) -> ProcessorBatch? {
-        try await books.batch(after: last, since: since, send: send)
+    package func batch(after last: String?, from start: Timestamp? = nil) async throws(BooksFault)
+        -> ProcessorBatch?
+    {
+        try await books.batch(after: last, since: start ?? since, send: send)
     }
 
+    package func listing(of period: BookPeriod) async throws(BooksFault) -> BookListing? {
+        guard let part = try await books.listing(of: period, send: send) else { return nil }
+        guard part.rest != period else { throw .unreadable("its list does not end") }
+        return BookListing(part.lines.filter(\.isWithinBounds), rest: part.rest)
+    }
+
+    /// All parts in one, the oldest first.
     package func lines(since: Timestamp) async throws(BooksFault) -> [BookLine]? {
-        try await books.lines(since: since, send: send)?.filter(\.isWithinBounds)
+        guard var part = try await listing(of: BookPeriod(start: since)) else { return nil }
+        guard part.rest != nil else { return part.lines }
+        var (lines, count) = (part.lines, 0)
+        while let rest = part.rest, let next = try await listing(of: rest) {
+            (part, count) = (next, count + 1)
+            lines += next.lines
+            guard max(lines.count, count * BookListing.pageCountMax) <= ProcessorBatch.lineCountMax
+            else { throw .unreadable("its list is too long to be read at once") }
+        }
+        return lines.sorted { ($0.at ?? since, $0.kind.turn) < ($1.at ?? since, $1.kind.turn) }
     }
 
     func disputes(since: Timestamp) async throws(BooksFault) -> [ProcessorNotice] {

@@ -22,25 +22,34 @@ actor StatementBooks: ProcessorBooks, LoopActor {
         nil
     }
 
-    nonisolated func lines(since: Timestamp, send: Send) async throws(BooksFault) -> [BookLine]? {
-        try await bookings(since: since)
+    nonisolated func listing(of period: BookPeriod, send: Send) async throws(BooksFault)
+        -> BookListing?
+    {
+        try await bookings(in: period)
     }
 
-    private func bookings(since: Timestamp) async throws(BooksFault) -> [BookLine] {
+    /// Its cursor counts the files. A booking that two of them have may be in two parts.
+    private func bookings(in period: BookPeriod) async throws(BooksFault) -> BookListing {
         let folder = source.folder.incoming
         guard let names = try? await exchange.run({ try $0.list(folder) }).get() else {
             throw .unavailable("\(folder) cannot be listed")
         }
-        var (lines, seen) = ([BookLine](), Set<BookLine>())
-        for name in names {
-            // A bank's day may be the one before ours.
-            lines += await bookings(in: "\(folder)/\(name)", from: CivilDay(since).advanced(by: -1))
-                .filter { seen.insert($0).inserted }
-            guard lines.count <= ProcessorBatch.lineCountMax else {
-                throw .unreadable("more than \(ProcessorBatch.lineCountMax) bookings")
+        // A bank's day may be the one before ours.
+        let day = CivilDay(period.start).advanced(by: -1)
+        var (lines, seen, rest) = ([BookLine](), Set<BookLine>(), period)
+        let first = Int(period.cursor.flatMap { UInt32($0) } ?? 0)
+        for (place, name) in names.sorted().enumerated().dropFirst(first) {
+            guard lines.count < BookListing.pageCountMax * 100 else {
+                rest.cursor = "\(place)"
+                return BookListing(lines, rest: rest)
             }
+            let own = await bookings(in: "\(folder)/\(name)", from: day)
+            guard own.count <= ProcessorBatch.lineCountMax else {
+                throw .unreadable("a file has more than \(ProcessorBatch.lineCountMax) bookings")
+            }
+            lines += own.filter { seen.insert($0).inserted }
         }
-        return lines
+        return BookListing(lines)
     }
 
     /// A refused file has no lines here: its break reports it.

@@ -181,7 +181,8 @@ struct Inbox {
                             id: "\(file.id):\(entry.place + 1)", kind: kind, source: source.name,
                             subject: ForeignText.shown(intake.subject, countMax: 64),
                             detail: "\(detail), in line \(entry.line.row) of \(file.name)",
-                            since: intake.now)))
+                            since: intake.now
+                        ).with(BreakMoney(entry.line.content), in: shard.host.clusterVersion)))
             }
         }
         if end > file.place || file.lines.count == 0 {

@@ -102,12 +102,15 @@ struct TransferMatcher {
                 age > Transfer.overdueDayCount
             else { continue }
             let sum = "\(one.amount.units) \(one.amount.currency)"
+            let units = one.bank == nil ? -one.amount.units : one.amount.units
+            let money = BreakMoney(moved: BookAmount(units, one.amount.currency))
             await treasury.inLane { @Sendable [one] treasury in
                 await treasury.report(
                     one.id, one.bank == nil ? .missingWithThem : .missingWithUs, link,
-                    subject: "transfer",
+                    subject: ClearingBreak.transferSubject,
                     one.bank.map { "\($0) has booked \(sum), which no file announces" }
-                        ?? "its file announces \(sum), which the bank has not booked")
+                        ?? "its file announces \(sum), which the bank has not booked",
+                    money: money)
             }
             one.isOpen = false
             if age > Transfer.openDayCount { await replace([one], resolving: nil) }
@@ -124,7 +127,11 @@ struct TransferMatcher {
                     old.amount == one.amount
                 else { return }
                 rows.append(.inbox(row))
-                if let note { rows += await treasury.replica.resolution(of: one.id, note) }
+                guard let note else { continue }
+                guard let undone = await BreakDesk(treasury: treasury).undoing(one.id) else {
+                    return
+                }
+                rows += await treasury.replica.resolution(of: one.id, note) + undone
             }
             await treasury.store(rows)
         }

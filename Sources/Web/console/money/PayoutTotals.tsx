@@ -2,13 +2,14 @@ import { Card, Column, Loaded, Table, formatAmount, formatCount, usePolling } fr
 import { get } from "../api/client";
 import { Payout } from "../api/objects";
 
-/** The last two are shown only where they are not zero. */
+/** The last three are shown only where they are not zero. */
 const LINES = [
   ["charges", "Charges"],
   ["refunds", "Refunds"],
   ["disputes", "Disputes"],
   ["fees", "Fees"],
   ["other_payouts", "Payouts by hand, and returned ones"],
+  ["adjustments", "Adjustments"],
   ["carried", "Carried over"],
 ] as const;
 

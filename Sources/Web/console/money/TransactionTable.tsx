@@ -33,7 +33,7 @@ export function TransactionTable(props: { rows: Transaction[]; brief?: boolean }
       columns={brief ? BRIEF : COLUMNS}
       rows={rows}
       rowKey={byId}
-      href={brief ? undefined : ({ source }) => addressOf(source) ?? at("balance")}
+      href={brief ? undefined : ({ source }) => addressOf(source ?? "") ?? at("balance")}
       empty={
         <Empty title="No transactions">
           Each capture, refund, dispute and payout appears here with its fee.

@@ -1,0 +1,136 @@
+public import Payments
+public import Primitives
+
+/// An operator's way to end a break, by the name of its command.
+public enum BreakCommand: String, Hashable, Sendable, CaseIterable {
+    case book, charge, elsewhere, fail, resend, `return`, repaid, correct, skip, resolve
+    case writeOff = "write-off"
+}
+
+/// The actions that decide the money of a break. From version 20 of the cluster on.
+public enum BreakAction: Hashable, Sendable {
+    /// The line is about this payment.
+    case book(PaymentID)
+    /// The merchant bears the difference, or gains it. Nil for the merchant of the break's subject.
+    case charge(MerchantID?)
+    /// The gateway does.
+    case writeOff
+    /// Another acquirer has moved the awaited money.
+    case elsewhere
+    /// The awaited movement will never be made.
+    case fail
+
+    public var command: BreakCommand {
+        switch self {
+        case .book: .book
+        case .charge: .charge
+        case .writeOff: .writeOff
+        case .elsewhere: .elsewhere
+        case .fail: .fail
+        }
+    }
+}
+
+extension ClearingBreak {
+    /// The subject of a break about an acquirer's transfer to the gateway's bank.
+    public static let transferSubject = "transfer"
+
+    /// The commands that end it. `resolve` hides any break, and is named only where that leaves no
+    /// money unexplained.
+    public var commands: [BreakCommand] {
+        guard kind != .file else { return [.resolve] }
+        var found: [BreakCommand] = []
+        if case .awaited(let amount, _)? = money {
+            found = [.elsewhere] + (amount.minorUnits > 0 ? [.charge] : []) + [.writeOff]
+        } else if money?.difference != nil || lacksAmount {
+            found = (isOfLine ? [.book] : []) + [.charge, .writeOff]
+        }
+        if mayFail { found.insert(.fail, at: 0) }
+        // These breaks name their command where it applies.
+        if detail.contains("settlement resend") || orderNumber ?? 0 > 0 { found.append(.resend) }
+        if id.contains(":surplus-") { found += [.return, .repaid] }
+        if id == Self.id(ofShareIn: subject) { found.append(.correct) }
+        let isBookable = money?.difference.map { $0.minorUnits.magnitude <= Adjustment.amountMax }
+        return isBookable == true ? found : found + [.resolve]
+    }
+
+    /// Whether it is about a line of the gateway's own account at an acquirer or a bank.
+    public var isOfLine: Bool {
+        kind != .file && id.hasPrefix(source + ":") && subject != Self.transferSubject
+            && BookSource(source)?.merchant == nil && PayoutID(subject) == nil
+    }
+
+    /// Whether the source may have moved money that the break does not state, as those from before
+    /// version 20 do not. An operator then names the amount.
+    public var lacksAmount: Bool {
+        guard money == nil, kind != .file, BookSource(source)?.merchant == nil else { return false }
+        return id.hasPrefix(source + ":") || subject == Self.transferSubject
+            || id == subject + ":bank" && !detail.contains("settlement fail")
+    }
+
+    /// The payout that an operator may fail, as the bank has never answered it.
+    public var unansweredPayout: PayoutID? {
+        id == subject || orderNumber ?? 0 > 0 ? PayoutID(subject) : nil
+    }
+
+    private var orderNumber: Int? { PayoutDelivery.parts(ofName: id)?.1 }
+
+    private var mayFail: Bool {
+        if case .awaited(_, .refund)? = money { return true }
+        return id.hasPrefix(subject + ":unconfirmed") && !id.contains(":surplus-")
+            || number(after: "undecided-") != nil || unansweredPayout != nil
+            || id == subject + ":bank" && detail.contains("settlement fail")
+    }
+
+    /// The number in an id such as `PAYMENT:unconfirmed-2`.
+    func number(after part: String) -> Int? {
+        let start = "\(subject):\(part)"
+        return id.hasPrefix(start) ? UInt16(id.dropFirst(start.count)).map { Int($0) } : nil
+    }
+
+    /// The item that it waits for; nil once that has come. Old breaks name it only by their id.
+    public func awaitedItem(of payment: Payment) -> SettlementItem? {
+        var item: SettlementItem?
+        if case .awaited(_, let own)? = money {
+            item = own
+        } else if let place = BalanceTransactionID(id)?.place {
+            item = payment.ledger.filter(\.isPosted).dropFirst(place).first?.cause.settledBy
+        } else if id == subject + ":unconfirmed",
+            case .capture(let attempt, let number, _)? = payment.nextEffect?.kind
+        {
+            item = .capture(attempt: attempt, number: number)
+        } else if let number = number(after: "unconfirmed-"), number < payment.refunds.count,
+            payment.owed(for: .refund(number: number)) == nil
+        {
+            switch payment.refunds[number].state {
+            case .requested, .pending: item = .refund(number: number)
+            case .succeeded, .failed, .canceled: break
+            }
+        }
+        return item.flatMap { payment.isSettled($0) ? nil : $0 }
+    }
+}
+
+extension BreakAction: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .book(let payment): writer.fields(0, payment)
+        case .charge(let merchant): writer.fields(1, merchant)
+        case .writeOff: writer.fields(2)
+        case .elsewhere: writer.fields(3)
+        case .fail: writer.fields(4)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .book(try reader.field())
+        case 1: self = .charge(try reader.field())
+        case 2: self = .writeOff
+        case 3: self = .elsewhere
+        case 4: self = .fail
+        default: throw .invalid(what: "action on a break", offset: start)
+        }
+    }
+}

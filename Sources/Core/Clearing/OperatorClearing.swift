@@ -1,0 +1,121 @@
+import Connectors
+public import Payments
+import Primitives
+
+// Decides an operator's word about one payment, in place of a line.
+
+extension PaymentClearing {
+    /// Takes a booking's step, and returns its adjustment with the payment's accounts and currency.
+    public mutating func take(_ booking: BreakBooking) throws(LineFault) -> Adjustment {
+        var (next, adjustment) = (self, booking.adjustment)
+        guard payment.isLive == adjustment.owner.isLive, !payment.isPaidToMerchant else {
+            throw .broken(
+                .state, "the payment is of another mode, or of its merchant's own account")
+        }
+        adjustment.owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
+        switch booking.step {
+        case .settle(_, let item):
+            try next.settleByHand(item)
+            adjustment.from = settlementAccount
+            // The merchant gives back the sum that it got, and not one at today's rate.
+            let own = BalanceTransaction.Source.payment(next.payment).transactions
+                .first { $0.entry.cause.settledBy == item }
+            if adjustment.to == .merchantAvailable, let own, own.rate != nil {
+                adjustment.converted = Money(
+                    minorUnits: -own.entry.merchantGross, currency: payment.settlementCurrency)
+            }
+        case .book(_, let line): try next.book(line, &adjustment)
+        case .none, .undo: break
+        }
+        self = next
+        return adjustment
+    }
+
+    /// Ends the wait that a break reports: the other side will never do it.
+    public mutating func fail(_ found: ClearingBreak) throws(LineFault) {
+        var next = self
+        let item = found.awaitedItem(of: payment)
+        let close = found.number(after: "unconfirmed-close-")
+        if let effect = payment.effects.first(where: {
+            $0.isOpen && ($0.number == close || item != nil && $0.item == item)
+        }) {
+            let code = close == nil ? "operator" : Reading.unproven
+            try next.run(.effectRefused(number: effect.number, responseCode: code))
+            if case .capture = effect.kind { next.correct() }
+        } else if case .refund(let number)? = item {
+            try next.run(.concludeRefund(number: number, .returned))
+            // No line will come for a confirmed refund or for its return, which cancel out.
+            for own in [SettlementItem.refund(number: number), .returnedRefund(number: number)]
+            where next.payment.owed(for: own) != nil && !next.payment.isSettled(own) {
+                try next.settleByHand(own)
+            }
+        } else if let number = found.number(after: "undecided-"), number < payment.disputes.count,
+            case let status = payment.disputes[number].status, status.isOpen
+        {
+            // An inquiry has taken no money, and is only closed.
+            try next.run(.closeDispute(number: number, status.holdsMoney ? .lost : .won))
+        }
+        guard next.events.count > events.count else {
+            throw .broken(.state, "the payment does not wait for it any more")
+        }
+        self = next
+    }
+
+    private var settlementAccount: LedgerAccount {
+        payment.attempts.last?.arrangement == nil ? .bank : .processorClearing
+    }
+
+    /// A processor's line is read as if it had named the payment. Any other settles the oldest item
+    /// of its amount.
+    private mutating func book(_ given: BookLine?, _ adjustment: inout Adjustment) throws(LineFault)
+    {
+        let amount = adjustment.amount
+        var fault = LineFault.broken(
+            .amount, "the payment awaits no \(amount.minorUnits) \(amount.currency.code)")
+        if var line = given, let attempt = payment.attempts.last, attempt.arrangement != nil,
+            attempt.trace.link == adjustment.link, line.kind != .other
+        {
+            line.reference = ProcessorReference(
+                attempt.trace, of: attempt.trace, stem: payment.id.stem)
+            line.attemptID = attempt.isRegional ? line.attemptID : nil
+            do {
+                adjustment.to = try take(line, attempt: attempt.number)
+                if line.gross.currency != amount.currency.code {
+                    adjustment.converted = line.gross.money(in: context.currencies)
+                }
+                return
+            } catch { fault = error }
+        }
+        let items =
+            payment.ledger.compactMap(\.cause.settledBy)
+            + payment.disputes.map { SettlementItem.dispute(number: $0.number) }
+        guard amount.currency == payment.terms.amount.currency,
+            let item = items.first(where: {
+                !payment.isSettled($0) && payment.owed(for: $0)?.amount == amount.minorUnits
+            })
+        else { throw fault }
+        try settleByHand(item)
+        adjustment.to = settlementAccount
+    }
+
+    /// Confirms an item as its line would, and settles it.
+    private mutating func settleByHand(_ item: SettlementItem) throws(LineFault) {
+        if let effect = payment.nextEffect, effect.item == item {
+            try run(.effectAcknowledged(number: effect.number))
+        }
+        if case .refund(let number) = item { try run(.concludeRefund(number: number, .paid)) }
+        let owed = payment.owed(for: item)?.amount ?? 0
+        try run(.settle(item, Money(minorUnits: owed, currency: payment.terms.amount.currency)))
+    }
+}
+
+extension Effect {
+    /// The movement that it orders; nil for a close.
+    fileprivate var item: SettlementItem? {
+        switch kind {
+        case .capture(let attempt, let number, _): .capture(attempt: attempt, number: number)
+        case .refund(let number): .refund(number: number)
+        case .reversal, .partialReversal: nil
+        }
+    }
+}

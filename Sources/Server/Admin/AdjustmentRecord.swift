@@ -1,0 +1,21 @@
+import Payments
+import Primitives
+
+/// An operator's booking of a break, for reconciliation: a line of `/admin/adjustments`.
+public struct AdjustmentRecord: Codable, Hashable, Sendable {
+    public var id: String
+    /// The payments, payouts and references whose difference it explains; none where it is void.
+    public var subjects: [String]
+    /// In the API's units: the source has moved so much more than the ledger had.
+    public var amount: Int64
+    public var currency: String
+    /// The part of `amount` that the gateway keeps or loses.
+    public var writtenOff: Int64
+
+    init(_ adjustment: Adjustment) {
+        id = adjustment.stem.text(prefix: "ad_")
+        subjects = adjustment.isVoid ? [] : adjustment.subjects
+        (amount, currency) = (adjustment.amount.minorUnits, adjustment.amount.currency.code)
+        writtenOff = adjustment.to == .losses ? amount : 0
+    }
+}

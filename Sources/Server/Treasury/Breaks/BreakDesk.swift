@@ -1,0 +1,297 @@
+import Clearing
+import Cluster
+import Environment
+import Gateway
+import Links
+import Payments
+import Primitives
+import StateStore
+import Topology
+
+// Takes operators' decisions in the shard of a break.
+//
+//   a request ─▶ a trial in the adjustment's shard ─▶ one entry: the break, with its booking due
+//             ─▶ that shard's entry (`Adjuster`) ─▶ one entry: the booking is not due any more
+//
+// The chores deliver a booking that is still due, after a change of leader or a restore. No lane is
+// held while another shard is asked, as that one may be asking this one.
+struct BreakDesk {
+    let treasury: Treasury
+    private var shard: ShardGateway { treasury.shard }
+    private var replica: Replica<GatewayMachine> { treasury.replica }
+
+    /// Time for an election and a commit.
+    private static let patience = Duration.seconds(3)
+    private static let failed = "it has failed"
+
+    /// Nil when a change was not committed.
+    func answer(_ ask: BreakAsk) async -> BreakAnswer? {
+        shard.host.noteInUse(.breakActions)
+        guard await !shard.isClosed else { return nil }
+        switch ask {
+        case .enter(let booking, let isTrial):
+            return await Adjuster(treasury: treasury).enter(booking, isTrial: isTrial)
+        case .skip(let source, let file): return await inLane { await skip(file, of: source) }
+        case .end(let id, .fail, _, let note, let isTrial):
+            return await inLane { await fail(id, note: note, isTrial: isTrial) }
+        case .end(let id, let action, let amount, let note, let isTrial):
+            guard let found = await replica.clearingBreak(id) else { return .noSuchBreak }
+            guard let booking = found.booking else {
+                return await end(found, by: action, amount, note: note, isTrial: isTrial)
+            }
+            guard booking.action == action, !isTrial,
+                amount ?? booking.adjustment.amount == booking.adjustment.amount
+            else { return .refused("it has ended: \(found.resolution ?? "")") }
+            return await deliver(found)
+        }
+    }
+
+    private func inLane<Value>(_ work: () async -> Value) async -> Value {
+        await treasury.enterLane()
+        defer { treasury.leaveLane() }
+        return await work()
+    }
+
+    /// The break with the money that it awaits, if it is from before breaks had that.
+    func completed(_ found: ClearingBreak) async -> ClearingBreak {
+        guard found.money == nil, found.kind == .missingWithThem,
+            let payment = await payment(of: found), let item = found.awaitedItem(of: payment)
+        else { return found }
+        return found.with(BreakMoney(awaiting: item, of: payment), in: shard.host.clusterVersion)
+    }
+
+    /// Nil also for a payment that a split has given away.
+    private func payment(of found: ClearingBreak) async -> Payment? {
+        guard let id = PaymentID(found.subject), shard.holds(id.stem.slot) else { return nil }
+        return await replica.payment(id)
+    }
+
+    /// Nil for a source that is not configured any more.
+    private func context(of found: ClearingBreak) async -> BreakBooking.Context? {
+        let source = treasury.sources.first { $0.name == found.source }
+        guard let isLive = source?.isLive ?? shard.routing.links?.options(of: found.source)?.isLive
+        else { return nil }
+        var merchant = await payment(of: found)?.merchant
+        if let id = PayoutID(found.subject) {
+            merchant = await replica.payout(id)?.terms.owner.merchant
+        }
+        return BreakBooking.Context(
+            isLive: isLive, account: account(of: found), merchant: merchant,
+            now: shard.clock.now(isLive: isLive))
+    }
+
+    /// Banks and files in Sunny's format have no books of their own, and so no suspense.
+    private func account(of found: ClearingBreak) -> LedgerAccount {
+        let source = treasury.sources.first { $0.name == found.source }
+        let hasBooks = source.map { !$0.isBank && $0.makeReader != nil } ?? true
+        return hasBooks && found.isOfLine ? .suspense : .bank
+    }
+
+    // MARK: Bookings
+
+    private func end(
+        _ stored: ClearingBreak, by action: BreakAction, _ amount: Money?, note: String,
+        isTrial: Bool
+    ) async -> BreakAnswer? {
+        var found = await completed(stored)
+        // `resolve` has only hidden a line or a wait. Other breaks also end by themselves.
+        guard found.resolution == nil || found.isOfLine || PaymentID(found.subject) != nil else {
+            return .refused("it has ended: \(found.resolution ?? "")")
+        }
+        guard let context = await context(of: found) else {
+            return .refused("the cluster has no link or bank \(found.source)")
+        }
+        let booking: BreakBooking
+        do {
+            booking = try BreakBooking(
+                action, on: found, given: amount, in: context, random: shard.random)
+        } catch { return .refused("\(error)") }
+        let trial = await send(booking, isTrial: true)
+        guard case .done(let text)? = trial, !isTrial else { return trial }
+        (found.booking, found.resolution) = (booking, "\(text): \(note)")
+        let isStored = await inLane {
+            await replica.clearingBreak(found.id) == stored
+                ? treasury.store([.break(found)]) : false
+        }
+        return isStored ? await deliver(found) : nil
+    }
+
+    private func send(_ booking: BreakBooking, isTrial: Bool) async -> BreakAnswer? {
+        let slot = booking.adjustment.stem.slot
+        if shard.holds(slot) {
+            return await Adjuster(treasury: treasury).enter(booking, isTrial: isTrial)
+        }
+        let view = shard.place.directory.view
+        let answer = await view.ask(
+            .break(.enter(booking, isTrial: isTrial)), of: view.place(of: slot),
+            deadline: shard.loop.now + Self.patience)
+        return if case .break(let own)? = answer { own } else { nil }
+    }
+
+    /// Nil while the booking stays due.
+    @discardableResult
+    func deliver(_ found: ClearingBreak) async -> BreakAnswer? {
+        guard let booking = found.booking, booking.isDue else {
+            return .done(found.resolution ?? "")
+        }
+        let answer = await send(booking, isTrial: false)
+        await treasury.wake()
+        guard let answer, answer != .noSuchBreak else { return nil }
+        return await inLane { () -> BreakAnswer? in
+            guard var now = await replica.clearingBreak(found.id),
+                now.booking?.adjustment.stem == booking.adjustment.stem
+            else { return answer }
+            now.booking?.isDue = false
+            if case .refused(let reason) = answer {
+                switch booking.step {
+                case .none, .book: (now.booking, now.resolution) = (nil, nil)
+                // The wait has ended in another way, so that there is no difference.
+                case .settle, .undo:
+                    now.booking?.isUndone = true
+                    now.resolution = "nothing was booked: \(reason)"
+                }
+            }
+            guard await treasury.store([.break(now)]) else { return nil }
+            return if case .done = answer { .done(now.resolution ?? "") } else { answer }
+        }
+    }
+
+    /// The rows of a file's portion, as far as they follow operators' decisions: a break that is
+    /// read again after a restore stays decided, and a late line takes back the booking that was
+    /// made in its place. In the lane.
+    func admitting(_ given: [MoneyRow]) async -> [MoneyRow] {
+        guard shard.host.clusterVersion.supports(.breakActions) else { return given }
+        var (rows, undone) = ([MoneyRow](), Set<String>())
+        for row in given {
+            guard case .break(var found) = row, found.isOfLine || found.difference != nil,
+                found.resolution == nil
+            else {
+                rows.append(row)
+                continue
+            }
+            guard await replica.clearingBreak(found.id)?.booking == nil else { continue }
+            for var earlier in await waits(endedFor: found) where !undone.contains(earlier.id) {
+                guard let back = await opposite(of: earlier, from: account(of: found)) else {
+                    continue
+                }
+                (found.kind, found.booking) = (.late, back)
+                found.resolution = "it takes back the booking of \(earlier.id)"
+                earlier.booking?.isUndone = true
+                undone.insert(earlier.id)
+                rows.append(.break(earlier))
+                break
+            }
+            rows.append(.break(found))
+        }
+        return rows
+    }
+
+    /// The breaks that an operator has ended without this line.
+    private func waits(endedFor line: ClearingBreak) async -> [ClearingBreak] {
+        guard line.kind == .duplicate, let payment = await payment(of: line) else { return [] }
+        let start = "\(payment.id):unconfirmed"
+        var ids = BalanceTransaction.Source.payment(payment).transactions.map { "\($0.id)" }
+        ids += [start] + payment.refunds.map { "\(start)-\($0.number)" }
+        ids += (payment.attempts.last?.hold?.captures ?? []).map { "\(start)-capture-\($0.number)" }
+        var found: [ClearingBreak] = []
+        for id in ids {
+            if let one = await replica.clearingBreak(id), one.money?.amount == line.difference {
+                found.append(one)
+            }
+        }
+        return found
+    }
+
+    private func opposite(of found: ClearingBreak, from account: LedgerAccount) async
+        -> BreakBooking?
+    {
+        guard let booking = found.booking else { return nil }
+        let now = shard.clock.now(isLive: booking.adjustment.owner.isLive)
+        return booking.opposite(from: account, at: now, random: shard.random)
+    }
+
+    /// The rows that take back the booking of a break whose difference the bank has changed. The
+    /// break's id is then free for a new difference. In the lane; nil while the booking is due.
+    func undoing(_ id: String) async -> [MoneyRow]? {
+        guard var found = await replica.clearingBreak(id), let booking = found.booking else {
+            return []
+        }
+        guard !booking.isDue else { return nil }
+        guard let back = await opposite(of: found, from: .bank) else { return [] }
+        var late = ClearingBreak(
+            id: "\(id):\(booking.adjustment.stem)", kind: .late, source: found.source,
+            subject: found.subject, detail: "the bank has booked again",
+            since: back.adjustment.created)
+        (late.booking, late.resolution) = (back, "it takes back the booking of \(id)")
+        found.booking?.isUndone = true
+        return [.break(found), .break(late)]
+    }
+
+    // MARK: Failures
+
+    private func fail(_ id: String, note: String, isTrial: Bool) async -> BreakAnswer? {
+        guard let stored = await replica.clearingBreak(id) else { return .noSuchBreak }
+        if let resolution = stored.resolution, resolution.hasPrefix(Self.failed), !isTrial {
+            return .done(resolution)
+        }
+        var found = await completed(stored)
+        guard found.commands.contains(.fail) else { return .refused("\(found.refusal)") }
+        let resolution = "\(Self.failed): \(note)"
+        found.resolution = resolution
+        let done = BreakAnswer.done(isTrial ? "\(found.subject) stops waiting for it" : resolution)
+        if let id = found.unansweredPayout {
+            guard let payout = await replica.payout(id), payout.status == .inTransit,
+                case .success(let next) = payout.decide(
+                    .return(code: "could_not_process"),
+                    at: shard.clock.now(isLive: payout.terms.owner.isLive))
+            else { return .refused("the payout is not in transit") }
+            let rows = await replica.resolution(of: "\(id)", resolution) + [.break(found)]
+            return await commit([next.fact(after: payout), .stored(rows)], isTrial) ? done : nil
+        }
+        guard let payment = await payment(of: found) else { return .refused("its payment is gone") }
+        var (actor, clearing) = await treasury.hold(payment.id)
+        var answer: BreakAnswer?
+        do throws(LineFault) {
+            try clearing.fail(found)
+            var refusal = clearing.payment.refusal(in: clearing.events)
+            refusal?.resolution = resolution
+            let rows = ([refusal, found] as [ClearingBreak?]).compactMap { $0.map(MoneyRow.break) }
+            let facts = await Adjuster(treasury: treasury).facts(of: clearing, actor)
+            answer = await commit(facts + [.stored(rows)], isTrial) ? done : nil
+        } catch { answer = BreakAnswer(error) }
+        await actor.release()
+        return answer
+    }
+
+    private func commit(_ facts: [ShardEvent], _ isTrial: Bool) async -> Bool {
+        guard !isTrial else { return true }
+        let isCommitted = await shard.proposeCertainly(facts)
+        await treasury.wake()
+        return isCommitted
+    }
+
+    private func skip(_ number: Int, of name: String) async -> BreakAnswer? {
+        var cursor = await replica.cursor(of: name)
+        let done = BreakAnswer.done("\(name) is read from behind file \(number)")
+        guard let source = treasury.sources.first(where: { $0.name == name }),
+            source.makeReader == nil
+        else { return .noSuchBreak }
+        guard cursor.next.file <= number else { return done }
+        guard cursor.next.file == number, cursor.obstacle != nil else {
+            return .refused("only a file that is missing or refused can be skipped")
+        }
+        let today = CivilDay(shard.clock.now(isLive: source.isLive))
+        cursor.skip(on: today)
+        let rows = [MoneyRow.cursor(cursor)] + (cursor.progress.map { [.progress($0)] } ?? [])
+        return await commit([.stored(rows)], false) ? done : nil
+    }
+}
+
+extension BreakAnswer {
+    init(_ fault: LineFault) {
+        switch fault {
+        case .broken(_, let reason): self = .refused(reason)
+        case .tooEarly: self = .refused("the payment waits for an answer: try again")
+        }
+    }
+}

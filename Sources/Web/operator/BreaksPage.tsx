@@ -1,0 +1,151 @@
+// The open breaks, and a form that proposes the end of one.
+import { FormEvent, useContext, useState } from "react";
+import {
+  Button, Card, Column, Dialog, DialogActions, Empty, Field, formatAmount, formatDuration,
+  formatName, Loaded, Page, Select, Table, usePolling,
+} from "../design";
+import { get } from "./api";
+import { ConsoleContext } from "./parts";
+import { sentence } from "./words";
+
+interface Break {
+  id: string;
+  kind: string;
+  source: string;
+  subject: string;
+  age_seconds: number;
+  detail: string;
+  amount?: number;
+  currency?: string;
+  actions?: string[];
+}
+
+export const ACTIONS: Record<string, readonly [verb: string, effect: string]> = {
+  book: ["Book to a payment", "The line counts as if it had named the payment."],
+  charge: ["Charge the merchant", "Its balance bears the difference, or gains it."],
+  "write-off": ["Write off", "The gateway bears the difference, or keeps it."],
+  elsewhere: ["Settle elsewhere", "Another acquirer has paid it, and it becomes available."],
+  fail: ["Fail", "Ask the processor or the bank first: it counts as never made."],
+  resend: ["Send again", "Ask first whether they have it: it may otherwise be paid twice."],
+  return: ["Return", "The payer’s money is sent back again."],
+  repaid: ["Mark as repaid", "You have paid the payer by hand."],
+  correct: ["Correct", "The merchant bears its share of the dispute."],
+  skip: ["Skip", "Its lines are never read, and their payments stay pending."],
+  resolve: ["Resolve", "It is closed, and no money moves."],
+};
+
+/** Asks every shard. */
+const PAUSE_MS = 3000;
+
+const amountOf = ({ amount, currency }: Break): string =>
+  amount === undefined || !currency ? "None stated" : formatAmount(amount, currency);
+
+function EndDialog({ found, onClose }: { found: Break; onClose: () => void }): JSX.Element {
+  const { propose } = useContext(ConsoleContext);
+  const actions = found.actions ?? [];
+  const [action, setAction] = useState(actions[0] ?? "");
+  const asksAmount = found.amount === undefined && ["book", "charge", "write-off"].includes(action);
+  const submit = (event: FormEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    const form = new FormData(event.currentTarget);
+    const text = (name: string): string | undefined =>
+      `${form.get(name) ?? ""}`.trim() || undefined;
+    onClose();
+    if (action === "skip") {
+      return propose({ kind: "skip", id: found.source, value: text("through") ?? "" });
+    }
+    propose({
+      kind: "end_break", id: found.id, action, note: text("note") ?? "", payment: text("payment"),
+      merchant: text("merchant"), amount: asksAmount ? Number(text("amount")) : undefined,
+      currency: text("currency")?.toLowerCase(),
+    });
+  };
+  return (
+    <Dialog title={`End ${found.id}`} onClose={onClose}>
+      <form className="stack" onSubmit={submit}>
+        <p className="soft wrap">{amountOf(found)}. {sentence(found.detail)}</p>
+        <Select
+          label="Action"
+          hint={ACTIONS[action]?.[1]}
+          options={actions.map((name) => [name, ACTIONS[name]?.[0] ?? name])}
+          value={action}
+          onChange={({ target }) => setAction(target.value)}
+        />
+        {action === "book" && <Field label="Payment" name="payment" placeholder="pi_…" required />}
+        {action === "charge" && (
+          <Field label="Merchant" name="merchant" hint="Empty for that of the break’s payment." />
+        )}
+        {asksAmount && (
+          <>
+            <Field
+              label="Amount" name="amount" type="number" required
+              hint="The minor units that came; negative if they left."
+            />
+            <Field label="Currency" name="currency" maxLength={3} required />
+          </>
+        )}
+        {action === "skip"
+          ? <Field label="Last batch or file not to read" name="through" required />
+          : <Field label="Note" name="note" hint="For the audit log." maxLength={100} required />}
+        <DialogActions>
+          <Button onClick={onClose}>Cancel</Button>
+          <Button kind="primary" type="submit">Continue</Button>
+        </DialogActions>
+      </form>
+    </Dialog>
+  );
+}
+
+export function BreaksPage(): JSX.Element {
+  const { identity } = useContext(ConsoleContext);
+  const polled = usePolling(
+    "breaks", (signal) => get<{ breaks: Break[] }>("breaks", signal), PAUSE_MS);
+  const [chosen, choose] = useState<Break>();
+  const columns: Column<Break>[] = [
+    {
+      title: "Break",
+      cell: (found) => (
+        <div className="break-text">
+          <strong>{found.id}</strong>
+          <p className="soft">{formatName(found.kind)}, {found.subject}: {found.detail}</p>
+        </div>
+      ),
+    },
+    { title: "Amount", end: true, cell: amountOf },
+    { title: "Age", from: "desk", cell: ({ age_seconds }) => formatDuration(age_seconds * 1000) },
+    {
+      title: "Ends by",
+      from: "desk",
+      cell: ({ actions = [] }) => <div className="break-text">{actions.join(", ")}</div>,
+    },
+    {
+      title: "End",
+      untitled: true,
+      end: true,
+      cell: (found) => identity.operator && found.actions?.length ? (
+        <Button small aria-label={`End ${found.id}`} onClick={() => choose(found)}>End…</Button>
+      ) : null,
+    },
+  ];
+  return (
+    <Page
+      title="Breaks"
+      lead="Disagreements with processors, acquirers and banks, the oldest first."
+    >
+      <Card>
+        <Loaded from={polled}>
+          {({ breaks }) => (
+            <Table
+              label="Open breaks"
+              columns={columns}
+              rows={breaks}
+              rowKey={(_, place) => place}
+              empty={<Empty title="No breaks" />}
+            />
+          )}
+        </Loaded>
+      </Card>
+      {chosen && <EndDialog found={chosen} onClose={() => choose(undefined)} />}
+    </Page>
+  );
+}

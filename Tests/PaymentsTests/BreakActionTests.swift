@@ -1,0 +1,164 @@
+import Clearing
+import Connectors
+import Payments
+import Primitives
+import Testing
+
+/// A sale of 1000 at a processor whose capture has no result, and an operator.
+private struct Desk {
+    var walk = Walk(.automatic)
+    var books = LedgerBalances()
+    let random = SeededSource(seed: 1)
+    var payment: Payment { walk.payment }
+
+    init() throws {
+        var context = walk.context
+        context.arrangement = Arrangement(payee: .gateway)
+        for event in try payment.decide(.confirm(method: nil), in: context, traces: &walk.traces)
+            .get()
+        { walk.payment.mustEvolve(event) }
+        try run(.processor(.identified(attempt: 0, ProcessorFacts(id: "pi_1")!)))
+        try run(.answered(.authorization(attempt: 0), .approved(code: "", .absent)))
+    }
+
+    mutating func run(_ command: PaymentCommand) throws {
+        for event in try payment.decide(command, in: walk.context, traces: &walk.traces).get() {
+            walk.payment.mustEvolve(event)
+        }
+    }
+
+    func found(
+        _ id: String, _ kind: ClearingBreak.Kind = .missingWithThem, _ money: BreakMoney? = nil
+    ) -> ClearingBreak {
+        ClearingBreak(
+            id: id, kind: kind, source: "east", subject: "\(payment.id)", detail: "",
+            since: walk.now
+        ).with(money, in: ClusterFeature.breakActions.version)
+    }
+
+    /// The break of an old release, with the money that it gets today.
+    func waiting(_ part: String) throws -> ClearingBreak {
+        let id = "\(payment.id):\(part)"
+        let item = try #require(found(id).awaitedItem(of: payment))
+        return found(id, .missingWithThem, BreakMoney(awaiting: item, of: payment))
+    }
+
+    func booking(_ action: BreakAction, _ found: ClearingBreak, _ given: Money? = nil) throws
+        -> BreakBooking
+    {
+        let context = BreakBooking.Context(
+            isLive: payment.isLive, account: .suspense, merchant: payment.merchant, now: walk.now)
+        return try BreakBooking(action, on: found, given: given, in: context, random: random)
+    }
+
+    mutating func enter(_ booking: BreakBooking) throws {
+        var clearing = PaymentClearing(payment, in: walk.context)
+        let adjustment = try clearing.take(booking)
+        walk.payment = clearing.payment
+        #expect(try Adjustment(encoded: adjustment.encoded) == adjustment)
+        for entry in adjustment.ledger { books.post(entry) { _ in true } }
+    }
+
+    /// Over the payment and the adjustments.
+    func sum(_ account: LedgerAccount) -> Int64 {
+        payment.ledger.filter(\.isPosted).reduce(books[account]) { $0 + $1.sum(of: account) }
+    }
+}
+
+@Suite struct BreakActionTests {
+    private func usd(_ amount: Int64) -> Money {
+        Money(minorUnits: amount, currency: Currency(code: "usd")!)
+    }
+
+    @Test(
+        "every kind of break has an action, with any money", arguments: ClearingBreak.Kind.allCases)
+    func everyKind(_ kind: ClearingBreak.Kind) throws {
+        let desk = try Desk()
+        let all: [BreakMoney?] = [
+            nil, .noted(usd(5)), .moved(usd(-5), nil), .awaited(usd(-5), .refund(number: 0)),
+            .awaited(usd(1000), .capture(attempt: 0, number: 0)),
+        ]
+        for money in all {
+            for id in ["east:1:1", "\(desk.payment.id):other"] {
+                var found = desk.found(id, kind, money)
+                #expect(!found.commands.isEmpty)
+                guard kind != .file, let difference = found.difference else { continue }
+                // Hiding it would leave its money unexplained.
+                #expect(!found.commands.contains(.resolve))
+                found.booking = try desk.booking(.writeOff, found)
+                #expect(found.booking?.adjustment.amount == difference)
+                #expect(try ClearingBreak(encoded: found.encoded) == found)
+            }
+        }
+    }
+
+    @Test("an overdue charge is settled, and its money comes from where the operator says")
+    func overdueCharge() throws {
+        let cases: [(BreakAction, LedgerAccount)] = [
+            (.elsewhere, .bank), (.writeOff, .losses), (.charge(nil), .merchantAvailable),
+        ]
+        for (action, account) in cases {
+            var desk = try Desk()
+            let booking = try desk.booking(action, try desk.waiting("unconfirmed"))
+            try desk.enter(booking)
+            #expect(desk.books[account] == 1000 && desk.books.total == 0)
+            #expect(desk.sum(.processorClearing) == 0 && desk.sum(.merchantPending) == 0)
+            #expect(throws: LineFault.self) { try desk.enter(booking) }
+
+            let back = booking.opposite(from: .suspense, at: desk.walk.now, random: desk.random)
+            #expect((back == nil) == (action == .elsewhere))
+            guard let back else { continue }
+            try desk.enter(back)
+            #expect(desk.books[account] == 0 && desk.books[.suspense] == 1000)
+        }
+    }
+
+    @Test("a line is booked to a payment only with the amount that it awaits")
+    func line() throws {
+        var desk = try Desk()
+        func booking(_ amount: Int64) throws -> BreakBooking {
+            let line = BookLine(.capture, id: "", net: BookAmount(amount, "usd"))
+            let found = desk.found("east:1:1", .missingWithUs, .moved(usd(amount), line))
+            return try desk.booking(.book(desk.payment.id), found)
+        }
+        let (wrong, right) = (try booking(999), try booking(1000))
+        #expect(throws: LineFault.self) { try desk.enter(wrong) }
+        try desk.enter(right)
+        #expect(desk.payment.isSettled(.capture(attempt: 0, number: 0)))
+        #expect(desk.sum(.processorClearing) == 0 && desk.books[.suspense] == 1000)
+    }
+
+    @Test("a failed refund leaves nothing pending, confirmed or not", arguments: [false, true])
+    func failedRefund(isConfirmed: Bool) throws {
+        var desk = try Desk()
+        try desk.enter(try desk.booking(.elsewhere, try desk.waiting("unconfirmed")))
+        try desk.run(.refund(amount: 300, reason: nil, metadata: []))
+        let found = try desk.waiting("unconfirmed-0")
+        #expect(found.difference == usd(300) && found.commands.first == .fail)
+        if isConfirmed { try desk.run(.effectAcknowledged(number: 1)) }
+        var clearing = PaymentClearing(desk.payment, in: desk.walk.context)
+        try clearing.fail(found)
+        desk.walk.payment = clearing.payment
+        #expect(desk.payment.nextEffect == nil && desk.sum(.merchantPending) == 0)
+        #expect(
+            BalanceTransaction.Source.payment(desk.payment).transactions.allSatisfy {
+                $0.availableSince != nil
+            })
+        #expect(throws: LineFault.self) { try clearing.fail(found) }
+    }
+
+    @Test("only a line without an amount takes the operator's, and a notice's break books nothing")
+    func amounts() throws {
+        let desk = try Desk()
+        let old = desk.found("east:1:1", .amount)
+        #expect(try desk.booking(.charge(nil), old, usd(-40)).adjustment.amount == usd(-40))
+        let refused: [(ClearingBreak, Money?)] = [
+            (old, nil), (old, usd(0)), (old, usd(.min)),
+            (desk.found("east:1:1", .amount, .moved(usd(5), nil)), usd(6)),
+            (desk.found("east:1:1", .state, .noted(usd(5))), nil),
+        ]
+        for (found, given) in refused {
+            #expect(throws: ClearingError.self) { try desk.booking(.charge(nil), found, given) }
+        }
+    }
+}
