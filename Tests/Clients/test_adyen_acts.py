@@ -113,7 +113,7 @@ def test_a_second_chargeback_is_lost_once(
     statuses = sorted(one.status for one in shop.v1.disputes.list().data)
     assert statuses in (["lost"], ["lost", "won"])
     assert shop.balance() == (0, -30 - DISPUTE_FEE * len(statuses))
-    assert breaks(own_demo) == []
+    eventually(lambda: breaks(own_demo) == [], what="the rows cancel each other out")
 
 
 def test_adyen_gets_the_customers_email_for_3d_secure(
