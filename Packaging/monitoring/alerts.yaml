@@ -99,6 +99,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Reversals wait for an acquirer, and customers may see charges meanwhile."
+      - alert: SunnyWorkRepeated
+        # A bank may answer a payout's order only in its next statement.
+        expr: |
+          max by (job, work) (sunny_retry_seconds{work!="payout"}) > 900
+          or max by (job, work) (sunny_retry_seconds{work="payout"}) > 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.work }} is repeated in vain. See the log, and sunny links check."
       - alert: SunnyPaymentsDeferred
         expr: sum by (job) (sunny_deferred_payments) > 0
         for: 30m

@@ -50,6 +50,7 @@ SERIES_ALERTS = {
     "NotificationsRefused": ('sunny_link_notifications_total{outcome="forged"}', "1+0", "0+1"),
     "TerminalsLow": ('sunny_terminals_used_percent{link="acquirer"}', "79+0", "80+0"),
     "Breaks": ("sunny_reconcile_breaks", "0+0", "1+0"),
+    "WorkRepeated": ('sunny_retry_seconds{work="effect"}', "900+0", "0+15"),
     "PaymentsDeferred": ("sunny_deferred_payments", "0+0", "1+0"),
     "SanctionsHit": ("sunny_sanctions_hits", "0+0", "1+0"),
     "CanaryRolledBack": ("sunny_canary_rolled_back", "0+0", "1+0"),

@@ -318,6 +318,7 @@ struct Explorer {
         for fault in PaymentAudit(payment, isInOrder: bounds.answersInOrder).faults {
             expect(false, fault, walk)
         }
+        for fault in WaitAudit(payment).faults { expect(false, fault, walk) }
         checkHost(walk, "")
         checkTotality(walk)
         checkLateApprovals(walk)

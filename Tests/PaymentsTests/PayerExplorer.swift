@@ -219,6 +219,7 @@ struct PayerExplorer {
         let (payment, told) = (state.payment, state.walk.told)
         expect(
             (try? Payment(encoded: payment.encoded)) == payment, "a new leader reads another state")
+        violations.formUnion(WaitAudit(payment).faults)
         expect(!hasWork || payment.needsLeader, "a new leader does not find its work")
         expect(
             hasWork || !payment.needsLeader || !payment.surpluses.isEmpty,

@@ -282,7 +282,7 @@ struct ProcessorExplorer {
 
     private mutating func check(_ state: State, isAtRest: Bool) {
         let (payment, holds) = (state.payment, state.outside.holds)
-        var faults = PaymentAudit(payment, isInOrder: true).faults
+        var faults = PaymentAudit(payment, isInOrder: true).faults + WaitAudit(payment).faults
         if (try? Payment(encoded: payment.encoded)) != payment { faults.append("no round trip") }
         if holds.count(where: { $0 == .taken }) > 1 { faults.append("charged twice") }
         if payment.attempts.last?.start.isFallback == true, holds[0] == .held {

@@ -218,6 +218,10 @@ final class NoticeLog: Sendable {
                 metadata: [
                     "payment": "\(payment)", "link": "\(link)", "response_code": "\(code)",
                 ])
+        case .effectRepeated(let payment, let link):
+            logger.warning(
+                "capture, refund or reversal keeps failing",
+                metadata: ["payment": "\(payment)", "link": "\(link)"])
         case .fileRefused(let source, let number, let reason):
             logger.warning(
                 "settlement file refused",

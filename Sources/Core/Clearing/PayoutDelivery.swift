@@ -38,9 +38,6 @@ public struct PayoutDelivery: Hashable, Sendable {
         self.state = state
     }
 
-    /// A bank may say nothing before its statement, and a weekend with holidays has four days.
-    private static let silentDayCountMax: Int64 = 5
-
     /// - Parameter closed: the last day for which the bank's statement was read.
     public func step(today: CivilDay, closed: CivilDay?) -> Step {
         let remedy = "if the bank has no such order, run sunny settlement resend \(name)"
@@ -50,7 +47,7 @@ public struct PayoutDelivery: Hashable, Sendable {
         case .written(let day):
             let isOverdue =
                 day.advanced(by: 1) < closed ?? day
-                || day.advanced(by: Self.silentDayCountMax) < today
+                || day.advanced(by: Wait.silentDayCount) < today
             guard isOverdue else { return .wait }
             return .report(.missingWithThem, "ordered on \(day), and not confirmed; \(remedy)")
         }

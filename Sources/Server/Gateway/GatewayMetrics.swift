@@ -136,4 +136,17 @@ package struct GatewayBacklog: Sendable {
     package var archiveLag = Duration.zero
     /// By link: how much of the fullest pool of terminals is used.
     package var terminalPercents: [String: Int] = [:]
+    /// By the kind of work: the longest time for which one has been repeated in vain.
+    package private(set) var retrySeconds = Dictionary(
+        uniqueKeysWithValues: Retried.allCases.map { ($0.rawValue, 0) })
+
+    package enum Retried: String, CaseIterable {
+        case effect, books, evidence, payout
+        case lookUp = "look_up"
+    }
+
+    package mutating func add(_ work: Retried, failingFor time: Duration) {
+        let seconds = Int(time.components.seconds)
+        retrySeconds[work.rawValue] = max(retrySeconds[work.rawValue] ?? 0, seconds)
+    }
 }

@@ -9,6 +9,8 @@ public enum GatewayNotice: Hashable, Sendable {
     case reversalBegun(PaymentID, link: String)
     /// The acquirer has accepted the reversal, or rejected it with this code.
     case reversalEnded(PaymentID, link: String, refusedWith: String?)
+    /// A capture, refund or reversal has been repeated in vain for 15 minutes.
+    case effectRepeated(PaymentID, link: String)
     /// A webhook endpoint has failed for days, and gets no more events.
     case endpointDisabled(EndpointID, of: MerchantID)
     /// A file of an acquirer or a bank is not read, nor are those behind it.

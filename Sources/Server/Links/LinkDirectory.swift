@@ -71,6 +71,8 @@ package actor LinkDirectory: LoopActor {
         parts.options.filter { parts.connector(of: $0.name) is any ProcessorBooks }
     }
 
+    package nonisolated var allLinks: [LinkOptions] { parts.options }
+
     /// The links that collect debits at a bank, whose statements are their books.
     package nonisolated var linksWithStatements: [LinkOptions] {
         parts.options.filter { $0.web == nil && $0.methods == [.sepaDebit] }

@@ -19,6 +19,8 @@ public struct LinkOptions: Sendable {
     public var connectTimeout: Duration = .seconds(5)
     /// The interval of echo tests on an idle link.
     public var echoInterval: Duration = .seconds(20)
+    /// The days after which money that no file or batch has is a break; nil for the usual ones.
+    public var overdueDayCount: Int?
     /// The units in which the acquirer counts amounts.
     public var currencies = AcquirerCurrencies.standard
     /// The acquirer's own number, where it wants that in each message: up to 11 digits.

@@ -10,6 +10,7 @@ import Queries
 import StateStore
 import Telemetry
 import Topology
+import Treasury
 
 /// The metrics that are read from a node's parts on request, and so cost nothing in between.
 package actor NodeMetrics: NodePart {
@@ -102,6 +103,11 @@ package actor NodeMetrics: NodePart {
         found.report(
             "sunny_reversals_open", "Reversals that no acquirer has acknowledged.",
             backlog.reversalCount)
+        var retried = backlog
+        retried.add(.books, failingFor: await node.clearing.longestFailure())
+        found.report(
+            "sunny_retry_seconds", "The longest time for which work has been repeated in vain.",
+            by: "work", retried.retrySeconds)
         found.report(
             "sunny_deferred_payments", "Offline payments without an outcome, of shards led here.",
             backlog.deferredCount)

@@ -362,6 +362,9 @@ extension NodeFile {
             "echo_interval": .text(text(link.echoInterval)),
         ]
         guard case .mapping(var pairs) = tree else { return tree }
+        if let count = link.overdueDayCount {
+            pairs.append(ConfigurationTree.Pair(key: "overdue_days", value: .number(count)))
+        }
         let debits = DebitPart.effective(link)
         if debits != nil { pairs.removeAll { $0.key == "address" } }
         pairs +=

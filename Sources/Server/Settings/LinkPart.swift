@@ -18,7 +18,7 @@ enum LinkPart {
     static let keys =
         [
             "name", "address", "mode", "answer_timeout", "quiet_period", "connect_timeout",
-            "echo_interval", "currency_exponents", "folder", "kind",
+            "echo_interval", "currency_exponents", "folder", "kind", "overdue_days",
         ] + isoKeys + WebLinkPart.keys + DebitPart.keys + MethodsPart.keys
     private static let isoKeys =
         ["acquirer_id", "card_in_advices", "dialect", "settlement", IdentityPart.key]
@@ -85,6 +85,9 @@ enum LinkPart {
             link.connectTimeout = try section.duration(
                 "connect_timeout", else: link.connectTimeout)
             link.echoInterval = try section.duration("echo_interval", else: link.echoInterval)
+            if section.has("overdue_days") {
+                link.overdueDayCount = try section.integer("overdue_days", in: 1...365)
+            }
             link.currencies = try currencies(section, else: link.currencies)
             if section.has("acquirer_id") {
                 link.acquirerID = try section.value(

@@ -60,6 +60,13 @@ package struct ClearingReaders: Sendable {
         for reader in books { await reader.stop() }
     }
 
+    /// The longest time for which the books of an account could not be read.
+    package func longestFailure() async -> Duration {
+        var longest = Duration.zero
+        for reader in books { longest = max(longest, await reader.fetches.longest) }
+        return longest
+    }
+
     /// The accounts at processors that have a credential. Loop only.
     package func booksClients() -> [BooksClient] {
         let links = router.links

@@ -136,13 +136,19 @@ extension Treasury {
     }
 
     func sendEvidence() async {
+        var open: Set<Submission> = []
         await forEachOpen(.submission) { treasury, aggregate in
-            guard case .money(.submission(var submission)) = aggregate,
-                await treasury.send(submission)
-            else { return }
+            guard case .money(.submission(var submission)) = aggregate else { return }
+            open.insert(submission)
+            guard treasury.unsent.isDue(submission, at: treasury.loop.now) else { return }
+            // That for a processor is sent by the link's owner, and only counted here.
+            let isSent = await treasury.send(submission)
+            treasury.unsent.tried(submission, at: treasury.loop.now, hasFailed: !isSent)
+            guard isSent else { return }
             submission.isSent = true
             await treasury.store([.submission(submission)])
         }
+        unsent.keep { submission, _ in open.contains(submission) }
     }
 
     /// A file for each piece of evidence, and last the list of them.

@@ -209,24 +209,8 @@ extension Treasury {
         var ids: [String] = []
         for case .recordChanged(.money(.payout(let payout)), _) in intake.facts where !payout.isOpen
         { ids.append(payout.id.description) }
-        for (_, clearing) in intake.payments {
-            for transaction in BalanceTransaction.Source.payment(clearing.payment).transactions
-            where transaction.availableSince != nil
-                && Self.isOverdue(transaction.entry.at, on: CivilDay(intake.now).advanced(by: -1))
-            {
-                ids.append(transaction.id.description)
-            }
-        }
-        await replica.prefetch(ids.map { AggregateKey(group: group, kind: .clearingBreak, id: $0) })
-        var rows: [MoneyRow] = []
-        for id in ids {
-            guard var found = await replica.clearingBreak(id), found.resolution == nil else {
-                continue
-            }
-            (found.kind, found.resolution) = (.late, "it came in file \(intake.file)")
-            rows.append(.break(found))
-        }
-        return rows
+        ids += intake.payments.flatMap { $0.clearing.endedBreaks }
+        return await replica.lateRows(of: ids, "it came in file \(intake.file)")
     }
 
     /// The file of the next day may have an item of just before midnight.

@@ -109,13 +109,21 @@ extension Treasury {
         guard last != today else { return }
         if let last, last < today {
             guard await hasWaitedForFiles(of: bank, today) else { return }
+            var stuck: Set<String> = []
             await forEachOpen(.purse) { treasury, aggregate in
                 guard case .money(.purse(let purse)) = aggregate, purse.owner.isLive == bank.isLive,
-                    purse.paidOn != today,
-                    await treasury.replica.plan(of: purse.owner).schedule.isDue(
-                        after: last, through: today)
+                    purse.paidOn != today
                 else { return }
+                let plan = await treasury.replica.plan(of: purse.owner)
+                if plan.schedule != .manual, plan.account(for: purse.currency) == nil {
+                    stuck.insert(purse.list)
+                }
+                guard plan.schedule.isDue(after: last, through: today) else { return }
                 await treasury.inLane { await $0.payOut(purse) }
+            }
+            if bank.isLive {
+                unpayable.keep { list, _ in stuck.contains(list) }
+                for list in stuck { unpayable.tried(list, at: loop.now, hasFailed: true) }
             }
         }
         await inLane { treasury in
@@ -157,11 +165,12 @@ extension Treasury {
     // MARK: The bank
 
     func sendPayouts() async {
-        var unknown: [PayoutID: MonotonicInstant] = [:]
+        var unknown: Set<PayoutID> = []
         await forEachOpen(.payout) { treasury, aggregate in
-            guard case .record(.money(.payout(let found))) = aggregate,
-                let bank = treasury.sources.first(where: { $0.name == found.terms.bank })
-            else { return }
+            guard case .record(.money(.payout(let found))) = aggregate else { return }
+            guard let bank = treasury.sources.first(where: { $0.name == found.terms.bank }) else {
+                return await treasury.inLane { await $0.reportMissingBank(of: found) }
+            }
             await treasury.inLane { await $0.advance(found.id, at: bank) }
             if let profile = bank.profile {
                 return await PayoutCourier(treasury: treasury).advance(found.id, at: bank, profile)
@@ -171,21 +180,33 @@ extension Treasury {
                 case .unknown = payout.state,
                 await treasury.replica.delivery(of: payout.id) == nil
             else { return }
+            unknown.insert(payout.id)
             let now = treasury.loop.now
-            if let last = treasury.ordered[payout.id],
-                now - last < Self.patience(isLive: bank.isLive)
-            {
-                unknown[payout.id] = last
-            } else if await treasury.inLane({ await $0.sanctions.allows(payout) }),
+            if treasury.ordered.isDue(
+                payout.id, at: now, after: Self.patience(isLive: bank.isLive)),
+                await treasury.inLane({ await $0.sanctions.allows(payout) }),
                 await treasury.send(payout.order.bytes, named: "\(payout.id).csv", to: bank)
             {
-                unknown[payout.id] = now
+                treasury.ordered.tried(payout.id, at: now, hasFailed: true)
             }
         }
-        ordered = unknown
+        ordered.keep { id, _ in unknown.contains(id) }
         if sources.contains(where: { $0.profile != nil }) {
             await PayoutCourier(treasury: self).resolveBreaks()
         }
+    }
+
+    /// In the lane.
+    private func reportMissingBank(of payout: Payout) async {
+        let id = "\(payout.id)"
+        guard shard.host.clusterVersion.supports(.breakActions),
+            await replica.clearingBreak(id) == nil
+        else { return }
+        let found = ClearingBreak(
+            id: id, kind: .state, source: payout.terms.bank, subject: id,
+            detail: "it waits: its bank is not in the node's file any more",
+            since: shard.clock.now(isLive: payout.terms.owner.isLive))
+        await store([.break(found)])
     }
 
     /// Cancels a pending payout to a replaced account, which may be a thief's. In the lane.
@@ -215,7 +236,11 @@ extension Treasury {
             await report(
                 "\(id)", .missingWithThem, bank, subject: "\(id)",
                 "ordered on \(day), and not confirmed")
-        case .accepted(let day) where day < closed ?? day:
+        // A bank may also stop sending statements.
+        case .accepted(let day)
+        where day < closed ?? day
+            || day.advanced(by: Wait.silentDayCount) < CivilDay(now)
+                && shard.host.clusterVersion.supports(.breakActions):
             await report("\(id)", .late, bank, subject: "\(id)", "ordered on \(day), and not paid")
         case .unknown, .accepted, .paid, .failed, .canceled: break
         }

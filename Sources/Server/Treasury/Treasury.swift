@@ -35,10 +35,13 @@ package actor Treasury: AnsweringService, TreasuryRole {
     var auditedIn: ClusterVersion?
     /// By bank, the day whose payouts wait for the acquirers' files, and since when.
     var waitingDays: [String: (day: CivilDay, since: MonotonicInstant)] = [:]
-    /// The last orders of payouts that are unknown.
-    var ordered: [PayoutID: MonotonicInstant] = [:]
-    /// The last day on which captures and refunds at each link with batches were looked at.
-    var confirmationsChecked: [String: CivilDay] = [:]
+    /// The orders of payouts that are unknown.
+    var ordered = Retries<PayoutID>(pauseMax: .seconds(12 * 3600))
+    /// The live balances that the daily payouts find without a bank account, by their lists.
+    var unpayable = Retries<String>(pauseMax: .zero)
+    /// Evidence that is not sent yet, over any link.
+    var unsent = Retries<Submission>(pauseMax: .seconds(1800))
+    nonisolated let deadlines: DeadlineWatch
 
     package init(_ shard: ShardGateway, exchange: ExchangeParts?) {
         self.shard = shard
@@ -46,6 +49,7 @@ package actor Treasury: AnsweringService, TreasuryRole {
         loop = shard.loop
         sources = shard.options.sources
         sanctions = SanctionsScreener(shard)
+        deadlines = DeadlineWatch(shard)
         files = exchange
     }
 
@@ -62,6 +66,8 @@ package actor Treasury: AnsweringService, TreasuryRole {
 
     package func addBacklog(to backlog: inout GatewayBacklog) {
         backlog.sanctionsHitCount += sanctions.undecidedCount
+        backlog.add(.payout, failingFor: max(ordered.longest, unpayable.longest))
+        backlog.add(.evidence, failingFor: unsent.longest)
     }
 
     private nonisolated var keepsBooks: Bool {
@@ -226,6 +232,7 @@ package actor Treasury: AnsweringService, TreasuryRole {
     /// Now, while payouts, evidence or files wait for a time or a retry.
     package func nextWork() async -> Timestamp? {
         let now = shard.clock.nextStamp()
+        if await deadlines.isDelayed { return now }
         for bank in sources where bank.isBank && shard.host.clusterVersion.supports(.settlement) {
             let today = CivilDay(shard.clock.now(isLive: bank.isLive))
             guard await replica.cursor(of: bank.name).payoutDay == today else { return now }
@@ -250,6 +257,7 @@ package actor Treasury: AnsweringService, TreasuryRole {
         await auditDisputes()
         for source in sources where !source.isBank { await sweep(source) }
         await sweepInbox()
+        await deadlines.look(self)
         await tellBalances()
         for bank in sources where bank.isBank { await schedulePayouts(by: bank) }
         await sendPayouts()

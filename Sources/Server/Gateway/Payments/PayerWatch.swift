@@ -1,3 +1,4 @@
+import Clearing
 import Environment
 import Payments
 import Primitives
@@ -14,6 +15,8 @@ actor PayerWatch: LoopActor {
     private var polled: [(id: PaymentID, timer: any LoopTimer)] = []
     /// By payment, the look-up in flight and those that wait behind it.
     private var lookUps: [PaymentID: [Resumption<Void>]] = [:]
+    /// By link, also for cards. Only for the alert: polls slow down by themselves.
+    private var failures = Retries<String>(pauseMax: .zero)
 
     /// At most 20 look-ups a second, within a processor's rate limit.
     static let countMax = 100
@@ -40,6 +43,22 @@ actor PayerWatch: LoopActor {
     func drop(_ id: PaymentID) {
         guard let place = polled.firstIndex(where: { $0.id == id }) else { return }
         polled.remove(at: place).timer.cancel()
+    }
+
+    func lookedUp(at link: String, hasFailed: Bool) {
+        forgetOldFailures()
+        failures.tried(link, at: loop.now, hasFailed: hasFailed)
+    }
+
+    func longestFailure() -> Duration {
+        forgetOldFailures()
+        return failures.longest
+    }
+
+    /// Polls end with their payments, and then no success follows.
+    private func forgetOldFailures() {
+        let now = loop.now
+        failures.keep { _, last in now - last < .seconds(1800) }
     }
 
     func end() {

@@ -87,6 +87,10 @@ struct ProcessorWatch {
         guard let connector = shard.routing.links?.connector(of: link) else { return false }
         guard let message = connector.message(for: operation) else { return true }
         let (reading, last) = await shard.follow(.follow(message), of: operation)
+        // The look-up of a payment that was approved has no reading, only notices.
+        let hasFailed =
+            last == nil || reading == .rejected || reading == .unknown && !operation.hasHold
+        await shard.payerWatch.lookedUp(at: link, hasFailed: hasFailed)
         if let input = reading.input(forLookUpOf: number, operation), await !advance(input) {
             return false
         }

@@ -38,11 +38,6 @@ enum SurplusBooks {
     }
 }
 
-extension Surplus {
-    /// The end of the id of the break that its last refund gets after days without a result.
-    package var unconfirmedPart: String { "unconfirmed-\(refunds.count):surplus-\(number)" }
-}
-
 /// Opens and resolves the breaks of surpluses in the entries of their payment.
 struct SurplusParticipant: PaymentParticipant {
     func takesPart(in payment: Payment, of shard: ShardGateway) -> Bool {

@@ -1,3 +1,4 @@
+import Clearing
 import Cluster
 import Connectors
 import Environment
@@ -58,7 +59,10 @@ extension TransactionActor {
     }
 
     func markSent(_ found: Payment) {
-        for effect in found.effects where effect.state == .open {
+        // Only the original of a restored cluster can have got past the first open effect. A later
+        // one must stay new at a processor, or its key would expire unused.
+        let isExact = found.attempts.last?.arrangement != nil && shard.onLoop { $0.openedAt } == nil
+        for effect in found.effects.filter(\.isOpen).prefix(isExact ? 1 : .max) {
             sentEffects.insert(effect.trace.sequence)
         }
         for surplus in found.surpluses { sentEffects.formUnion(surplus.refunds.map(\.sequence)) }
@@ -315,7 +319,7 @@ extension TransactionActor {
     }
 
     private func runOutbox() async {
-        // Unknown outcomes must resolve within a minute: the pauses stay far below it.
+        // Unknown outcomes must resolve within a minute. Only then `retries` adds to the pauses.
         var backoff = Backoff(base: .milliseconds(200), cap: shard.options.retryMax)!
         while !shard.hasEnded, let payment = await shard.replica.payment(id),
             let effect = payment.nextEffect, effect.state == .open
@@ -379,6 +383,21 @@ extension TransactionActor {
         _ given: LinkOperation, reversing request: AcquirerRequest?,
         input: (Reading, LinkOperation) -> PaymentInput?
     ) async -> PaymentInput? {
+        let (link, sequence) = (given.trace.link, given.trace.sequence)
+        guard retries.pace.isDue(sequence, at: loop.now) else { return nil }
+        let result = await sendOnce(given, reversing: request, input: input)
+        // A link that is down gets no calls, and has its own alert.
+        let hasFailed = result == nil && shard.routing.links?.isUp(link) == true
+        if retries.pace.tried(sequence, at: loop.now, hasFailed: hasFailed) {
+            shard.onNotice(.effectRepeated(id, link: link))
+        }
+        return result
+    }
+
+    private func sendOnce(
+        _ given: LinkOperation, reversing request: AcquirerRequest?,
+        input: (Reading, LinkOperation) -> PaymentInput?
+    ) async -> PaymentInput? {
         var operation = given
         let (link, sequence, isRepeat) = (given.trace.link, given.trace.sequence, given.isRepeat)
         if shard.routing.links?.isUp(link) != true { await untilOwned(link) }
@@ -415,16 +434,24 @@ extension TransactionActor {
         }
         let reply = await send(message, card, to: link, reversing: request, over: links)
         if case .notSent = reply { return nil }
+        var reading = Reading.unknown
+        if case .answered(let answer, _) = reply {
+            reading = connector.read(answer, to: operation)
+            // This sending has done nothing. After one that may have acted, that proves nothing.
+            if case .rejected = reading, !sentEffects.contains(sequence),
+                shard.host.clusterVersion.supports(.processorActs)
+            {
+                let refusal = connector.refusal(in: answer)
+                let now = shard.clock.now(isLive: operation.isLive)
+                return retries.end(of: operation, refusedFor: refusal, at: now)
+                    .flatMap { input($0, operation) }
+            }
+        }
         // Also if the result is not committed, the next sending is a repetition.
         if mayRefund { sentEffects.insert(sequence) }
         defer { if mayRefund { refundSentAt[sequence] = loop.now + shard.options.sendWithin } }
-        if case .answered(let answer, _) = reply {
-            var reading = connector.read(answer, to: operation)
-            if case .follow = reading {
-                reading = await shard.follow(reading, of: operation).reading
-            }
-            if let input = input(reading, operation) { return input }
-        }
+        if case .follow = reading { reading = await shard.follow(reading, of: operation).reading }
+        if let input = input(reading, operation) { return input }
         sentEffects.insert(sequence)
         return nil
     }

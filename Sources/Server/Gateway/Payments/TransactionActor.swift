@@ -47,6 +47,7 @@ package actor TransactionActor: LoopActor {
     var sentEffects: Set<UInt64> = []
     /// The end of the last sending that may have made a refund without a key.
     var refundSentAt: [UInt64: MonotonicInstant] = [:]
+    var retries = EffectRetries()
 
     /// The card whose verification code was sent, and is kept for a fallback.
     var keptCode: PaymentMethodID?

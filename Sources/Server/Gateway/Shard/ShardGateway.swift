@@ -1,3 +1,4 @@
+import Clearing
 package import Cluster
 import Connectors
 package import Environment
@@ -448,6 +449,9 @@ package actor ShardGateway: LoopActor {
         backlog.paymentCount += payments.count
         backlog.deferredCount += deferrals.onLoop { $0.count }
         backlog.reversalCount += payments.values.count { $0.onLoop { $0.isReversing } }
+        let longest = payments.values.lazy.map { $0.onLoop { $0.retries.pace.longest } }.max()
+        backlog.add(.effect, failingFor: longest ?? .zero)
+        backlog.add(.lookUp, failingFor: payerWatch.onLoop { $0.longestFailure() })
         traces.onLoop { $0.addUse(to: &backlog.terminalPercents) }
         for service in services.all { await service.addBacklog(to: &backlog) }
     }

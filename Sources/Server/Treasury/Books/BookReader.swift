@@ -33,6 +33,11 @@ actor BookReader: LoopActor {
     private var told: [BookSource: Set<ProcessorNotice>] = [:]
     /// The last errors that were logged, of an account's batches and of its disputes.
     private var troubles: [String: String] = [:]
+    /// Reports come once a day, and evidence is due within days.
+    private(set) var fetches = Retries<BookSource>(pauseMax: .seconds(7200))
+    private var submissions = Retries<Int>(pauseMax: .seconds(1800))
+    /// Whether a fetch of the present account has failed.
+    private var hasFailed = false
     private var pace: ClearingPace
     private var isStopped = false
 
@@ -78,22 +83,26 @@ actor BookReader: LoopActor {
 
     private func visitAccounts() async {
         let clients = served().isEmpty ? [] : BooksClient.all(of: link, in: directory)
+        fetches.keep { source, _ in clients.contains { $0.source == source } }
         guard !clients.isEmpty else { return (readAt, told) = ([:], [:]) }
         view = shards()
-        for place in served().filter(view.has) {
-            await EvidenceCourier(view: view, place: place, clients: clients).run()
+        for place in served().filter(view.has) where submissions.isDue(place, at: loop.now) {
+            let isDone = await EvidenceCourier(view: view, place: place, clients: clients).run()
+            submissions.tried(place, at: loop.now, hasFailed: !isDone)
         }
         for client in clients {
             let source = client.source
             view = shards()
             let own = source.merchant.map { view.place(of: $0.stem.slot) }
             let places = served().filter { view.has($0) && (own == nil || own == $0) }
-            guard !isStopped, !places.isEmpty,
+            if places.isEmpty { fetches.tried(source, at: loop.now, hasFailed: false) }
+            guard !isStopped, !places.isEmpty, fetches.isDue(source, at: loop.now),
                 readAt[source].map({ loop.now - $0 >= interval }) ?? true
             else { continue }
-            readAt[source] = loop.now
+            (readAt[source], hasFailed) = (loop.now, false)
             await readDisputes(of: client, for: places)
             while await readNext(of: client, for: places) {}
+            fetches.tried(source, at: loop.now, hasFailed: hasFailed)
         }
     }
 
@@ -101,6 +110,7 @@ actor BookReader: LoopActor {
         let oldest = loop.wallTime.advanced(byMilliseconds: -Self.disputeAge)
         let notices: [ProcessorNotice]
         do { notices = try await client.disputes(since: max(client.since, oldest)) } catch {
+            hasFailed = true
             return log("its disputes are \(error)", client.source, number: 0)
         }
         var known = told[client.source, default: []].intersection(notices)
@@ -131,6 +141,7 @@ actor BookReader: LoopActor {
             waiting.removeAll { $0.account.last == first.last }
             var (batch, fault): (ProcessorBatch?, BooksFault?)
             do { batch = try await client.batch(after: first.last) } catch { fault = error }
+            hasFailed = hasFailed || fault != nil
             if case .unavailable? = fault {
                 log("\(fault!)", client.source, number: first.cursor.next.file)
                 continue

@@ -13,8 +13,7 @@ import StateStore
 //   a portion of a batch ─▶ lane ─▶ its payments' lanes ─▶ one entry: events, breaks, account
 //
 // Every line is booked once: against its payment, against an account of the processor, or as a
-// break against suspense. Absence from a batch proves nothing, so only a capture or refund that the
-// processor has never confirmed is overdue.
+// break against suspense. `DeadlineWatch` reports the money that no batch has.
 struct Bookkeeper {
     let treasury: Treasury
     private var shard: ShardGateway { treasury.shard }
@@ -23,16 +22,14 @@ struct Bookkeeper {
     /// The payments of one entry. Their lanes are held.
     typealias Held = [(actor: TransactionActor, clearing: PaymentClearing)]
 
-    /// Reports come within two or three working days, and a hold lasts seven days.
-    private static let confirmationMilliseconds = 5 * CivilDay.milliseconds
-
     /// Nil when a change was not committed.
     func answer(_ ask: BooksAsk) async -> ClearingAnswer? {
         shard.host.noteInUse(.processors)
         switch ask {
         case .account(let source):
-            await reportUnconfirmed(at: source.link)
-            return .accounts([await account(source)])
+            let found = await account(source)
+            await treasury.deadlines.readerSaw(found)
+            return .accounts([found])
         case .accounts: return .accounts(await accounts())
         case .portion(let portion):
             guard let source = BookSource(portion.file.header.source),
@@ -189,7 +186,10 @@ struct Bookkeeper {
     }
 
     func facts(of held: Held) async -> [ShardEvent] {
-        let breaks = held.compactMap { $1.payment.refusal(in: $1.events).map(MoneyRow.break) }
+        let ended = held.flatMap { $1.endedBreaks }
+        let breaks =
+            held.compactMap { $1.payment.refusal(in: $1.events).map(MoneyRow.break) }
+            + (await replica.lateRows(of: ended, "the processor has told it"))
         return held.compactMap { $1.fact } + (breaks.isEmpty ? [] : [.stored(breaks)])
             + (await consequences(of: held))
     }
@@ -212,47 +212,6 @@ struct Bookkeeper {
             if !rows.isEmpty { facts.append(.stored(rows)) }
         }
         return facts
-    }
-
-    /// A refused capture or refund is in no report, and its notice may be lost. Looks once a day.
-    func reportUnconfirmed(at link: String) async {
-        guard let isLive = shard.routing.links?.options(of: link)?.isLive else { return }
-        let now = shard.clock.now(isLive: isLive)
-        let today = CivilDay(now)
-        guard treasury.onLoop({ $0.confirmationsChecked.updateValue(today, forKey: link) }) != today
-        else { return }
-        let oldest = now.advanced(byMilliseconds: -Self.confirmationMilliseconds)
-        for case .payment(let recorded) in await replica.openAggregates(.payment) {
-            let payment = recorded.payment
-            func isOverdue(_ trace: AcquirerTrace) -> Bool {
-                trace.link == link && trace.transmittedAt <= oldest
-            }
-            if let effect = payment.nextEffect, effect.reversedRequest == nil,
-                isOverdue(effect.trace)
-            {
-                let number: Int? = if case .refund(let number) = effect.kind { number } else { nil }
-                await reportUnconfirmed(refund: number, of: payment)
-            }
-            for surplus in payment.surpluses where surplus.isHeld && !surplus.isRefused {
-                guard surplus.refunds.last.map(isOverdue) == true else { continue }
-                let rows = await unreported(
-                    surplus.unconfirmedPart, .missingWithThem,
-                    "\(link) has not confirmed the refund of credit \(surplus.credit.id)", payment)
-                if !rows.isEmpty { _ = await treasury.store(rows) }
-            }
-            for refund in payment.refundsAtProcessor where isOverdue(refund.trace) {
-                await reportUnconfirmed(refund: refund.number, of: payment)
-            }
-        }
-    }
-
-    /// - Parameter refund: its number; nil for the capture.
-    private func reportUnconfirmed(refund: Int?, of payment: Payment) async {
-        let subject = refund.map { "refund of \(payment.refunds[$0].amount)" } ?? "capture"
-        let rows = await unreported(
-            refund.map { "unconfirmed-\($0)" } ?? "unconfirmed", .missingWithThem,
-            "no answer, notification or report confirms its \(subject)", payment)
-        if !rows.isEmpty { _ = await treasury.store(rows) }
     }
 
     /// The break about a part of a payment, unless that has one.

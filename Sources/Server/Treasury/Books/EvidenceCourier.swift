@@ -16,12 +16,14 @@ struct EvidenceCourier {
 
     private var deadline: MonotonicInstant { shard.loop.now + .seconds(3) }
 
-    /// Evidence that is not taken stays due, unless the processor refuses it.
-    func run() async {
+    /// Evidence that is not taken stays due, unless the processor refuses it. False when the
+    /// processor has done neither.
+    func run() async -> Bool {
         guard
             case .submissions(let all)? = await view.ask(
                 .books(.submissions), of: place, deadline: deadline)
-        else { return }
+        else { return true }
+        var isDone = true
         for due in all {
             guard let client = clients.first(where: { $0.source == due.source }),
                 case .payment(let payment?) = await ask(.payment(due.submission.payment), due)
@@ -31,13 +33,17 @@ struct EvidenceCourier {
             if dispute.status.isOpen {
                 guard let evidence = await evidence(of: dispute, due) else { continue }
                 do { try await client.submit(evidence) } catch {
-                    guard case .refused = error else { continue }
+                    guard case .refused = error else {
+                        isDone = false
+                        continue
+                    }
                     refusal = "\(error)"
                 }
             }
             _ = await view.ask(
                 .books(.submitted(due.submission, refusal: refusal)), of: place, deadline: deadline)
         }
+        return isDone
     }
 
     private func evidence(of dispute: Dispute, _ due: DueSubmission) async -> DisputeEvidence? {

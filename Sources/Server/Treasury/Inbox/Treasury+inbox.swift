@@ -25,12 +25,7 @@ extension Treasury {
             }
         }
         await TransferMatcher(treasury: self).match(transfers)
-        for source in sources {
-            await reportUnsettled(by: source)
-            if source.mapping != nil { await RowCounter.sweep(source, self) }
-            guard source.collectsDebits else { continue }
-            await Bookkeeper(treasury: self).reportUnconfirmed(at: source.name)
-        }
+        for source in sources where source.mapping != nil { await RowCounter.sweep(source, self) }
     }
 
     private func reportIfStalled(_ file: Arrival) async {
@@ -46,28 +41,5 @@ extension Treasury {
         await report(
             file.id, .file, source, subject: file.name,
             "it was begun, and not read to its end; put it back into the folder")
-    }
-
-    /// Batches follow the acquirer's settlement and not the day of the sale, so only time shows
-    /// that a charge or refund is missing. Looks once a day.
-    private func reportUnsettled(by source: ClearingSource) async {
-        let today = CivilDay(shard.clock.now(isLive: source.isLive))
-        guard let dayCount = source.mapping?.overdueDayCount,
-            confirmationsChecked.updateValue(today, forKey: source.name) != today
-        else { return }
-        await forEachOpen(.transaction) { treasury, aggregate in
-            guard case .money(.transaction(let line)) = aggregate, line.awaitedLink == source.name,
-                CivilDay(line.created).advanced(by: Int64(dayCount)) < today
-            else { return }
-            await treasury.inLane { treasury in
-                guard await treasury.replica.transaction(line.id)?.availableSince == nil else {
-                    return
-                }
-                await treasury.report(
-                    "\(line.id)", .missingWithThem, source,
-                    subject: "\(PaymentID(stem: line.id.stem))",
-                    "of \(CivilDay(line.created)), and in no file after \(dayCount) days")
-            }
-        }
     }
 }

@@ -1,0 +1,29 @@
+import Clearing
+import Connectors
+import Payments
+import Primitives
+
+/// The failed sendings of one payment's effects in one term, by their sequences.
+struct EffectRetries {
+    /// Far below the life of an idempotency key.
+    var pace = Retries<UInt64>(pauseMax: .seconds(600))
+    /// The first lasting refusal of refunds that no sending can have made.
+    private var refusedSince: [UInt64: Timestamp] = [:]
+
+    /// The time to roll a key or to fund an account. It goes by the clock of the payment's mode.
+    private static let patienceMilliseconds: Int64 = 600_000
+
+    /// Takes the refusal of an operation whose earlier sendings were all refused. Returns the
+    /// reading that fails it; nil while it is repeated.
+    ///
+    /// A capture or a close is never given up: once the cause is mended, it still saves the money.
+    mutating func end(
+        of operation: LinkOperation, refusedFor refusal: ProcessorRefusal?, at now: Timestamp
+    ) -> Reading? {
+        guard operation.kind == .refund, refusal?.isTemporary != true else { return nil }
+        let since = refusedSince[operation.trace.sequence] ?? now
+        refusedSince[operation.trace.sequence] = since
+        guard since.advanced(byMilliseconds: Self.patienceMilliseconds) <= now else { return nil }
+        return .declined(Decline(reason: .generic, responseCode: refusal?.code ?? "rejected"))
+    }
+}

@@ -1,0 +1,98 @@
+"""Money that waits too long: overdue breaks, refused refunds, and repeated work."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import pytest
+from support.demo import run
+from support.money import Merchant, breaks, operate
+from support.processors import ProcessorDemo
+from support.waiting import eventually
+
+pytestmark = pytest.mark.long
+
+
+@contextmanager
+def started(demo: ProcessorDemo) -> Iterator[ProcessorDemo]:
+    """Its books need not agree in the end."""
+    try:
+        demo.start()
+        yield demo
+    finally:
+        demo.stop()
+
+
+@pytest.fixture
+def adyen_demo(tmp_path: Path) -> Iterator[ProcessorDemo]:
+    with started(ProcessorDemo(tmp_path / "demo", "adyen")) as demo:
+        yield demo
+
+
+def skip_time(demo: ProcessorDemo, time: str) -> None:
+    operate(demo, "clock", "advance", time, "--wait", 0)
+
+
+def test_money_that_no_batch_has_is_a_break_until_the_batch_comes(
+    adyen_demo: ProcessorDemo,
+) -> None:
+    demo, adyen = adyen_demo, adyen_demo.processor("adyen")
+    shop = Merchant(demo, "manual")
+    sale = shop.pay(4100, currency="eur")
+    eventually(lambda: shop.balance("eur") == (4070, 0))
+    adyen.control("503 all")
+    skip_time(demo, "15d")
+    eventually(lambda: len(breaks(demo)) == 2)
+    found = {it["kind"]: it for it in breaks(demo)}
+    assert found["missing_with_them"]["subject"] == sale.id
+    assert "4100 eur" in found["missing_with_them"]["detail"]
+    assert found["file"]["id"] == f"{adyen.id}:batches"
+    eventually(lambda: demo.metric("sunny_retry_seconds", work="books") > 0)
+
+    adyen.control("reset")
+    eventually(lambda: shop.balance("eur") == (0, 4070))
+    eventually(lambda: breaks(demo) == [])
+    assert demo.metric("sunny_retry_seconds", work="effect") == 0
+
+
+def test_a_refund_fails_only_if_every_sending_was_refused(adyen_demo: ProcessorDemo) -> None:
+    demo, adyen = adyen_demo, adyen_demo.processor("adyen")
+    shop = Merchant(demo, "manual")
+    first, second = (shop.pay(amount, currency="eur") for amount in (4200, 4300))
+    eventually(lambda: shop.balance("eur") == (8440, 0))
+
+    def refund(payment: str, amount: int) -> str:
+        return shop.v1.refunds.create({"payment_intent": payment, "amount": amount}).id
+
+    def status(refund: str) -> str:
+        return shop.v1.refunds.retrieve(refund).status
+
+    adyen.control("503 advice")
+    unknown = refund(first.id, 100)
+    adyen.control("reset")
+    adyen.control("401 advice")
+    assert status(unknown) == "pending"
+    refused = refund(second.id, 200)
+    eventually(lambda: demo.metric("sunny_retry_seconds", work="effect") > 0)
+    assert status(refused) == "pending"
+    skip_time(demo, "6d")
+    eventually(lambda: status(refused) == "failed")
+    eventually(lambda: [it["id"] for it in breaks(demo)] == [f"{first.id}:unconfirmed-0"])
+    assert status(unknown) == "pending"
+
+    adyen.control("reset")
+    later = refund(second.id, 300)
+    eventually(lambda: status(later) == "succeeded")
+    assert run("reconcile", "--dir", demo.folder).returncode == 1
+
+
+def test_a_refund_that_a_host_leaves_pending_is_a_break(tmp_path: Path) -> None:
+    with started(ProcessorDemo(tmp_path / "demo", "iso8583")) as demo:
+        shop = Merchant(demo, "manual")
+        sale = shop.pay(4400, "pendingRefund")
+        assert shop.v1.refunds.create({"payment_intent": sale.id}).status == "pending"
+        demo.tell("demo", "kill", "acquirer-1")
+        skip_time(demo, "15d")
+        eventually(lambda: len(breaks(demo)) == 2)
+        assert {it["subject"] for it in breaks(demo)} == {sale.id}
+        assert f"{sale.id}:unconfirmed-0" in [it["id"] for it in breaks(demo)]
