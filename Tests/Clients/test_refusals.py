@@ -89,6 +89,18 @@ def test_a_refused_request_goes_on_with_its_verification_code(shop: ProcessorDem
     assert caught.value.code == "processor_refused"
 
 
+def test_the_refusal_of_a_refund_is_in_the_history(shop: ProcessorDemo) -> None:
+    payment, processor = pay(shop.client), shop.processor("stripe")
+    processor.control("401 all")
+    try:
+        refund = shop.client.v1.refunds.create({"payment_intent": payment.id})
+        story = shop.tell("payments", "explain", payment.id)
+    finally:
+        processor.control("reset")
+    assert story.count("the processor refused the refund: ") == 1
+    eventually(lambda: shop.client.v1.refunds.retrieve(refund.id).status == "succeeded")
+
+
 def test_a_decline_has_no_fallback_without_a_policy(shop: ProcessorDemo) -> None:
     before = shop.processor("adyen").lines()
     with pytest.raises(stripe.CardError):

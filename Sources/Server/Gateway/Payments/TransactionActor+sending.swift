@@ -437,6 +437,9 @@ extension TransactionActor {
         var reading = Reading.unknown
         if case .answered(let answer, _) = reply {
             reading = connector.read(answer, to: operation)
+            let reason = retries.reason(
+                connector.refusal(in: answer), readAs: reading, of: sequence)
+            if let reason { await advance(reason) }
             // This sending has done nothing. After one that may have acted, that proves nothing.
             if case .rejected = reading, !sentEffects.contains(sequence),
                 shard.host.clusterVersion.supports(.processorActs)
