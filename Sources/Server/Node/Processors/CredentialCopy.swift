@@ -134,7 +134,7 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
         for entry in other.entries {
             entries[Key(link: entry.link, merchant: entry.merchant)] = entry
         }
-        if let links { _ = Task { await links.updateMetrics() } }
+        if links != nil { _ = Task { await self.links?.updateMetrics() } }
     }
 
     private func answer(_ payload: [UInt8]) async -> AskAnswer {

@@ -83,6 +83,7 @@ private final class ActRun: @unchecked Sendable {
             if let third, kind == third.kind { processor.link.methods = [third.method] }
             processor.link.answerTimeout = .seconds(1)
             processor.link.quietPeriod = .milliseconds(500)
+            processor.link.overdueDayCount = 5
             processor.tick = .milliseconds(200)
             return processor
         }
