@@ -155,7 +155,7 @@ package struct ClusterPage: Codable, Sendable {
         let reasons = ReadinessText.lines(await served.node.unreadyReasons())
         self.reasons = reasons
         isReady = reasons.isEmpty
-        let lacking = served.node.links.linksWithoutCredential
+        let lacking = await served.node.links.linksWithoutCredential
         linksWithoutCredential = lacking.isEmpty ? nil : lacking
         clock = ClockText.text(status.clock)
         version = status.topology.version.rawValue

@@ -39,7 +39,7 @@ package struct LinksPage: Codable, Sendable {
     package init(_ node: Node) async {
         let members = await node.clusterStatus().members
         let credentials = await CredentialStore(node).credentialCounts
-        let lacking = node.links.linksWithoutCredential
+        let lacking = await node.links.linksWithoutCredential
         regions = await node.links.statuses().map { region in
             Region(
                 region: region.region, owner: region.owner.flatMap { members[$0]?.name },

@@ -46,8 +46,8 @@ package actor LinkDirectory: LoopActor {
     package nonisolated var credentials: any LinkCredentials { parts.credentials }
 
     /// The links that take no payment until a credential is set. They still connect, so that a new
-    /// cluster gets ready. Loop only.
-    package nonisolated var linksWithoutCredential: [String] {
+    /// cluster gets ready.
+    package var linksWithoutCredential: [String] {
         parts.options.filter { parts.credentials.lacksAny(for: $0) }.map(\.name)
     }
 
