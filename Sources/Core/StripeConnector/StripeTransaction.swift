@@ -48,8 +48,7 @@ struct StripeTransaction {
     /// The intent that has to be read for our reference. A charge has a copy of the intent's
     /// metadata, and our own refunds have theirs.
     var unnamedIntent: String? {
-        line.reference == nil && line.kind != .capture && line.kind.isOfPayment
-            ? line.attemptID : nil
+        line.reference == nil && line.kind != .capture && line.kind != .fee ? line.attemptID : nil
     }
 
     /// The lines of a list, in which movements that undo each other are joined.
@@ -89,16 +88,5 @@ struct StripeTransaction {
             joined.insert(rest)
         }
         return all.indices.filter { !joined.contains($0) }.map { all[$0] }
-    }
-}
-
-extension BookLine.Kind {
-    fileprivate var isOfPayment: Bool {
-        switch self {
-        case .capture, .refund, .chargeback, .captureReturned, .refundReturned, .chargebackReversed,
-            .secondChargeback:
-            true
-        case .fee, .reserve, .payout, .carried, .other: false
-        }
     }
 }
