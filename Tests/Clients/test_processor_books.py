@@ -132,6 +132,8 @@ def test_a_line_that_comes_too_early_is_booked_later(demo: ProcessorDemo) -> Non
     eventually(lambda: shop.balance("eur") == (0, -30), what="the second refund is booked")
     assert [it.status for it in shop.v1.refunds.list()] == ["succeeded", "failed"]
     assert all(it["subject"] != sale.id for it in breaks(demo))
+    ended = [it["id"] for it in breaks(demo, "--resolved")]
+    assert any(it.startswith(f"{sale.id}:refunded-") for it in ended)
     assert [it["unexplained"] for it in account(demo, adyen.id)["sums"]] == [0]
 
 

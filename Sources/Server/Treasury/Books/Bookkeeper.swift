@@ -142,11 +142,12 @@ struct Bookkeeper {
                 }
                 account = suspended
                 let id = "\(source):\(portion.file.header.number):\(entry.place + 1)"
+                let money = BreakMoney(line, of: source, link.currencies)
                 let found = ClearingBreak(
                     id: id, kind: kind, source: "\(source)", subject: subject,
-                    detail: "\(detail), in batch \(portion.name)", since: now)
-                let money = BreakMoney(line, of: source, link.currencies)
-                breaks.append(.break(found.with(money, in: shard.host.clusterVersion)))
+                    detail: "\(detail), in batch \(portion.name)", since: now
+                ).with(money, in: shard.host.clusterVersion)
+                breaks.append(.break(found))
                 closed += await NoticeKeeper(treasury: treasury).handOver(line, to: found)
             }
         }

@@ -30,7 +30,10 @@ struct LateLines {
                     return line.kind == .chargebackReversed && back.currency == money.currency
                         && back.minorUnits == -money.minorUnits
                 }
-                guard let reversal else { continue }
+                guard let reversal else {
+                    await book(line, of: found)
+                    continue
+                }
                 await end([reversal, found], "the reversal and the second chargeback cancel out")
             case .moved(_, let line?)? where line.kind != .other: await book(line, of: found)
             case .noted?, nil:
