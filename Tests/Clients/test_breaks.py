@@ -74,8 +74,6 @@ def test_each_action_books_once_and_a_late_line_takes_it_back(demo: Demo) -> Non
         end(demo, action, overdue[payment.id])
     assert (shop.balance(), breaks(demo)) == ((0, 10_000 - 2030), [])
 
-    demo.kill_node()
-    demo.restart_node()
     clerk.deliver(clerk.text(*map(clerk.line, (charged, charged, lost, abroad)), days=2))
     eventually(lambda: shop.balance() == (0, 10_000))
     assert sorted(it["difference"] for it in breaks(demo)) == [2030, 4030]

@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 import stripe
 from support.cluster import pay
+from support.demo import run
 from support.money import DISPUTE_FEE, PDF, Merchant, advance, breaks, operate
 from support.processors import (
     ACCOUNTS,
@@ -191,6 +192,13 @@ def test_a_refund_that_nothing_confirms_becomes_a_break(tmp_path: Path, faults: 
         [found] = eventually(lambda: breaks(demo))
         assert (found["kind"], found["subject"]) == ("missing_with_them", sale.id)
         assert "refund of 700" in found["detail"]
+
+        assert (found["difference"], found["actions"][0]) == (700, "fail")
+        for _ in range(2):
+            operate(demo, "settlement", "fail", found["id"], "--note", "they have none")
+        assert [it.status for it in shop.v1.refunds.list()] == ["failed"]
+        assert sum(shop.balance("eur")) == 3270
+        assert found["id"] not in [it["id"] for it in breaks(demo)]
     finally:
         demo.stop()
 
@@ -419,6 +427,38 @@ def test_a_restored_cluster_adopts_from_stripes_listing(site: Site, tmp_path: Pa
         assert copy.v1.refunds.create({"payment_intent": adopted.id}).status == "succeeded"
         [flow] = must("reconcile", *copy.asked)["flows"]
         assert flow["settled_in_ledger"] == flow["settled_by_acquirers"] == 15_900
+
+
+@pytest.mark.long
+def test_a_restore_books_an_operators_decision_again(site: Site, tmp_path: Path) -> None:
+    with running_processor("stripe", tmp_path / "stripe") as processor:
+        original = cluster_at(site, processor)
+        sale = original.pay(5000)
+        eventually(lambda: original.v1.balance_transactions.list().data)
+        processor.control("settle-elsewhere")
+        run("clock", "advance", "20d", "--wait", 0, *original.asked)
+
+        def overdue(cluster: SiteCluster) -> list[dict[str, Any]]:
+            found = must("settlement", "breaks", *cluster.asked)
+            return [it for it in found if it["subject"] == sale.id]
+
+        [found] = eventually(lambda: overdue(original))
+        backup = original.back_up()
+        must("settlement", "charge", found["id"], "--note", "paid to the shop", *original.asked)
+        booked = [(it.id, it.net) for it in original.v1.balance_transactions.list()]
+        assert booked[0][1] == -5000
+        original.back_up()
+        original.kill(*original.names)
+
+        copy = SiteCluster(site, like=original).restore("--backup", backup)
+        must("reconcile", *copy.asked, "--adopt")
+        eventually(
+            lambda: [(it.id, it.net) for it in copy.v1.balance_transactions.list()] == booked
+        )
+        assert (overdue(copy), copy.v1.balance.retrieve().pending[0].amount) == ([], 0)
+        report = json.loads(run("reconcile", *copy.asked, "--wait", 0, "-o", "json").stdout)
+        assert report["flows"][0]["adjusted"] == -5000
+        assert sale.id not in [it.get("payment") for it in report["breaks"]]
 
 
 @pytest.mark.long

@@ -133,9 +133,15 @@ private struct Desk {
         var desk = try Desk()
         try desk.enter(try desk.booking(.elsewhere, try desk.waiting("unconfirmed")))
         try desk.run(.refund(amount: 300, reason: nil, metadata: []))
-        let found = try desk.waiting("unconfirmed-0")
+        var found = try desk.waiting("unconfirmed-0")
         #expect(found.difference == usd(300) && found.commands.first == .fail)
-        if isConfirmed { try desk.run(.effectAcknowledged(number: 1)) }
+        if isConfirmed {
+            try desk.run(.effectAcknowledged(number: 1))
+            // The answer has overtaken the operator, and only the wait for a batch is left.
+            var late = PaymentClearing(desk.payment, in: desk.walk.context)
+            #expect(throws: LineFault.self) { try late.fail(found) }
+            found = desk.found(try #require(desk.payment.waits.last?.breakID))
+        }
         var clearing = PaymentClearing(desk.payment, in: desk.walk.context)
         try clearing.fail(found)
         desk.walk.payment = clearing.payment
@@ -152,9 +158,12 @@ private struct Desk {
         let desk = try Desk()
         let old = desk.found("east:1:1", .amount)
         #expect(try desk.booking(.charge(nil), old, usd(-40)).adjustment.amount == usd(-40))
+        var taken = desk.found("east:1:1", .state, .moved(usd(5), nil))
+        taken.explain("its payment has taken it")
         let refused: [(ClearingBreak, Money?)] = [
             (old, nil), (old, usd(0)), (old, usd(.min)),
             (desk.found("east:1:1", .amount, .moved(usd(5), nil)), usd(6)),
+            (taken, nil), (taken, usd(5)),
             (desk.found("east:1:1", .state, .noted(usd(5))), nil),
         ]
         for (found, given) in refused {

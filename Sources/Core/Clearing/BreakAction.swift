@@ -78,36 +78,23 @@ extension ClearingBreak {
     private var mayFail: Bool {
         if case .awaited(_, .refund)? = money { return true }
         return id.hasPrefix(subject + ":unconfirmed") && !id.contains(":surplus-")
-            || number(after: "undecided-") != nil || unansweredPayout != nil
+            || id.hasPrefix(subject + ":undecided-") || unansweredPayout != nil
             || id == subject + ":bank" && detail.contains("settlement fail")
     }
 
-    /// The number in an id such as `PAYMENT:unconfirmed-2`.
-    func number(after part: String) -> Int? {
-        let start = "\(subject):\(part)"
-        return id.hasPrefix(start) ? UInt16(id.dropFirst(start.count)).map { Int($0) } : nil
+    /// The part of its payment that it waits for; nil once that wait has ended.
+    func wait(in payment: Payment) -> PaymentWait.Subject? {
+        payment.waits.first { $0.breakID == id }?.subject
     }
 
-    /// The item that it waits for; nil once that has come. Old breaks name it only by their id.
+    /// The same as an item. Old breaks name it only by their id.
     public func awaitedItem(of payment: Payment) -> SettlementItem? {
-        var item: SettlementItem?
-        if case .awaited(_, let own)? = money {
-            item = own
-        } else if let place = BalanceTransactionID(id)?.place {
-            item = payment.ledger.filter(\.isPosted).dropFirst(place).first?.cause.settledBy
-        } else if id == subject + ":unconfirmed",
-            case .capture(let attempt, let number, _)? = payment.nextEffect?.kind
-        {
-            item = .capture(attempt: attempt, number: number)
-        } else if let number = number(after: "unconfirmed-"), number < payment.refunds.count,
-            payment.owed(for: .refund(number: number)) == nil
-        {
-            switch payment.refunds[number].state {
-            case .requested, .pending: item = .refund(number: number)
-            case .succeeded, .failed, .canceled: break
-            }
+        switch wait(in: payment) {
+        case .capture(let attempt, let number)?: .capture(attempt: attempt, number: number)
+        case .refund(let number)?: .refund(number: number)
+        case .transaction(_, let item)?: item
+        case .close?, .surplus?, .dispute?, nil: nil
         }
-        return item.flatMap { payment.isSettled($0) ? nil : $0 }
     }
 }
 

@@ -50,6 +50,11 @@ public struct ClearingBreak: Hashable, Sendable {
         return found
     }
 
+    /// Ends the break of a line whose money is booked by now, so that no operator books it again.
+    public mutating func explain(_ text: String) {
+        (resolution, money) = (text, money.map { .noted($0.amount) })
+    }
+
     /// Its part of the difference between the source and the ledger; nil once it has ended.
     public var difference: Money? { resolution == nil ? money?.difference : nil }
 

@@ -35,7 +35,8 @@ extension PaymentClearing {
     public mutating func fail(_ found: ClearingBreak) throws(LineFault) {
         var next = self
         let item = found.awaitedItem(of: payment)
-        let close = found.number(after: "unconfirmed-close-")
+        let wait = found.wait(in: payment)
+        let close: Int? = if case .close(let effect)? = wait { effect } else { nil }
         if let effect = payment.effects.first(where: {
             $0.isOpen && ($0.number == close || item != nil && $0.item == item)
         }) {
@@ -49,11 +50,8 @@ extension PaymentClearing {
             where next.payment.owed(for: own) != nil && !next.payment.isSettled(own) {
                 try next.settleByHand(own)
             }
-        } else if let number = found.number(after: "undecided-"), number < payment.disputes.count,
-            case let status = payment.disputes[number].status, status.isOpen
-        {
-            // An inquiry has taken no money, and is only closed.
-            try next.run(.closeDispute(number: number, status.holdsMoney ? .lost : .won))
+        } else if case .dispute(let number)? = wait {
+            try next.run(.closeDispute(number: number, .lost))
         }
         guard next.events.count > events.count else {
             throw .broken(.state, "the payment does not wait for it any more")

@@ -53,7 +53,7 @@ struct LateLines {
         var rows: [MoneyRow] = []
         for var found in breaks {
             guard await replica.clearingBreak(found.id) == found else { return }
-            found.resolution = resolution
+            found.explain(resolution)
             rows.append(.break(found))
         }
         await treasury.store(rows)
@@ -80,7 +80,7 @@ struct LateLines {
             (try? account.post(undone, against: .suspense, link.currencies, at: now)) != nil,
             (try? account.post(line, against: against, link.currencies, at: now)) != nil
         {
-            found.resolution = "its payment has taken it"
+            found.explain("its payment has taken it")
             let facts = await keeper.facts(of: [(actor, clearing)])
             if await shard.proposeCertainly(facts + [.stored([.break(found), .account(account)])]) {
                 // It may have made room for a line before it.

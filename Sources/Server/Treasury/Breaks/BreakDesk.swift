@@ -94,8 +94,9 @@ struct BreakDesk {
         isTrial: Bool
     ) async -> BreakAnswer? {
         var found = await completed(stored)
-        // `resolve` has only hidden a line or a wait. Other breaks also end by themselves.
-        guard found.resolution == nil || found.isOfLine || PaymentID(found.subject) != nil else {
+        // `resolve` may only have hidden a line or a wait.
+        let isWaiting = await payment(of: found).flatMap { found.awaitedItem(of: $0) } != nil
+        guard found.resolution == nil || found.isOfLine || isWaiting else {
             return .refused("it has ended: \(found.resolution ?? "")")
         }
         guard let context = await context(of: found) else {
@@ -240,6 +241,7 @@ struct BreakDesk {
         found.resolution = resolution
         let done = BreakAnswer.done(isTrial ? "\(found.subject) stops waiting for it" : resolution)
         if let id = found.unansweredPayout {
+            guard stored.resolution == nil else { return .refused("it has ended") }
             guard let payout = await replica.payout(id), payout.status == .inTransit,
                 case .success(let next) = payout.decide(
                     .return(code: "could_not_process"),
