@@ -139,7 +139,7 @@ struct SpecificationTests {
                 ["merchantReference"], "\(reference)"
             )
             .with(["additionalData", "hmacSignature"], .string(Base64.encoded(signature)))
-            facts[code] = try Sandbox.notices(in: body(own)).first?.fact
+            facts[code] = try Sandbox.notices(in: body(own)).last?.fact
         }
         let id = try #require(ProcessorFacts(id: "QFQTPCQ8HXSKGK82"))
         #expect(facts["AUTHORISATION"] == .approved(id, amount: 1000, currency: "EUR", .init()))

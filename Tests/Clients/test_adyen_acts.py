@@ -111,9 +111,9 @@ def test_a_second_chargeback_is_lost_once(
         if has_batches_between or line == "dispute-again":
             settle(own_demo, adyen)
     statuses = sorted(one.status for one in shop.v1.disputes.list().data)
-    assert statuses in (["lost"], ["lost", "won"])
+    assert statuses == ["lost", "won"]
     assert shop.balance() == (0, -30 - DISPUTE_FEE * len(statuses))
-    eventually(lambda: breaks(own_demo) == [], what="the rows cancel each other out")
+    assert breaks(own_demo) == []
 
 
 def test_adyen_gets_the_customers_email_for_3d_secure(

@@ -129,7 +129,7 @@ public struct AdyenConnector: WebConnector {
             guard event.account == credential.account, body["live"].text == "\(isLive)" else {
                 throw .foreign
             }
-            notices.append(notice)
+            notices += [event.impliedReversal, notice].compactMap { $0 }
         }
         return notices
     }

@@ -75,6 +75,13 @@ struct AdyenEvent {
         }
     }
 
+    /// A second chargeback proves the first one's reversal, whose row may come later. Without this
+    /// the first would be lost, and the order of the two would decide the number of disputes.
+    var impliedReversal: ProcessorNotice? {
+        guard item["eventCode"] == "SECOND_CHARGEBACK", !isRegional, let notice else { return nil }
+        return dispute(.won, endsInquiry: false).map { ProcessorNotice(notice.reference, $0) }
+    }
+
     /// The result of a capture, refund or cancel that the gateway has ordered.
     private func fact(ofOrder code: AdyenEventCode) -> ProcessorNotice.Fact? {
         switch code {
