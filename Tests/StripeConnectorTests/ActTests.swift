@@ -108,6 +108,14 @@ import WebWire
         #expect(sandbox.story == [.hold, isExpiry ? .expiry : .cancel])
     }
 
+    @Test("our capture is refused after a dashboard's capture of another amount")
+    func overtakenCapture() throws {
+        let purchase = try hold()
+        #expect(sandbox.act(.capture(1500), on: purchase.intent))
+        try purchase.run(.capture(amount: nil))
+        #expect(try purchase.effect() == .declined(.transactionNotAllowed, "12"))
+    }
+
     @Test("a merchant's Visa hold ends after 114 hours, told or not", arguments: [true, false])
     func deadline(omits: Bool) throws {
         sandbox.omitsOptionalMembers = omits

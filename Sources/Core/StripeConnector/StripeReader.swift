@@ -194,6 +194,14 @@ struct StripeReader {
             return .approved()
         }
         if let decline = answer.decline { return .declined(decline) }
+        // Only another's capture leaves another amount. The error proves that ours did nothing.
+        let other = answer.error["payment_intent"]
+        if answer.error["code"] == "payment_intent_unexpected_state", isOwn(other),
+            other["status"] == "succeeded", let received = other["amount_received"].integer,
+            received != operation.amount
+        {
+            return .declined(.invalidTransaction)
+        }
         switch (answer.call, status) {
         case (.capture, _): return answer.isAccountError ? .rejected : follow(calls.lookUp)
         case (.readIntent, "requires_capture"): return follow(calls.capture(.recapture))
