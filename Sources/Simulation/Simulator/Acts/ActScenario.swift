@@ -50,8 +50,8 @@ private final class ActRun: @unchecked Sendable {
     private static let stallMilliseconds: Int64 = 1500
     /// Beyond the end of a hold, and the day on which money is overdue.
     private static let restDayCount: Int64 = 8
-    /// For a payout's way to the bank, and for money that has become due during the rest.
-    private static let lastDayCountMax = 8
+    /// A payout has to reach the bank, and overdue money is looked for seconds after a new day.
+    private static let checkCountMax = 9
 
     /// A world has one currency, so that its sums are numbers.
     private static let thirds: [(kind: ProcessorKind, method: Instrument.Kind, currency: String)?] =
@@ -108,9 +108,9 @@ private final class ActRun: @unchecked Sendable {
         try live()
         try rest()
         try readLastBatches()
-        var checks = try checkNextDay()
-        for _ in 1..<Self.lastDayCountMax where !checks.violations.isEmpty {
-            checks = try checkNextDay()
+        var checks = try checkLater(days: 1)
+        for number in 1..<Self.checkCountMax where !checks.violations.isEmpty {
+            checks = try checkLater(days: number.isMultiple(of: 3) ? 1 : 0)
         }
         return MoneyScenario.Verdict(
             traceHash: world.traceHash,
@@ -231,6 +231,7 @@ private final class ActRun: @unchecked Sendable {
         try waitForMessages()
     }
 
+    /// A capture that another has overtaken may be repeated until an operator ends it.
     private func waitForMessages() throws {
         var open: [Payment] = []
         do {
@@ -238,7 +239,8 @@ private final class ActRun: @unchecked Sendable {
                 playPayers()
                 guard isQuiet else { return false }
                 open = try GatewaySnapshot.read(gateway).payments.filter {
-                    $0.nextEffect?.state == .open || $0.attempts.last?.state == .pending
+                    $0.nextEffect?.state == .open && !isCapturedUnasked($0)
+                        || $0.attempts.last?.state == .pending
                 }
                 return open.isEmpty && isQuiet
             }
@@ -250,6 +252,16 @@ private final class ActRun: @unchecked Sendable {
         }
     }
 
+    private func isCapturedUnasked(_ payment: Payment) -> Bool {
+        guard case .capture(let attempt, _, let amount)? = payment.nextEffect?.kind else {
+            return false
+        }
+        return processors.flatMap(JournaledPayment.all).contains {
+            $0.attempt == payment.attempts[attempt].trace.reference && $0.isCapturedUnasked
+                && $0.captured != amount
+        }
+    }
+
     /// Whether every notice is acknowledged.
     private var isQuiet: Bool {
         for processor in processors { processor.peek() }
@@ -258,8 +270,9 @@ private final class ActRun: @unchecked Sendable {
 
     /// A processor pays out no negative balance, so a large sale brings the last rows into a batch.
     private func readLastBatches() throws {
-        for processor in processors[..<2] { sellBesideGateway(at: processor, Self.largeAmount) }
         try pass(days: Self.restDayCount)
+        for processor in processors[..<2] { sellBesideGateway(at: processor, Self.largeAmount) }
+        try world.run(for: .milliseconds(1))
         for processor in processors { processor.tell("settle") }
         // Each day is a batch of Pix. A world begins at midnight, and lasts for seconds.
         let yesterday = CivilDay(world.parameters.wallStart.advanced(byMilliseconds: clockLead))
@@ -298,9 +311,8 @@ private final class ActRun: @unchecked Sendable {
         }
     }
 
-    private func checkNextDay() throws -> ActChecks {
-        try pass(days: 1)
-        // The day's payouts reach the bank.
+    private func checkLater(days: Int64) throws -> ActChecks {
+        if days > 0 { try pass(days: days) }
         try world.run(for: .milliseconds(700))
         return try check()
     }
