@@ -15,6 +15,16 @@ from support.processors import ProcessorDemo, running_demo
 from support.waiting import eventually
 from test_processor_books import settle
 
+EVENTS = {
+    "refund": "REFUND",
+    "capture": "CAPTURE",
+    "cancel": "CANCELLATION",
+    "expire": "EXPIRE",
+    "dispute": "CHARGEBACK",
+    "reverse-dispute": "CHARGEBACK_REVERSED",
+    "dispute-again": "SECOND_CHARGEBACK",
+}
+
 
 @pytest.fixture(scope="module")
 def own_demo(module_path: Path) -> Iterator[ProcessorDemo]:
@@ -34,12 +44,16 @@ def shop(own_demo: ProcessorDemo) -> Iterator[Merchant]:
     own_demo.processors[0].control("reset")
 
 
-def act(demo: ProcessorDemo, line: str) -> None:
-    """Acts on the newest payment that allows it, and waits until Sunny has heard of it."""
-    adyen = demo.processors[0]
-    adyen.await_notices()
+def act(demo: ProcessorDemo, line: str, *, is_notified: bool = True) -> None:
+    """Acts on the newest payment that allows it, and waits until Sunny has taken the event."""
+    adyen, code = demo.processors[0], f'"eventCode":"{EVENTS[line.split()[0]]}"'
+
+    def count() -> int:
+        return sum(one.status == 202 and code in one.request for one in adyen.traffic("notice"))
+
+    before = count()
     assert adyen.control(line)[0].endswith("count 1")
-    adyen.await_notices()
+    eventually(lambda: not is_notified or count() > before, what=code)
 
 
 @pytest.mark.parametrize("is_notified", [True, False])
@@ -50,7 +64,7 @@ def test_a_refund_in_the_customer_area_is_booked_once(
     eventually(lambda: shop.balance() == (9970, 0))
     if not is_notified:
         adyen.control("notices never")
-    act(own_demo, "refund 4000")
+    act(own_demo, "refund 4000", is_notified=is_notified)
     assert shop.balance() == (5970 if is_notified else 9970, 0)
     settle(own_demo, adyen)
     assert shop.balance() == (0, 5970)
@@ -106,6 +120,7 @@ def test_a_second_chargeback_is_lost_once(
     adyen = own_demo.processors[0]
     adyen.control(f"optional-members {members}")
     shop.pay(10_000)
+    eventually(lambda: shop.balance() == (9970, 0))
     for line in ("dispute", "reverse-dispute", "dispute-again"):
         act(own_demo, line)
         if has_batches_between or line == "dispute-again":
