@@ -196,7 +196,7 @@ def test_a_row_that_two_files_have_counts_once(
     tmp_path: Path, request: pytest.FixtureRequest
 ) -> None:
     demo = Demo(tmp_path / "demo", acquirers=2)
-    demo.shape += ["--settlement", "csv"]
+    demo.shape += ["--settlement", "csv", "--dialect", "iso1987-bcd"]
     demo.start()
     request.addfinalizer(demo.stop)
     shops = [Merchant(demo, "manual") for _ in range(3)]
@@ -205,7 +205,8 @@ def test_a_row_that_two_files_have_counts_once(
     day = time.strftime("%F", time.gmtime())
     cards = [it.latest_charge.payment_method_details.card for it in sales]
     one, two, three = (f"1000,30,1030,EUR,Sale,{it.acquirer_reference}" for it in cards)
-    fee = "-7,0,-7,EUR,Fee,"
+    # A sale without an amount is a fee.
+    fee = "-7,7,0,EUR,Sale,"
 
     def deliver(name: str, batches: dict[int, list[str]]) -> int:
         rows = [f"{row},{batch},{day},,," for batch, rows in batches.items() for row in rows]
