@@ -93,7 +93,7 @@ def test_a_capture_and_two_refunds_in_the_dashboard_are_adopted(
         for _ in range(2):
             processor.control("refund 1500")
         if notices == "reset":
-            eventually(lambda: shop.balance(currency) == (4970, 0), what="the notices are taken")
+            eventually(lambda: len(shop.v1.refunds.list().data) == 2, what="the notices are taken")
         settle(demo, processor)
     finally:
         processor.control("reset")
@@ -118,6 +118,34 @@ def test_a_hold_that_the_processor_ends_is_not_captured(
     assert shop.events("payment_intent.succeeded") == []
 
 
+def test_a_refund_that_overtakes_its_capture_is_adopted_with_it(demo: ProcessorDemo) -> None:
+    shop, processor = Merchant(demo, "manual"), demo.processor("stripe")
+    hold = shop.pay(9300, capture_method="manual")
+    processor.control("notices never")
+    processor.control("capture")
+    processor.control("reset")
+    processor.control("refund 700")
+    [found] = eventually(lambda: [it for it in breaks(demo) if it["subject"] == hold.id])
+    assert found["amount"] == -700
+    held = processor.lines(9300)[0]
+    intent = {
+        "id": held.payment,
+        "object": "payment_intent",
+        "status": "succeeded",
+        "capture_method": "manual",
+        "amount_received": 9300,
+        "currency": "usd",
+        "metadata": {"sunny_reference": held.reference},
+    }
+    event = {"type": "payment_intent.succeeded", "livemode": False, "data": {"object": intent}}
+    secret = processor.accounts[0]["notice_secret"]
+    assert notify(demo.node, json.dumps(event).encode(), secret) == (200, None)
+    eventually(lambda: [it.amount for it in shop.v1.refunds.list()] == [700])
+    eventually(lambda: all(it["subject"] != hold.id for it in breaks(demo)))
+    settle(demo, processor)
+    assert shop.balance() == (0, 8570)
+
+
 def test_a_line_that_comes_too_early_is_booked_later(demo: ProcessorDemo) -> None:
     shop, adyen = Merchant(demo, "manual"), demo.processor("adyen")
     sale = shop.pay(9200, currency="eur")
@@ -133,7 +161,7 @@ def test_a_line_that_comes_too_early_is_booked_later(demo: ProcessorDemo) -> Non
     eventually(lambda: shop.balance("eur") == (0, -30), what="the second refund is booked")
     assert [it.status for it in shop.v1.refunds.list()] == ["succeeded", "failed"]
     assert all(it["subject"] != sale.id for it in breaks(demo))
-    ended = [it["id"] for it in breaks(demo, "--resolved")]
+    ended = [it["id"] for it in breaks(demo, "--all")]
     assert any(it.startswith(f"{sale.id}:refunded-") for it in ended)
     assert [it["unexplained"] for it in account(demo, adyen.id)["sums"]] == [0]
 

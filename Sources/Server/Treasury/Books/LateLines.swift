@@ -12,7 +12,7 @@ import Primitives
 ///     -----------------------------------------  ----------------------------------------------
 ///     a line                                     the payment takes it: it is booked
 ///     a reversal's and a second chargeback's     both are there, as they cancel out
-///     the notice of a refund or capture          the payment has adopted it
+///     the notice of a refund or capture          the payment adopts it
 struct LateLines {
     let treasury: Treasury
     private var shard: ShardGateway { treasury.shard }
@@ -37,10 +37,13 @@ struct LateLines {
                 await end([reversal, found], "the reversal and the second chargeback cancel out")
             case .moved(_, let line?)? where line.kind != .other: await book(line, of: found)
             case .noted?, nil:
-                guard let id = PaymentID(found.subject), let payment = await replica.payment(id),
-                    payment.hasAdopted(found)
+                guard let id = PaymentID(found.subject), let payment = await replica.payment(id)
                 else { continue }
-                await end([found], "its payment has taken it")
+                if payment.hasAdopted(found) {
+                    await end([found], "its payment has taken it")
+                } else {
+                    await NoticeKeeper(treasury: treasury).repeatRefund(of: found, to: payment)
+                }
             case .moved?, .awaited?: continue
             }
         }

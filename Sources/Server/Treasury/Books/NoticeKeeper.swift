@@ -35,7 +35,9 @@ struct NoticeKeeper {
                 try clearing.take(notice, attempt: place.number)
             }
         } catch {
-            if case .broken(let kind, let detail) = error, known == nil {
+            // A refund that has come back must not be adopted from its earlier break.
+            let isUndone = notice.isOfFailure && known?.resolution == nil && known?.money != nil
+            if case .broken(let kind, let detail) = error, known == nil || isOwn && isUndone {
                 let link = payment.attempts[place.number].trace.link
                 let found = ClearingBreak(
                     id: id, kind: kind, source: link, subject: "\(payment.id)", detail: detail,
@@ -55,6 +57,23 @@ struct NoticeKeeper {
         }
         await actor.release()
         return isTaken && !shard.hasEnded
+    }
+
+    /// Tells a payment once more of a refund that it could not take. The break lacks its state, so
+    /// it is pending until a further notice or its line comes.
+    func repeatRefund(of found: ClearingBreak, to payment: Payment) async {
+        let prefix = ClearingBreak.prefix(ofRefundsOf: payment.id)
+        guard found.id.hasPrefix(prefix), found.kind == .state || found.kind == .amount,
+            case .noted(let money)? = found.money, let attempt = payment.attempts.last,
+            attempt.trace.link == found.source, payment.amountReceived > 0,
+            let units = try? attempt.scale.units(of: -money.minorUnits),
+            let refund = ProcessorMovement(
+                id: String(found.id.dropFirst(prefix.count)),
+                amount: BookAmount(units, money.currency.code), state: .pending),
+            let place = await treasury.attempt(attempt.trace.reference, at: found.source)
+        else { return }
+        let reference = ProcessorReference(attempt.trace, of: attempt.trace, stem: payment.id.stem)
+        _ = await take(ProcessorNotice(reference, .refunded(refund)), at: place, isOwn: true)
     }
 
     /// Leaves a refund or capture to the break of its line. The break of its notice ends, or is
@@ -80,16 +99,17 @@ struct NoticeKeeper {
 extension ClearingBreak {
     /// The id for the notice of a refund that we did not order; with nil, of such a capture.
     static func id(ofRefund id: String?, in payment: PaymentID) -> String {
-        "\(payment):" + (id.map { "refunded-\(part($0))" } ?? "captured")
+        id.map { prefix(ofRefundsOf: payment) + part($0) } ?? "\(payment):captured"
     }
 
-    /// A processor's id as a part of ours.
+    fileprivate static func prefix(ofRefundsOf payment: PaymentID) -> String {
+        "\(payment):refunded-"
+    }
+
+    /// A processor's id as a part of ours. One that cannot be shown becomes a text that is no id.
     fileprivate static func part(_ id: String) -> String {
-        let end = String(id.suffix(64))
-        guard end.isToken, CardNumber.masked(in: end) == end else {
-            return "\(CRC32C.checksum(Array(id.utf8), from: 0))"
-        }
-        return end
+        id.isToken && CardNumber.masked(in: id) == id
+            ? id : "crc.\(CRC32C.checksum(Array(id.utf8), from: 0))"
     }
 }
 
@@ -117,9 +137,14 @@ extension ProcessorNotice {
         refundID.map { payment.refund(withID: $0) == nil } ?? false
     }
 
+    fileprivate var isOfFailure: Bool {
+        if case .refunded(let refund) = fact { refund.state == .failed } else { false }
+    }
+
     /// Positive where the account gains.
     fileprivate var amount: BookAmount? {
         switch fact {
+        case .refunded where isOfFailure: nil
         case .captured(let capture): capture.amount
         case .refunded(let refund): BookAmount(-refund.amount.units, refund.amount.currency)
         case .disputed(let dispute): BookAmount(0 &- dispute.amount.units, dispute.amount.currency)
