@@ -2,6 +2,7 @@
 
 import io
 import json
+import os
 import re
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
@@ -196,6 +197,52 @@ def test_a_payout_is_the_sum_of_its_transactions(simulated: Processor) -> None:
     lines = list(v1.balance_transactions.list(query).auto_paging_iter())
     assert [it.source.object for it in lines] == ["payout", *["dispute"] * 2, *["charge"] * 2]
     assert sum(it.net for it in lines[1:]) == payout.amount
+
+
+def act_in_every_way(processor: Processor, hooks: HookServer) -> list[dict[str, Any]]:
+    """Returns the objects of the events, and the balance transactions."""
+    processor.await_notices()
+    v1, before = client(processor), len(hooks.events(SHOP["notice_secret"]))
+    for acts in (
+        ["cancel"],
+        ["expire"],
+        ["capture", "settle-elsewhere"],
+        ["capture 900", "refund 100", "dispute", "reverse-dispute", "dispute-again"],
+    ):
+        held = pay(v1, capture_method="manual", currency="chf")
+        for act in acts:
+            assert processor.control(f"{act} payment {held.id}")[0].endswith("count 1"), act
+    processor.await_notices()
+    events = [it.to_dict() for it in hooks.events(SHOP["notice_secret"])[before:]]
+    return [it["data"]["object"] for it in events] + [
+        it.to_dict() for it in v1.balance_transactions.list()
+    ]
+
+
+def test_acts_without_optional_members_have_the_types_of_the_sdk(
+    simulated: Processor, hooks: HookServer
+) -> None:
+    simulated.control("optional-members off")
+    try:
+        objects = act_in_every_way(simulated, hooks)
+    finally:
+        simulated.control("reset")
+    assert "'capture_before'" not in str(objects) and ": None" not in str(objects)
+    assert [fault for it in objects for fault in sdk_types.faults(it)] == []
+
+
+def test_acts_have_the_members_of_stripes_samples(simulated: Processor, hooks: HookServer) -> None:
+    folder = os.environ.get("SUNNY_OUTSIDE_DATA")
+    if folder is None:
+        pytest.skip("SUNNY_OUTSIDE_DATA is not set")
+    samples = json.loads((Path(folder) / "stripe/fixtures3.json").read_text())["resources"]
+    objects = act_in_every_way(simulated, hooks)
+    assert {it["object"] for it in objects} == {
+        *("payment_intent", "charge", "refund", "dispute", "payout", "balance_transaction")
+    }
+    for one in objects:
+        given = {name for name, value in one.items() if value is not None}
+        assert given - set(samples[one["object"]]) == set()
 
 
 # The connector as a client
