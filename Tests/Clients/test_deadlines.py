@@ -83,7 +83,7 @@ def test_a_refund_fails_only_if_every_sending_was_refused(adyen_demo: ProcessorD
     adyen.control("reset")
     later = refund(second.id, 300)
     eventually(lambda: status(later) == "succeeded")
-    assert run("reconcile", "--dir", demo.folder).returncode == 1
+    assert run("reconcile", "--wait", 0, "--dir", demo.folder).returncode == 1
 
 
 def test_a_refund_that_a_host_leaves_pending_is_a_break(tmp_path: Path) -> None:
