@@ -148,7 +148,8 @@ private final class ActRun: @unchecked Sendable {
         switch Int.random(in: 0..<10, using: &world.random) {
         case 0: line = pick(["settle", "settle", "return", "fail-captures"])
         case 1...5:
-            let name = pick(["early", "twice", "late"] + (losesNotices ? ["never", "never"] : []))
+            let name = pick(
+                ["early", "twice", "late"] + (losesNotices ? ["never", "never", "never"] : []))
             line = "notices \(name) all\(name == "late" ? delay : "") count \(pick([1, 3]))"
             cases.append("fault_notices_\(name)")
         default:
@@ -270,6 +271,8 @@ private final class ActRun: @unchecked Sendable {
 
     /// A processor pays out no negative balance, so a large sale brings the last rows into a batch.
     private func readLastBatches() throws {
+        // Pix and Paystack end the refunds that they have accepted.
+        try world.run(for: .milliseconds(400))
         try pass(days: Self.restDayCount)
         for processor in processors[..<2] { sellBesideGateway(at: processor, Self.largeAmount) }
         try world.run(for: .milliseconds(1))

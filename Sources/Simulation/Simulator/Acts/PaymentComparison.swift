@@ -71,6 +71,23 @@ struct PaymentComparison {
             + MoneyChecks.fees.disputeMinorUnits * Int64(billed.disputeCount) + min(0, explained)
     }
 
+    /// The refunds that wait behind another message, and so have certainly moved nothing.
+    private var unsent: Int64 {
+        payment.effects.filter(\.isOpen).dropFirst().reduce(0) { sum, effect in
+            guard case .refund(let number) = effect.kind else { return sum }
+            return sum + payment.refunds[number].amount
+        }
+    }
+
+    /// The merchant's money in orders without a result. A break has to name it, and the balance
+    /// does not show it.
+    var unconfirmed: Int64 {
+        guard !payment.isPaidToMerchant else { return 0 }
+        var books = LedgerBalances()
+        for entry in payment.ledger { books.post(entry) { _ in true } }
+        return unsent - books.pending(.merchantPending) - books.pending(.merchantAvailable)
+    }
+
     var causes: [Cause] {
         let refunds = theirs.flatMap(\.lines).filter { $0.kind == .refund }
         let made = refunds.compactMap { ProcessorReference($0.reference)?.sequence }
@@ -135,15 +152,16 @@ struct PaymentComparison {
         guard ours == journaled || mayDiffer else {
             return "P2 \(payment.id) has \(ours), and its processor \(journaled)"
         }
-        let owed = payment.isPaidToMerchant ? 0 : ours.net
+        let owed = payment.isPaidToMerchant ? 0 : ours.net + unsent
         guard owed == explained else {
             return "P6 \(payment.id) has \(owed), and batches less breaks come to \(explained)"
         }
         guard breaks.isEmpty || !causes.isEmpty else {
             return "P2 \(payment.id) has a break without a cause"
         }
-        let isWaiting = payment.hasUnfinishedWork || payment.expires != nil
-        return isWaiting && breaks.isEmpty ? "P3 \(payment.id) waits without a break" : nil
+        let isWaiting = payment.hasUnfinishedWork || payment.expires != nil || unconfirmed != 0
+        let isReported = breaks.contains { $0.id.hasPrefix("\(payment.id):unconfirmed") }
+        return isWaiting && !isReported ? "P3 \(payment.id) waits without a break" : nil
     }
 
     var story: String {
