@@ -12,6 +12,7 @@ from support import wire
 from support.cards import VISA, flat_card
 from support.demo import run
 from support.processors import ACCOUNTS, Processor, running_processor
+from support.waiting import eventually
 
 KEY = {"Authorization": f"Bearer {ACCOUNTS['stripe']['api_key']}"}
 
@@ -50,6 +51,40 @@ def test_payments_and_keys_survive_a_kill(tmp_path: Path) -> None:
             *("--listen", "127.0.0.1:0", "--control", "127.0.0.1:0"),
         )
         assert done.returncode == 78, done.stderr
+
+
+def test_acts_and_a_life_survive_a_kill(tmp_path: Path) -> None:
+    def record(processor: Processor) -> list[str]:
+        return [
+            line
+            for word in ("lines", "acts", "optional-members")
+            for line in processor.status(word)
+        ]
+
+    with running_processor("stripe", tmp_path) as processor:
+        ids = [hold(processor, f"key-{number}").json["id"] for number in range(8)]
+        assert processor.control(f"capture 700 payment {ids[0]}") == ["ok capture count 1"]
+        assert processor.control("refund 701") == ["ok refund count 0"]
+        assert processor.control("refund 200") == ["ok refund count 1"]
+        assert processor.control("cancel payment pi_unknown") == ["ok cancel count 0"]
+        assert processor.control("expire") == ["ok expire count 1"]
+        processor.control("life 7 0")
+        eventually(lambda: len(processor.lines()) >= 16, what="five acts by chance")
+        processor.control("life off")
+        processor.control("optional-members off")
+        # Its answer follows the commit of all that came before.
+        last = hold(processor, "last")
+        before = record(processor)
+    assert [(line.kind, line.payment, line.amount) for line in processor.lines()[8:11]] == [
+        ("capture", ids[0], 700),
+        ("refund", ids[0], 200),
+        ("expiry", ids[7], 1099),
+    ]
+    with running_processor("stripe", tmp_path) as processor:
+        assert record(processor) == before and "optional-members off" in before
+        assert hold(processor, "last").body == last.body
+        processor.control("reset")
+        assert processor.status("optional-members") == []
 
 
 def test_two_thousand_requests_wait_side_by_side(tmp_path: Path) -> None:
