@@ -96,6 +96,7 @@ import WebWire
         #expect(refusal(422, "4242424242424242", "Field '4242424242424242'")?.text == "http_422")
         #expect(refusal(422, "138")?.cause == .currencyNotSupported)
         #expect(refusal(429, "705")?.isTemporary == true)
+        #expect(refusal(422, "000")?.isTemporary == true)
         #expect(refusal(500, "905_1")?.cause == .account)
         #expect(refusal(401, .null, of: "report")?.code == "http_401")
         let usual = [

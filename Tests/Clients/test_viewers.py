@@ -129,6 +129,7 @@ def test_an_endpoint_is_no_way_to_events_that_its_caller_may_not_see(
             assert missing(program, ENDPOINTS, url | form) == needed, events
             assert missing(program, path, form) == needed, events
         assert missing(bare, path, url) == everything
+        assert missing(bare, path, {"disabled": "false"}) == everything
         assert missing(lister, path, url | payouts) == everything - {"events:read"}
         assert missing(bare, path, {"description": "Books"}) == set()
         assert [(it.id, it.enabled_events) for it in shop.v1.webhook_endpoints.list()] == [

@@ -71,8 +71,9 @@ struct AdyenAnswer {
         guard (400..<500).contains(status) || isRejected, !isUsual, refusal != Self.keyInUse else {
             return nil
         }
+        let isUnspecified = status == 422 && Self.unspecified.contains(refusal ?? "")
         let cause: ProcessorRefusal.Cause =
-            [408, 429].contains(status)
+            [408, 429].contains(status) || isUnspecified
             ? .temporary : refusal == "138" ? .currencyNotSupported : .account
         return ProcessorRefusal(
             status: status, code: body["errorCode"].text, parameter: field, cause: cause)

@@ -58,6 +58,8 @@ extension Adopter {
     func cancelUnsent() async throws {
         var facts: [ShardEvent] = []
         for (id, new) in (named?.creations ?? [:]).sorted(by: { $0.key.stem < $1.key.stem }) {
+            // A shop that saw one of these canceled would charge it again.
+            if named?.possiblyCharged.contains(id) == true { continue }
             guard await replica.payment(id) == nil else { continue }
             var payment = Payment(new)
             var traces = TraceAllocator(shard: 0, next: 0)

@@ -9,6 +9,8 @@ struct NamedPayments {
     private(set) var creations: [PaymentID: PaymentCreated] = [:]
     /// By link and reference. Each attempt is adopted as a payment, and the last one gets the id.
     fileprivate var payments: [String: PaymentID] = [:]
+    /// Approved, or sent to a processor, whose books may have them only days later.
+    private(set) var possiblyCharged: Set<PaymentID> = []
     private var lastAttempts: [PaymentID: String] = [:]
 
     /// Takes the events of one entry.
@@ -33,6 +35,10 @@ struct NamedPayments {
                     payments[earlier] = nil
                 }
                 payments[key] = scope.payment
+                if start.arrangement != nil { possiblyCharged.insert(scope.payment) }
+            }
+            for case .approved in facts where creations[scope.payment] != nil {
+                possiblyCharged.insert(scope.payment)
             }
         }
     }

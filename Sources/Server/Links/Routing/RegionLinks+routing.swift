@@ -122,8 +122,9 @@ extension RegionLinks {
         let creditor = tried.first.flatMap { options(of: $0)?.creditor }
         let others = statuses.filter { status in
             let link = options(of: status.name)
-            // The payer has given the mandate to one creditor.
-            guard needs.method != .sepaDebit || link?.creditor == creditor else { return false }
+            // The payer has given the mandate to one creditor. Each processor has its own.
+            let hasMandate = creditor != nil && link?.creditor == creditor
+            guard needs.method != .sepaDebit || hasMandate else { return false }
             let currencies = link?.currencies ?? .standard
             return !tried.contains(status.name) && status.connection == .up
                 && (try? currencies.scale(of: amount.currency).units(of: amount.minorUnits)) != nil

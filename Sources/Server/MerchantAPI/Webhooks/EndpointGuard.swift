@@ -26,6 +26,9 @@ struct EndpointGuard {
             if update.url != nil {
                 try require(["*"], for: "Changing the URL of an endpoint", param: "url")
             }
+            if update.isEnabled == true {
+                try require(["*"], for: "Enabling an endpoint again", param: "disabled")
+            }
             try require(update.events ?? [], for: "Enabling these events", param: "enabled_events")
         default: break
         }
