@@ -180,6 +180,7 @@ def test_a_return_that_is_read_before_its_credit_pays_the_merchant_nothing(bank:
     held.rename(credit)
     (found,) = eventually(lambda: breaks(bank))
     assert (found["kind"], found["subject"]) == ("state", payment.id)
+    assert (found.get("difference"), found["actions"]) == (None, ["resolve"])
     operate(bank, "settlement", "resolve", found["id"], "--note", "it has its return")
     assert shop.v1.balance_transactions.list().data == []
     assert shop.v1.payment_intents.retrieve(payment.id).status == "requires_payment_method"

@@ -71,9 +71,11 @@ def test_no_page_shows_a_payment_unsigned(cluster: OperatedCluster, payment: str
         if answer.status == 401:
             closed.add(path.removeprefix("/admin/"))
     assert " ".join(sorted(closed)) == (
-        "attempts books changes chart decisions filings payment payments payouts "
+        "adjustments attempts books changes chart decisions filings payment payments payouts "
         "retention rule-packs sanctions settlement totals"
     )
+    for change, status in [("settlement/charge", 401), ("cluster/drain", 200)]:
+        assert read(cluster, f"/admin/plan?change={change}&id=a:1:1&note=x", {}).status == status
     for page in ("payment", "traces", "activity", "%70ayment", "logs&page=payment"):
         assert read(cluster, f"/admin/peer?node=eu-1&page={page}/{payment}", {}).status == 401
 

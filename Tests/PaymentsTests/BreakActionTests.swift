@@ -1,5 +1,6 @@
 import Clearing
 import Connectors
+import Foundation
 import Payments
 import Primitives
 import Testing
@@ -151,6 +152,61 @@ private struct Desk {
                 $0.availableSince != nil
             })
         #expect(throws: LineFault.self) { try clearing.fail(found) }
+    }
+
+    @Test("the line of a pending refund that an operator has failed is a break")
+    func failedPendingRefund() throws {
+        var desk = try Desk()
+        try desk.enter(try desk.booking(.elsewhere, try desk.waiting("unconfirmed")))
+        try desk.run(.refund(amount: 300, reason: nil, metadata: []))
+        try desk.run(.effectAcknowledged(number: 1, isDeferred: true))
+        var clearing = PaymentClearing(desk.payment, in: desk.walk.context)
+        try clearing.fail(try desk.waiting("unconfirmed-0"))
+        let reference = ProcessorReference(
+            desk.payment.refunds[0].trace, of: desk.payment.attempts[0].trace,
+            stem: desk.payment.id.stem)
+        let line = BookLine(.refund, reference: reference, id: "re_1", net: BookAmount(-300, "usd"))
+        #expect(throws: LineFault.self) { try clearing.take(line, attempt: 0) }
+        #expect(clearing.payment.isSettled(.refund(number: 0)) && clearing.payment.waits.isEmpty)
+    }
+
+    @Test("a transfer's booking names its file, and an opposite names its booking")
+    func subjects() throws {
+        let desk = try Desk()
+        let found = ClearingBreak(
+            id: "east:7:transfer-1", kind: .missingWithThem, source: "east",
+            subject: ClearingBreak.transferSubject, detail: "", since: desk.walk.now)
+        let booking = try desk.booking(.writeOff, found, usd(-5))
+        #expect(booking.adjustment.subjects.contains("east:7"))
+        let back = booking.opposite(from: .bank, at: desk.walk.now, random: desk.random)
+        #expect(back?.adjustment.undone == booking.adjustment.stem)
+    }
+
+    @Test("the bytes of breaks with money and bookings are pinned")
+    func golden() throws {
+        let desk = try Desk()
+        let line = BookLine(.capture, id: "ch_1", net: BookAmount(1000, "usd"))
+        let moved = desk.found("east:1:1", .amount, .moved(usd(1000), line))
+        let waiting = try desk.waiting("unconfirmed")
+        var all = [desk.found("east:1:2"), desk.found("east:1:3", .state, .noted(usd(5)))]
+        let decisions: [(BreakAction, ClearingBreak)] = [
+            (.book(desk.payment.id), moved), (.charge(desk.payment.merchant), moved),
+            (.elsewhere, waiting), (.writeOff, waiting),
+        ]
+        for (action, var found) in decisions {
+            found.booking = try desk.booking(action, found)
+            all.append(found)
+        }
+        var late = moved
+        late.booking = all.last?.booking?.opposite(
+            from: .suspense, at: desk.walk.now, random: desk.random)
+        let text = (all + [late]).map { hex($0.encoded) + "\n" }.joined()
+        let file = URL(filePath: #filePath).deletingLastPathComponent()
+            .appending(path: "Golden/breaks.txt")
+        if ProcessInfo.processInfo.environment["SUNNY_RECORD"] == "1" {
+            try Data(text.utf8).write(to: file, options: .atomic)
+        }
+        #expect(try String(contentsOf: file, encoding: .utf8) == text)
     }
 
     @Test("only a line without an amount takes the operator's, and a notice's break books nothing")

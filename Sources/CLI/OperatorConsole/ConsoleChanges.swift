@@ -180,7 +180,7 @@ final class ConsoleChanges: Sendable {
 
     private func plan(_ change: Change, at address: SocketAddress) throws -> PlanPage {
         guard let target = change.target else { throw ConsoleRefusal.unreadable }
-        let answer = try? LocalHTTP.get(target.plan, from: address, seconds: 15)
+        let answer = try? AdminReader(as: signer).get(target.plan, from: address, seconds: 15)
         guard answer?.status != 404 else {
             throw ConsoleRefusal(
                 409, "the node runs an older release, which makes no plans",

@@ -19,6 +19,8 @@ package final class Spool {
     private var acquirers: [String] = []
     private var banks: [String] = []
     private var units = AcquirerUnits()
+    /// By adjustment, the differences that it explains.
+    private var subjects: [String: [String]] = [:]
     private var report = ReconciliationReport(
         paymentCount: 0, attemptCount: 0, transactionCount: 0, breaks: [], inFlight: [], totals: [])
     /// Acquirers that payments name, and that have no journal here.
@@ -147,7 +149,12 @@ package final class Spool {
     }
 
     package func add(_ adjustment: AdjustmentRecord) {
-        report.explained.formUnion(adjustment.subjects)
+        // A booking that was taken back explains nothing, and neither does its opposite.
+        if let id = adjustment.undone {
+            subjects[id] = []
+        } else if subjects[adjustment.id] == nil {
+            subjects[adjustment.id] = adjustment.subjects
+        }
         report.add(adjustment.amount, adjustment.currency, to: \.adjusted)
         report.add(adjustment.writtenOff, adjustment.currency, to: \.writtenOff)
     }
@@ -173,6 +180,7 @@ package final class Spool {
     }
 
     package func compare() throws -> ReconciliationReport {
+        report.explained = Set(subjects.values.joined())
         if !acquirers.isEmpty { try together { try hostReferences.replace(at: acquirers) } }
         try database.execute(
             sql: """
@@ -306,7 +314,9 @@ package final class Spool {
             if !(row[6] as Bool) { report.add(shown, currency, to: \.settledByAcquirers) }
             report.add(
                 received == sent ? shown : unit.amount(received), currency, to: \.receivedByBank)
-            guard sent != received, !banks.isEmpty else { return }
+            guard sent != received, !banks.isEmpty,
+                !report.explained.contains("\(source):\(file)")
+            else { return }
             guard received != 0 else {
                 return report.note("\(source):\(file)", "its money has not reached the bank")
             }

@@ -83,7 +83,7 @@ extension ClearingBreak {
     }
 
     /// The part of its payment that it waits for; nil once that wait has ended.
-    func wait(in payment: Payment) -> PaymentWait.Subject? {
+    public func wait(in payment: Payment) -> PaymentWait.Subject? {
         payment.waits.first { $0.breakID == id }?.subject
     }
 

@@ -61,6 +61,10 @@ public struct BreakBooking: Hashable, Sendable {
             (merchant, step) = (own, .settle(payment, item))
         }
         var subjects = [found.subject] + [line?.reference?.attempt].compactMap { $0 }
+        // Reconciliation names an announced transfer by its file.
+        if found.subject == ClearingBreak.transferSubject {
+            subjects += found.id.split(separator: ":transfer-").dropLast().map(String.init)
+        }
         var (slot, to) = (merchant.stem.slot, LedgerAccount.losses)
         switch action {
         case .book(let payment):
@@ -101,7 +105,7 @@ public struct BreakBooking: Hashable, Sendable {
             stem: IdentifierStem(slot: own.stem.slot, random: random), owner: own.owner,
             created: now, link: own.link, subjects: own.subjects, amount: own.amount.negated,
             from: account, to: own.to)
-        back.payment = own.payment
+        (back.payment, back.undone) = (own.payment, own.stem)
         return BreakBooking(action: action, adjustment: back, step: .undo(own.stem))
     }
 

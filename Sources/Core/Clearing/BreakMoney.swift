@@ -44,7 +44,7 @@ public enum BreakMoney: Hashable, Sendable {
     }
 
     /// The money of a line in a foreign file; nil where it states none.
-    public init?(_ content: ForeignLine.Content) {
+    public init?(_ content: ForeignLine.Content, brokenBy fault: LineFault) {
         let found: BreakMoney? =
             switch content {
             case .bank(let line): BreakMoney(line, nil)
@@ -54,7 +54,8 @@ public enum BreakMoney: Hashable, Sendable {
             case .unclear, .ignored: nil
             }
         guard let found else { return nil }
-        self = found
+        // Its return cancels it without a break, and until then the money is the payer's.
+        self = fault == .creditOfFailedDebit ? .noted(found.amount) : found
     }
 
     /// The money of an item that waits for its line; nil where the payment has no such item.

@@ -44,6 +44,8 @@ extension PaymentClearing {
             try next.run(.effectRefused(number: effect.number, responseCode: code))
             if case .capture = effect.kind { next.correct() }
         } else if case .refund(let number)? = item {
+            // Posted first, so that a line which comes after all is a duplicate, and a break.
+            try next.run(.concludeRefund(number: number, .paid))
             try next.run(.concludeRefund(number: number, .returned))
             // No line will come for a confirmed refund or for its return, which cancel out.
             for own in [SettlementItem.refund(number: number), .returnedRefund(number: number)]

@@ -11,11 +11,14 @@ public struct AdjustmentRecord: Codable, Hashable, Sendable {
     public var currency: String
     /// The part of `amount` that the gateway keeps or loses.
     public var writtenOff: Int64
+    /// The id of the adjustment that it takes back.
+    public var undone: String?
 
     init(_ adjustment: Adjustment) {
         id = adjustment.stem.text(prefix: "ad_")
         subjects = adjustment.isVoid ? [] : adjustment.subjects
         (amount, currency) = (adjustment.amount.minorUnits, adjustment.amount.currency.code)
         writtenOff = adjustment.to == .losses ? amount : 0
+        undone = adjustment.undone?.text(prefix: "ad_")
     }
 }

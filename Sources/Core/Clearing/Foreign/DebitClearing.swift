@@ -13,6 +13,11 @@ public import Primitives
 // Many banks credit a debit that they have rejected, and take it back by a return. Such a credit is
 // no surplus: the two bookings cancel out in suspense.
 
+extension LineFault {
+    static let creditOfFailedDebit = broken(
+        .state, "the bank credits a debit that has failed: look for its return")
+}
+
 extension PaymentClearing {
     /// Returns the account that the line is booked against. A return is cut to the debit's amount,
     /// as the rest is the banks' charges.
@@ -23,8 +28,7 @@ extension PaymentClearing {
         switch attempt.state {
         // The answer to its order is on its way.
         case .pending: throw .tooEarly
-        case .declined where line.kind == .collected:
-            throw .broken(.state, "the bank credits a debit that has failed: look for its return")
+        case .declined where line.kind == .collected: throw .creditOfFailedDebit
         case .declined: return .suspense
         case .accepted, .authorized, .captured, .notSent, .reversing, .reversed, .voided: break
         }

@@ -19,6 +19,8 @@ public struct Adjustment: Hashable, Sendable {
     public var converted: Money?
     /// Shown to the merchant, so only one of its own.
     public var payment: PaymentID?
+    /// The adjustment that it takes back.
+    public var undone: IdentifierStem?
 
     /// Far above any transfer, and far from where the sums of a ledger leave Int64.
     public static let amountMax: UInt64 = 1 << 46
@@ -72,7 +74,7 @@ extension Adjustment: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(stem, owner, created, link)
         writer.fields(subjects, amount, from.rawValue, to.rawValue)
-        writer.fields(converted, payment)
+        writer.fields(converted, payment, undone)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -83,6 +85,7 @@ extension Adjustment: BinaryCodable {
             from: try reader.readEnum(), to: try reader.readEnum())
         converted = try reader.field()
         payment = try reader.field()
+        undone = try reader.field()
         guard max(amount.minorUnits.magnitude, credited.minorUnits.magnitude) <= Self.amountMax,
             !from.belongsToMerchant
         else { throw .invalid(what: "adjustment", offset: start) }

@@ -50,7 +50,7 @@ package enum AdminRoutes {
         .page("peer", peerAccess) {
             await $0.node.pages.page($1["page"] ?? "", of: $1["node"] ?? "")
         },
-        .page("plan", .open) { JSON.line(await PlanPage($0.node, $1)) },
+        .page("plan", planAccess) { JSON.line(await PlanPage($0.node, $1)) },
         .page("ranges", .open) { JSON.line(await RangesPage($0.node, $1)) },
         .page("rates", .open) { host, _ in JSON.line(await RatesPage(host.node)) },
         .page("release", .open) { host, _ in await ReleasePage(host.node).map(JSON.line) },
@@ -104,6 +104,11 @@ package enum AdminRoutes {
             JSON.line(TraceStory.all(of: $1, in: $0.tracer, node: $0.served.name))
         },
     ]
+
+    /// The plan of an action on a break names its merchant and amount.
+    private static let planAccess = AdminPage.Access { parameters, signsReads in
+        signsReads && parameters["change"]?.hasPrefix("settlement/") == true
+    }
 
     private static let peerAccess = AdminPage.Access { parameters, signsReads in
         (peerPage(parameters["page"] ?? "")?.access ?? .closed).needsSignature([:], signsReads)

@@ -244,7 +244,7 @@ actor Adopter: LoopActor {
             }
             for event in events where event.outlivesRestore {
                 guard await isOwn(event, of: log) else { continue }
-                var facts = [event.carried]
+                var facts = [await carried(event)]
                 if case .erased(let rows) = event { facts += await shard.screener.forgetting(rows) }
                 try await shard.commit(facts)
                 count += 1
@@ -254,13 +254,28 @@ actor Adopter: LoopActor {
         return isWhole && index >= end
     }
 
+    /// The restore has lost the entries of operators' bookings, so they are due again. A line that
+    /// has not been read yet may fit its payment this time: its booking waits for it to break.
+    private func carried(_ event: ShardEvent) async -> ShardEvent {
+        if case .recordChanged(let record, _) = event { return .recordCarried(record) }
+        guard case .stored(let rows) = event else { return event }
+        var carried: [MoneyRow] = []
+        for case .break(var found) in rows where found.booking != nil {
+            let known = await replica.clearingBreak(found.id)
+            let isDue = !found.isOfLine || known != nil && known?.booking?.isDue != false
+            found.booking?.isDue = isDue
+            carried.append(.break(found))
+        }
+        return .stored(carried)
+    }
+
     private func isOwn(_ event: ShardEvent, of log: LaterLog) async -> Bool {
         if case .recordChanged(let record, _) = event {
             return shard.holds(record.merchant.stem.slot)
         }
         if case .stored(let rows) = event {
             // The break of a line stays in the shard that has read the line.
-            return rows.filter { $0.carried != nil }.allSatisfy {
+            return rows.filter(\.hasBooking).allSatisfy {
                 RowFate($0).slot.map(shard.holds) ?? (log.group == replica.group)
             }
         }
@@ -337,25 +352,14 @@ extension ShardEvent {
         case .erased: true
         case .opaque(let rows): rows.contains(where: RetentionRows.outlivesRestore)
         case .recordChanged(let record, _): record.outlivesRestore
-        case .stored(let rows): rows.contains { $0.carried != nil }
+        case .stored(let rows): rows.contains(where: \.hasBooking)
         default: false
-        }
-    }
-
-    fileprivate var carried: ShardEvent {
-        switch self {
-        case .recordChanged(let record, _): .recordCarried(record)
-        case .stored(let rows): .stored(rows.compactMap { $0.carried.map(MoneyRow.break) })
-        default: self
         }
     }
 }
 
 extension MoneyRow {
-    /// A break that an operator has booked. The restore has lost its entries: they are due again.
-    fileprivate var carried: ClearingBreak? {
-        guard case .break(var found) = self, found.booking != nil else { return nil }
-        found.booking?.isDue = true
-        return found
+    fileprivate var hasBooking: Bool {
+        if case .break(let found) = self { found.booking != nil } else { false }
     }
 }

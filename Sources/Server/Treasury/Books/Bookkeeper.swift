@@ -157,7 +157,9 @@ struct Bookkeeper {
             if progress.isDone { account.last = portion.name }
             breaks = await BreakDesk(treasury: treasury).admitting(breaks)
             let rows = breaks + closed + [.account(account), .progress(progress)]
-            if await shard.propose(facts(of: held) + [.stored(rows)]), progress.isDone {
+            if await shard.propose(facts(of: held, besides: rows) + [.stored(rows)]),
+                progress.isDone
+            {
                 await treasury.wake()
             }
         }
@@ -186,11 +188,15 @@ struct Bookkeeper {
         return try held[index].clearing.take(line, attempt: place.number)
     }
 
-    func facts(of held: Held) async -> [ShardEvent] {
+    func facts(of held: Held, besides rows: [MoneyRow] = []) async -> [ShardEvent] {
         let ended = held.flatMap { $1.endedBreaks }
-        let breaks =
+        var breaks =
             held.compactMap { $1.payment.refusal(in: $1.events).map(MoneyRow.break) }
             + (await replica.lateRows(of: ended, "the processor has told it"))
+        for (_, clearing) in held {
+            breaks += await BreakDesk(treasury: treasury).undoingCapture(
+                of: clearing, besides: rows)
+        }
         return held.compactMap { $1.fact } + (breaks.isEmpty ? [] : [.stored(breaks)])
             + (await consequences(of: held))
     }

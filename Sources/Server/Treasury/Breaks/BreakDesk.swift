@@ -22,7 +22,7 @@ struct BreakDesk {
 
     /// Time for an election and a commit.
     private static let patience = Duration.seconds(3)
-    private static let failed = "it has failed"
+    private static let failed = "it has failed: "
 
     /// Nil when a change was not committed.
     func answer(_ ask: BreakAsk) async -> BreakAnswer? {
@@ -158,8 +158,8 @@ struct BreakDesk {
     }
 
     /// The rows of a file's portion, as far as they follow operators' decisions: a break that is
-    /// read again after a restore stays decided, and a late line takes back the booking that was
-    /// made in its place. In the lane.
+    /// read again after a restore gets its booking again, and a late line takes back the booking
+    /// that was made in its place. In the lane.
     func admitting(_ given: [MoneyRow]) async -> [MoneyRow] {
         guard shard.host.clusterVersion.supports(.breakActions) else { return given }
         var (rows, undone) = ([MoneyRow](), Set<String>())
@@ -170,7 +170,11 @@ struct BreakDesk {
                 rows.append(row)
                 continue
             }
-            guard await replica.clearingBreak(found.id)?.booking == nil else { continue }
+            if var decided = await replica.clearingBreak(found.id), decided.booking != nil {
+                decided.booking?.isDue = true
+                rows.append(.break(decided))
+                continue
+            }
             for var earlier in await waits(endedFor: found) where !undone.contains(earlier.id) {
                 guard let back = await opposite(of: earlier, from: account(of: found)) else {
                     continue
@@ -190,15 +194,17 @@ struct BreakDesk {
     /// The breaks that an operator has ended without this line.
     private func waits(endedFor line: ClearingBreak) async -> [ClearingBreak] {
         guard line.kind == .duplicate, let payment = await payment(of: line) else { return [] }
+        return await waits(of: payment).filter { $0.money?.amount == line.difference }
+    }
+
+    private func waits(of payment: Payment) async -> [ClearingBreak] {
         let start = "\(payment.id):unconfirmed"
         var ids = BalanceTransaction.Source.payment(payment).transactions.map { "\($0.id)" }
         ids += [start] + payment.refunds.map { "\(start)-\($0.number)" }
         ids += (payment.attempts.last?.hold?.captures ?? []).map { "\(start)-capture-\($0.number)" }
         var found: [ClearingBreak] = []
         for id in ids {
-            if let one = await replica.clearingBreak(id), one.money?.amount == line.difference {
-                found.append(one)
-            }
+            if let one = await replica.clearingBreak(id) { found.append(one) }
         }
         return found
     }
@@ -214,14 +220,39 @@ struct BreakDesk {
     /// The rows that take back the booking of a break whose difference the bank has changed. The
     /// break's id is then free for a new difference. In the lane; nil while the booking is due.
     func undoing(_ id: String) async -> [MoneyRow]? {
-        guard var found = await replica.clearingBreak(id), let booking = found.booking else {
-            return []
+        guard let found = await replica.clearingBreak(id) else { return [] }
+        guard found.booking?.isDue != true else { return nil }
+        return await undoing(found, from: .bank, "the bank has booked again")
+    }
+
+    /// The rows that take back the booking of an overdue capture which has failed since, as the
+    /// failure takes the money from the merchant. In the lane.
+    ///
+    /// - Parameter others: the other rows of the entry, where a late line may have done so.
+    func undoingCapture(of clearing: PaymentClearing, besides others: [MoneyRow]) async
+        -> [MoneyRow]
+    {
+        var rows: [MoneyRow] = []
+        for case .cleared(.captureReturned) in clearing.events {
+            let ids = others.compactMap { if case .break(let one) = $0 { one.id } else { nil } }
+            for found in await waits(of: clearing.payment) where !ids.contains(found.id) {
+                guard case .awaited(_, .capture)? = found.money else { continue }
+                rows += await undoing(found, from: .acquirerReceivable, "its capture has failed")
+            }
         }
-        guard !booking.isDue else { return nil }
-        guard let back = await opposite(of: found, from: .bank) else { return [] }
+        return rows
+    }
+
+    private func undoing(_ given: ClearingBreak, from account: LedgerAccount, _ detail: String)
+        async -> [MoneyRow]
+    {
+        var found = given
+        let id = found.id
+        guard let booking = found.booking, let back = await opposite(of: found, from: account)
+        else { return [] }
         var late = ClearingBreak(
             id: "\(id):\(booking.adjustment.stem)", kind: .late, source: found.source,
-            subject: found.subject, detail: "the bank has booked again",
+            subject: found.subject, detail: detail,
             since: back.adjustment.created)
         (late.booking, late.resolution) = (back, "it takes back the booking of \(id)")
         found.booking?.isUndone = true
@@ -232,12 +263,14 @@ struct BreakDesk {
 
     private func fail(_ id: String, note: String, isTrial: Bool) async -> BreakAnswer? {
         guard let stored = await replica.clearingBreak(id) else { return .noSuchBreak }
-        if let resolution = stored.resolution, resolution.hasPrefix(Self.failed), !isTrial {
+        if let resolution = stored.resolution, resolution.hasPrefix(Self.failed), !isTrial,
+            await hasFailed(stored)
+        {
             return .done(resolution)
         }
         var found = await completed(stored)
         guard found.commands.contains(.fail) else { return .refused("\(found.refusal)") }
-        let resolution = "\(Self.failed): \(note)"
+        let resolution = Self.failed + note
         found.resolution = resolution
         let done = BreakAnswer.done(isTrial ? "\(found.subject) stops waiting for it" : resolution)
         if let id = found.unansweredPayout {
@@ -263,6 +296,14 @@ struct BreakDesk {
         } catch { answer = BreakAnswer(error) }
         await actor.release()
         return answer
+    }
+
+    /// The resolution alone does not tell, as a note of `resolve` may have the same words.
+    private func hasFailed(_ found: ClearingBreak) async -> Bool {
+        guard let id = found.unansweredPayout else {
+            return await payment(of: found).flatMap(found.wait(in:)) == nil
+        }
+        return if case .failed? = await replica.payout(id)?.status { true } else { false }
     }
 
     private func commit(_ facts: [ShardEvent], _ isTrial: Bool) async -> Bool {

@@ -182,7 +182,9 @@ struct Inbox {
                             subject: ForeignText.shown(intake.subject, countMax: 64),
                             detail: "\(detail), in line \(entry.line.row) of \(file.name)",
                             since: intake.now
-                        ).with(BreakMoney(entry.line.content), in: shard.host.clusterVersion)))
+                        ).with(
+                            BreakMoney(entry.line.content, brokenBy: error),
+                            in: shard.host.clusterVersion)))
             }
         }
         if end > file.place || file.lines.count == 0 {
