@@ -5,6 +5,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
+import stripe
 from support.demo import run
 from support.money import Merchant, breaks, operate
 from support.processors import ProcessorDemo
@@ -83,7 +84,7 @@ def test_a_refund_fails_only_if_every_sending_was_refused(adyen_demo: ProcessorD
     adyen.control("reset")
     later = refund(second.id, 300)
     eventually(lambda: status(later) == "succeeded")
-    assert run("reconcile", "--wait", 0, "--dir", demo.folder).returncode == 1
+    assert run("reconcile", "--wait", 3600, "--dir", demo.folder).returncode == 1
 
 
 def test_a_refund_that_a_host_leaves_pending_is_a_break(tmp_path: Path) -> None:
@@ -96,3 +97,20 @@ def test_a_refund_that_a_host_leaves_pending_is_a_break(tmp_path: Path) -> None:
         eventually(lambda: len(breaks(demo)) == 2)
         assert {it["subject"] for it in breaks(demo)} == {sale.id}
         assert f"{sale.id}:unconfirmed-0" in [it["id"] for it in breaks(demo)]
+
+        # The look goes on behind the time that it has stored.
+        demo.tell("demo", "restart", "acquirer-1")
+        ids: list[str] = []
+
+        def is_paid() -> bool:
+            try:
+                ids.append(shop.pay(4500, "pendingRefund").id)
+            except stripe.StripeError:
+                return False
+            return True
+
+        eventually(is_paid)
+        assert shop.v1.refunds.create({"payment_intent": ids[0]}).status == "pending"
+        demo.tell("demo", "kill", "acquirer-1")
+        skip_time(demo, "15d")
+        eventually(lambda: f"{ids[0]}:unconfirmed-0" in [it["id"] for it in breaks(demo)])

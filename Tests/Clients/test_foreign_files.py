@@ -201,6 +201,8 @@ def test_a_row_that_two_files_have_counts_once(
     request.addfinalizer(demo.stop)
     shops = [Merchant(demo, "manual") for _ in range(3)]
     sales = [it.pay(1030, currency="eur", expand=["latest_charge"]) for it in shops]
+    for shop, sale in [*zip(shops, sales, strict=True)] * 2:
+        shop.v1.refunds.create({"payment_intent": sale.id, "amount": 10})
     demo.kill_acquirer()
     day = time.strftime("%F", time.gmtime())
     cards = [it.latest_charge.payment_method_details.card for it in sales]
@@ -209,7 +211,7 @@ def test_a_row_that_two_files_have_counts_once(
     fee = "-7,7,0,EUR,Sale,"
 
     def deliver(name: str, batches: dict[int, list[str]]) -> int:
-        rows = [f"{row},{batch},{day},,," for batch, rows in batches.items() for row in rows]
+        rows = [f"{row},{batch or ''},{day},,," for batch, rows in batches.items() for row in rows]
         header = "Net,Fee,Gross,Currency,Type,RRN,Batch,Date,Case,Reason,Reply By"
         (demo.folder / "acquirer-1.files/in" / name).write_text("\n".join([header, *rows, "End\n"]))
         return eventually(
@@ -230,3 +232,15 @@ def test_a_row_that_two_files_have_counts_once(
     assert (found["payments"], found["unexplained"], found["fees"]) == (3090, 0, 90 + 5 * 7)
     assert sorted(it["amount"] for it in listing(demo)["transfers"]) == [-7, -7, 986, 993, 1000]
     assert breaks(demo) == []
+
+    # Without a batch, each payment's two equal refunds lie on both sides of the cut-off.
+    x, y, z = (f"-10,0,-10,EUR,Refund,{it.acquirer_reference}" for it in cards)
+    assert deliver("c.csv", {0: [x, y, z]}) == 3
+    assert deliver("d.csv", {0: [y, y, z, x]}) == 3
+    assert deliver("e.csv", {0: [z, x]}) == 0
+    assert sum(it["amount"] for it in listing(demo)["transfers"]) == 2965 - 60
+    assert breaks(demo) == []
+
+    # A shard's chores see more breaks than it lists.
+    deliver("f.csv", {905: [f"1,0,1,EUR,Sale,{number:012}" for number in range(1, 1101)]})
+    eventually(lambda: demo.metric("sunny_settlement_breaks") == 1100)

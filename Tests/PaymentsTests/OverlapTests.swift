@@ -17,6 +17,18 @@ import Testing
         #expect(keys[0] == keys[1] && Set(keys).count == 5 && keys[5] == nil)
     }
 
+    @Test("without a time of day count again where their payment awaits one") func doubt() throws {
+        let found = try marks("Fee;7;2026-12-01;;;-1.00", "Fee;7;2026-12-01 10:00;;;-1.00")
+        #expect(found.map { $0?.isExact } == [false, true])
+        let day = try #require(CivilDay("2026-12-01"))
+        var tally = RowTally(on: day)
+        // The second file has both refunds, of which the first file had one.
+        let counted = [("a", false), ("b", true), ("b", false), ("c", false)].map {
+            tally.count(inFile: $0.0, on: day, isAwaited: $0.1)
+        }
+        #expect(counted == [true, true, false, false])
+    }
+
     @Test("count as often as the file with the most of them has them") func counts() throws {
         let day = try #require(CivilDay("2026-12-01"))
         var tally = RowTally(on: day)

@@ -37,8 +37,8 @@ actor DeadlineWatch: LoopActor {
 
     /// The longest delay, for a link without a reader.
     private static let patience = Duration.seconds(20)
-    /// A term's first look covers hosts' refunds that became overdue in so long an outage.
-    private static let lookBackMilliseconds = 3 * CivilDay.milliseconds
+    /// A link without batches has a whole backlog overdue, and each chore reads the open breaks.
+    private static let unsettledCountMax = ClearingBreak.listedCountMax
 
     init(_ shard: ShardGateway) {
         self.shard = shard
@@ -90,36 +90,59 @@ actor DeadlineWatch: LoopActor {
             last = page.next
         } while last != nil && !shard.hasEnded
         guard watchesAll else { return }
-        func before(_ days: Int64, _ time: Timestamp) -> Timestamp {
-            time.advanced(byMilliseconds: -days * CivilDay.milliseconds)
-        }
-        var places = [
-            (AggregateKind.disputePlace, Timestamp(milliseconds: 0), Wait.disputeDayCount)
-        ]
+        await look(at: .disputePlace, isLive: isLive, at: now, treasury)
         // A payment is not open for a refund that an ISO 8583 host has left pending.
         if links.contains(where: { $0.isLive == isLive && $0.web == nil }) {
-            let last = lookedAt[isLive] ?? now.advanced(byMilliseconds: -Self.lookBackMilliseconds)
-            places.append(
-                (.refundPlace, before(Wait.silentDayCount + 1, last), Wait.silentDayCount))
-        }
-        for (kind, first, dayCount) in places {
-            let last = before(dayCount, now)
-            var portions = replica.portions(kind) { aggregates in
-                aggregates.compactMap { aggregate -> PaymentID? in
-                    guard case .place(let place) = aggregate else { return nil }
-                    return first <= place.created && place.created <= last ? place.payment : nil
-                }
-            }
-            while !shard.hasEnded, let ids = await portions.next() {
-                await report(ids, isUnsettled: false, isLive: isLive, at: now, treasury)
-            }
+            await look(at: .refundPlace, isLive: isLive, at: now, treasury)
         }
         await resolveEnded(treasury)
     }
 
+    /// Reads the payments of the disputes or refunds that are old enough. A stored time, before
+    /// which all have ended or have their breaks, keeps history out, also after a long outage.
+    private func look(at kind: AggregateKind, isLive: Bool, at now: Timestamp, _ treasury: Treasury)
+        async
+    {
+        let isDispute = kind == .disputePlace
+        let key = "\(isDispute ? "disputes" : "refunds"):\(isLive ? "live" : "test")"
+        var stored: Int64 = 0
+        if case .mark(_, _, let text)? = await replica.inboxRow(InboxRow.id(key, of: "/watched")) {
+            stored = Int64(text) ?? 0
+        }
+        let dayCount = isDispute ? Wait.disputeDayCount : Wait.silentDayCount
+        let (first, last) = (stored, now.milliseconds - dayCount * CivilDay.milliseconds)
+        var portions = replica.portions(kind) { aggregates in
+            aggregates.compactMap { aggregate -> PaymentIndexEntry? in
+                guard case .place(let place) = aggregate else { return nil }
+                let created = place.created.milliseconds
+                return first <= created && created <= last ? place : nil
+            }
+        }
+        var (seenEnd, oldestOpen) = (first, Int64.max)
+        while !shard.hasEnded, let places = await portions.next() {
+            await report(
+                places.map(\.payment), isUnsettled: false, isLive: isLive, at: now, treasury)
+            for place in places {
+                guard let payment = await replica.payment(place.payment), payment.isLive == isLive
+                else { continue }
+                seenEnd = max(seenEnd, place.created.milliseconds + 1)
+                let id = "\(payment.id):\(isDispute ? "undecided" : "unconfirmed")-\(place.number)"
+                let isOpen =
+                    isDispute
+                    ? payment.disputes[place.number].status.isOpen
+                    : payment.refunds[place.number].state.isUnderWay
+                guard isOpen, await replica.clearingBreak(id) == nil else { continue }
+                oldestOpen = min(oldestOpen, place.created.milliseconds)
+            }
+        }
+        let next = min(seenEnd, oldestOpen)
+        guard next > first, !shard.hasEnded else { return }
+        await treasury.store([.inbox(.mark(source: "/watched", key: key, label: "\(next)"))])
+    }
+
     /// Resolves the breaks whose waits have ended in another entry, as under an older release.
     private func resolveEnded(_ treasury: Treasury) async {
-        for found in await replica.breaks(areOpen: true) where PaymentWait.owns(found) {
+        for found in await replica.openBreaks() where PaymentWait.owns(found) {
             guard let id = PaymentID(found.subject), let payment = await replica.payment(id),
                 !payment.waits.contains(where: { $0.breakID == found.id })
             else { continue }
@@ -210,6 +233,10 @@ actor DeadlineWatch: LoopActor {
             return
         }
         var (last, late) = (String?.none, Set<String>())
+        var counts: [String: Int] = [:]
+        for found in await replica.openBreaks() where found.id.hasPrefix("txn_") {
+            counts[found.source, default: 0] += 1
+        }
         repeat {
             let page = await replica.openPage(.transaction, after: last)
             var ids: [PaymentID] = []
@@ -222,8 +249,10 @@ actor DeadlineWatch: LoopActor {
                 late.insert(name)
                 // One break is enough for a link that has no way to settle anything.
                 guard link == nil || source(name) != nil || hasBooks(name),
+                    counts[name, default: 0] < Self.unsettledCountMax,
                     await replica.clearingBreak("\(line.id)") == nil
                 else { continue }
+                counts[name, default: 0] += 1
                 ids.append(PaymentID(stem: line.id.stem))
             }
             await report(ids, isUnsettled: true, isLive: isLive, at: now, treasury)
@@ -267,6 +296,15 @@ actor DeadlineWatch: LoopActor {
             var rows = await treasury.replica.resolution(of: id, "they have come")
             if let opened { rows = [.break(opened)] }
             if !rows.isEmpty { await treasury.store(rows) }
+        }
+    }
+}
+
+extension Refund.State {
+    fileprivate var isUnderWay: Bool {
+        switch self {
+        case .requested, .pending: true
+        case .succeeded, .failed, .canceled: false
         }
     }
 }

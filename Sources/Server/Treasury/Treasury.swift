@@ -257,13 +257,13 @@ package actor Treasury: AnsweringService, TreasuryRole {
         await auditDisputes()
         for source in sources where !source.isBank { await sweep(source) }
         await sweepInbox()
-        await deadlines.look(self)
         await tellBalances()
         for bank in sources where bank.isBank { await schedulePayouts(by: bank) }
         await sendPayouts()
+        await deadlines.look(self)
         let accounts = hasBooks ? await Bookkeeper(treasury: self).accounts() : []
         let cursors = await standing().cursors + accounts.map(\.cursor)
-        let breaks = await replica.breaks(areOpen: true)
+        let breaks = await replica.openBreaks()
         let fileCount = breaks.count { $0.kind == .file }
         let obstacleCount = cursors.count { $0.obstacle != nil } + fileCount
         let breakCount = breaks.count - fileCount

@@ -117,8 +117,12 @@ struct ReconcileCommand: ParsableCommand {
         while report.verdict != .balanced, CivilClock.now < end {
             usleep(Self.pauseMicroseconds)
             report = try compare(sides, until: end)
+            // A payment that has been in flight for days will not end within the wait.
+            let stuck = Set(
+                report.breaks.filter { $0.reference.contains(":unconfirmed") }.map(\.payment))
             if report.verdict == .broken,
-                report.inFlight.isEmpty || report.breaks.contains(where: { $0.kind == .file })
+                report.inFlight.allSatisfy({ stuck.contains($0.payment) })
+                    || report.breaks.contains(where: { $0.kind == .file })
             {
                 break
             }

@@ -74,6 +74,24 @@ extension PaymentClearing {
         }
     }
 
+    /// Whether an unsettled capture or refund of the line's amount was sent by the line's day.
+    public func awaits(_ line: AcquirerLine, minutesAhead: Int64) -> Bool {
+        guard let day = line.day else { return false }
+        let end = day.advanced(by: 1).start.advanced(byMilliseconds: minutesAhead * -60_000)
+        let given = abs(line.gross.units)
+        return payment.effects.contains { effect in
+            guard effect.trace.transmittedAt < end else { return false }
+            switch (effect.kind, effect.state, line.kind) {
+            case (_, .refused, _), (_, .withdrawn, _): return false
+            case (.capture(let attempt, let number, given), _, .sale):
+                return !payment.isSettled(.capture(attempt: attempt, number: number))
+            case (.refund(let number), _, .refund) where payment.refunds[number].amount == given:
+                return !payment.isSettled(.refund(number: number))
+            default: return false
+            }
+        }
+    }
+
     /// The message of the best fit, so that a misfit is reported as what it is.
     private func item(of line: AcquirerLine, _ attempt: Attempt) -> String {
         var best: (item: String, rank: Int)?

@@ -152,7 +152,9 @@ public struct MappedReader: ForeignReader {
                     + "check the column batch")
         }
         let mark = row.key(of: line).map {
-            RowMark(key: $0, transfer: number, share: BookAmount(share, net.currency))
+            RowMark(
+                key: $0, transfer: number, share: BookAmount(share, net.currency),
+                isExact: row.isExact)
         }
         return ForeignLine(row: table.line, .acquirer(line), mark: mark)
     }

@@ -73,6 +73,11 @@ struct MappedRow {
             .filter { !$0.isEmpty }.joined(separator: " ")
     }
 
+    /// Whether a batch or a time of day tells it from an equal row of the next file.
+    var isExact: Bool {
+        !batch.isEmpty || (try? WrittenTime(self[.date], order: mapping.dateOrder))?.clock != nil
+    }
+
     /// The digest of a line with the row's other mapped values. Nil without a date and a batch: the
     /// same fee may then be charged in every file.
     func key(of line: AcquirerLine) -> String? {

@@ -9,6 +9,13 @@ public struct RowMark: Hashable, Sendable {
     public var transfer: Int
     /// Its part of that transfer; zero where it has none.
     public let share: BookAmount
+    /// False without a batch and a time of day: the next file may have another row with this key.
+    public var isExact = true
+
+    /// The same part of a transfer under another key.
+    public func named(_ key: String) -> RowMark {
+        RowMark(key: key, transfer: transfer, share: share)
+    }
 }
 
 /// Counts the rows of one identity. Equal rows within a file are different movements, so a row is
@@ -33,20 +40,26 @@ public struct RowTally: Hashable, Sendable {
     public init(on day: CivilDay) { self.day = day }
 
     /// Takes a file's next row with this identity; false where it repeats another file's.
-    public mutating func count(inFile label: String, on today: CivilDay) -> Bool {
+    ///
+    /// - Parameter isAwaited: whether its payment shows that it is a further movement.
+    public mutating func count(inFile label: String, on today: CivilDay, isAwaited: Bool = false)
+        -> Bool
+    {
         let count = (parts.last { $0.label == label }?.count ?? 0) + 1
         let others = parts.filter { $0.label != label }.suffix(Self.partCountMax - 1)
         (parts, day) = (others + [Part(label: label, count: count)], today)
-        defer { bookedCount = max(bookedCount, count) }
-        return count > bookedCount
+        guard count > bookedCount || isAwaited else { return false }
+        bookedCount += 1
+        return true
     }
 }
 
 extension RowMark: BinaryCodable {
-    public func encode(to writer: inout ByteWriter) { writer.fields(key, transfer, share) }
+    public func encode(to writer: inout ByteWriter) { writer.fields(key, transfer, share, isExact) }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         self.init(key: try reader.field(), transfer: try reader.field(), share: try reader.field())
+        isExact = try reader.field()
     }
 }
 

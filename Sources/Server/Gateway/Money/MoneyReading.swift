@@ -32,12 +32,33 @@ extension Replica where Machine == GatewayMachine {
         return await servedSlots()?.contains(slot) == true ? found : nil
     }
 
-    /// The oldest open breaks, or the newest resolved ones.
+    /// The newest resolved breaks, or the oldest open ones. Those of overdue payments come in
+    /// numbers, so they get only the room that the others leave.
     package func breaks(areOpen: Bool) async -> [ClearingBreak] {
+        guard areOpen else { return await breaks(areOpen: false, at: nil) }
+        let (all, countMax) = (await openBreaks(), ClearingBreak.listedCountMax)
+        guard all.count > countMax else { return all }
+        return (all.filter(PaymentWait.owns) + all.filter { !PaymentWait.owns($0) }).suffix(
+            countMax)
+    }
+
+    /// All of them, the newest first.
+    package func openBreaks() async -> [ClearingBreak] {
+        var (pages, position) = ([[ClearingBreak]](), ListPosition.first)
+        while true {
+            let page = await breaks(areOpen: true, at: .before(position))
+            pages.append(page)
+            guard page.count == ClearingBreak.listedCountMax, let newest = page.first else {
+                return pages.reversed().flatMap { $0 }
+            }
+            position = ListPosition(created: newest.since.milliseconds, id: newest.id)
+        }
+    }
+
+    private func breaks(areOpen: Bool, at cursor: ListCursor?) async -> [ClearingBreak] {
         let query = AggregateQuery(
             group: group, kind: .clearingBreak, owner: MoneyRow.breakList(isOpen: areOpen),
-            cursor: areOpen ? .before(ListPosition(created: .min, id: "")) : nil,
-            limit: ClearingBreak.listedCountMax)
+            cursor: cursor, limit: ClearingBreak.listedCountMax)
         return await list(query).compactMap {
             if case .money(.break(let found)) = $0 { found } else { nil }
         }

@@ -20,7 +20,7 @@ struct LateLines {
 
     func book() async {
         guard shard.host.clusterVersion.supports(.processorActs) else { return }
-        let open = await replica.breaks(areOpen: true).filter { $0.kind != .duplicate }
+        let open = await replica.openBreaks().filter { $0.kind != .duplicate }
         let bySubject = Dictionary(grouping: open, by: \.subject)
         for found in open where !shard.hasEnded {
             switch found.money {

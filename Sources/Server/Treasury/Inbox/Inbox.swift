@@ -43,6 +43,11 @@ struct Inbox {
                 let rows = await watch.rows(announcing: inAPIUnits, file: "\(number)", of: source)
                 return await store(rows) ? .done : nil
             }
+        case .repeats(let label, let marks):
+            return await inLane {
+                let counter = await RowCounter(marks, file: label, of: source, treasury)
+                return await store(counter.subtracting(marks)) ? .done : nil
+            }
         case .rows(let count):
             var rows = await replica.inboxRows(InboxRow.list(of: source.name), count: count)
             for case .transfer(let one) in await replica.inboxRows(
@@ -165,14 +170,16 @@ struct Inbox {
         var counter = await RowCounter(
             entries.compactMap(\.line.mark), file: file.label, of: source, treasury)
         for entry in entries {
-            guard counter.isNew(entry.line.mark), entry.isOwn else { continue }
+            let mark = entry.line.mark
+            let isAwaited = counter.isDoubtful(mark) ? await awaits(entry.line, &intake) : false
+            guard counter.isNew(mark, at: entry.place, isAwaited: isAwaited) else { continue }
             do throws(LineFault) {
                 try await take(entry.line.content, &intake, &books)
                 appliedCount += 1
             } catch {
                 guard case .broken(let kind, let detail) = error else {
                     end = entry.place
-                    counter.putBack(entry.line.mark)
+                    counter.putBack(mark)
                     break
                 }
                 rows.append(
@@ -187,11 +194,11 @@ struct Inbox {
                             in: shard.host.clusterVersion)))
             }
         }
-        if end > file.place || file.lines.count == 0 {
+        if end > file.place || file.lines.count == 0, let counted = await counter.rows() {
             var cursor = await replica.cursor(of: source.name)
             file.advance(
                 to: end, applied: appliedCount, broken: rows.count, at: intake.now, &cursor)
-            rows += [.cursor(cursor), .inbox(.arrival(file))] + (await counter.rows())
+            rows += [.cursor(cursor), .inbox(.arrival(file))] + counted
             if !source.isBank { rows.append(.inbox(.books(books))) }
             if file.isDone {
                 rows.append(.inbox(.seen(source: source.name, portion.version)))
@@ -200,6 +207,15 @@ struct Inbox {
             if await treasury.propose(intake, with: rows), file.isDone { await treasury.wake() }
         }
         for (actor, _) in intake.payments { await actor.release() }
+    }
+
+    private func awaits(_ row: ForeignLine, _ intake: inout Intake) async -> Bool {
+        guard case .acquirer(let line) = row.content, let lookup = line.lookup,
+            let place = await treasury.attempt(of: lookup, at: source.name)
+        else { return false }
+        let index = await hold(place.payment, in: &intake)
+        return intake.payments[index].clearing.awaits(
+            line, minutesAhead: source.mapping?.minutesAhead ?? 0)
     }
 
     private func take(

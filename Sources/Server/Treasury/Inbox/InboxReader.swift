@@ -263,21 +263,16 @@ actor InboxReader: LoopActor {
         while !pass.hasEnded, !feeds.isEmpty {
             guard let lines = try? await pass.next(exchange) else { return scans[name] = nil }
             guard let places = await places(of: lines) else { return }
-            for (read, home) in zip(lines, places) {
+            for (read, place) in zip(lines, places) {
                 count += 1
+                guard let start = feeds[place]?.start, start < count else { continue }
                 let mark = countsRows ? read.mark.map(file.renumbered) : nil
-                // The first shard has the transfers, so it counts each row that is a part of one.
-                let isShare = home != 0 && mark.map { $0.share.units != 0 } == true
-                for place in isShare ? [home, 0] : [home] {
-                    guard let start = feeds[place]?.start, start < count else { continue }
-                    let line = ForeignLine(
-                        row: read.row, place == home ? read.content : .ignored(""), mark: mark)
-                    feeds[place]?.entries.append(InboxPortion.Entry(place: count - 1, line: line))
-                    guard let feed = feeds[place], feed.entries.count >= pace.batchSize else {
-                        continue
-                    }
-                    feeds[place] = await give(feed, upTo: count, of: file, named: name, to: place)
+                let line = ForeignLine(row: read.row, read.content, mark: mark)
+                feeds[place]?.entries.append(InboxPortion.Entry(place: count - 1, line: line))
+                guard let feed = feeds[place], feed.entries.count >= pace.batchSize else {
+                    continue
                 }
+                feeds[place] = await give(feed, upTo: count, of: file, named: name, to: place)
             }
             let own = Set(served())
             feeds = feeds.filter { own.contains($0.key) }
@@ -326,7 +321,7 @@ actor InboxReader: LoopActor {
             let pause =
                 next == start
                 ? .milliseconds(20)
-                : pace.pause(after: feed.entries.count(where: \.isOwn), at: loop.now)
+                : pace.pause(after: feed.entries.count, at: loop.now)
             if next != start { (start, movedAt) = (next, loop.now) }
             if pause > .zero { await loop.sleep(for: pause) }
             guard loop.now - movedAt < Self.retryInterval else { return nil }

@@ -15,6 +15,8 @@ package enum InboxAsk: Hashable, Sendable {
     case announce(file: Int, [BookAmount])
     /// The newest files and transfers, and the books.
     case rows(count: Int)
+    /// To the first shard, from version 20 on: rows of a file that earlier files had.
+    case repeats(label: String, [RowMark])
 }
 
 package enum InboxAnswer: Hashable, Sendable {
@@ -30,9 +32,6 @@ package struct InboxPortion: Hashable, Sendable {
     struct Entry: Hashable, Sendable {
         let place: Int
         var line: ForeignLine
-
-        /// False for the mark of a row that another shard books.
-        var isOwn: Bool { line.content != .ignored("") }
     }
 
     let label: String
@@ -67,6 +66,7 @@ extension InboxAsk: BinaryCodable {
         case .refusals(let refusals): writer.fields(3, refusals)
         case .announce(let file, let amounts): writer.fields(4, file, amounts)
         case .rows(let count): writer.fields(5, count)
+        case .repeats(let label, let marks): writer.fields(7, label, marks)
         }
     }
 
@@ -85,6 +85,7 @@ extension InboxAsk: BinaryCodable {
                 portion.entries[place].line.mark = mark
             }
             self = .portion(portion)
+        case 7: self = .repeats(label: try reader.field(), try reader.field())
         default: throw .invalid(what: "ask about foreign files", offset: start)
         }
     }

@@ -1,6 +1,7 @@
 import Clearing
 import Cluster
 import Connectors
+import Environment
 import Gateway
 import Payments
 import Primitives
@@ -14,8 +15,11 @@ struct RowCounter {
     private let label: String
     private let today: CivilDay
     private var tallies: [String: RowTally] = [:]
-    /// The rows that were passed, in their order.
-    private var passed: [(mark: RowMark, isNew: Bool, after: RowTally)] = []
+    /// The rows that were passed, in their order. A repeated one is named by its place in the file.
+    private var passed: [(mark: RowMark, repeated: RowMark?, after: RowTally)] = []
+
+    /// Payments of the portion are held meanwhile, and the reader asks again.
+    private static let patience = Duration.seconds(1)
 
     /// Reads the tallies of these marks.
     init(_ marks: [RowMark], file label: String, of source: ClearingSource, _ treasury: Treasury)
@@ -35,28 +39,51 @@ struct RowCounter {
         }
     }
 
+    /// Whether a row that is not exact has an equal one before it.
+    func isDoubtful(_ mark: RowMark?) -> Bool {
+        mark.map { !$0.isExact && tallies[$0.key] != nil } ?? false
+    }
+
     /// Passes a row; false where it must not act.
-    mutating func isNew(_ mark: RowMark?) -> Bool {
+    mutating func isNew(_ mark: RowMark?, at place: Int, isAwaited: Bool) -> Bool {
         guard let mark else { return true }
         var tally = tallies[mark.key] ?? RowTally(on: today)
-        let isNew = tally.count(inFile: label, on: today)
+        let isNew = tally.count(inFile: label, on: today, isAwaited: isAwaited)
         tallies[mark.key] = tally
-        passed.append((mark, isNew, tally))
+        passed.append((mark, isNew ? nil : mark.named("\(label):\(place)"), tally))
         return isNew
     }
 
     /// Takes back the last row, which has to wait and so ends the portion.
     mutating func putBack(_ mark: RowMark?) { if mark != nil { passed.removeLast() } }
 
-    func rows() async -> [MoneyRow] {
+    /// The rows to commit with the portion. The first shard has the transfers, so it learns of
+    /// repeated rows before; nil when it does not answer.
+    func rows() async -> [MoneyRow]? {
         let last = Dictionary(passed.map { ($0.mark.key, $0.after) }) { $1 }
-        let repeats = passed.filter { !$0.isNew && $0.mark.share.units != 0 }.map(\.mark)
+        let rows = last.sorted { $0.key < $1.key }.map { row($0.key, $0.value) }
+        let repeats = passed.compactMap(\.repeated).filter { $0.share.units != 0 }
+        guard !repeats.isEmpty, source.isConfirmed(among: treasury.sources) else { return rows }
+        guard treasury.group.rawValue != 0 else {
+            return await rows
+                + RowCounter(repeats, file: label, of: source, treasury).subtracting(repeats)
+        }
+        let answer = await treasury.shard.place.directory.view.ask(
+            .inbox(source: source.name, .repeats(label: label, repeats)), of: 0,
+            deadline: treasury.shard.loop.now + Self.patience)
+        return answer == .inbox(.done) ? rows : nil
+    }
+
+    /// Takes repeated rows out of the file's transfers, each only once however often it is told.
+    func subtracting(_ repeats: [RowMark]) async -> [MoneyRow] {
+        let untold = repeats.filter { tallies[$0.key] == nil }
         let transfers = await TransferMatcher(treasury: treasury).rows(
-            without: repeats, file: label, of: source)
-        return transfers
-            + last.sorted { $0.key < $1.key }.map {
-                MoneyRow.inbox(.tally(source: source.name, key: $0.key, $0.value))
-            }
+            without: untold, file: label, of: source)
+        return transfers + untold.map { row($0.key, RowTally(on: today)) }
+    }
+
+    private func row(_ key: String, _ tally: RowTally) -> MoneyRow {
+        .inbox(.tally(source: source.name, key: key, tally))
     }
 
     /// Removes the tallies of rows that no file has had for long.
