@@ -9,11 +9,19 @@ struct HeldPayment: Hashable {
     private(set) var nextSequence: UInt64 = 0
     var now = Fixture.start
     var version = SupportedVersions.current.newest
+    var link = "east"
+    private var arrangement = Arrangement()
 
-    init(captureBefore: Timestamp? = nil, version: ClusterVersion? = nil) {
+    /// Before any answer.
+    init(asking arrangement: Arrangement, version: ClusterVersion? = nil) {
         payment = Walk(.manual).payment
+        self.arrangement = arrangement
         if let version { self.version = version }
         run(.confirm(method: nil))
+    }
+
+    init(captureBefore: Timestamp? = nil, version: ClusterVersion? = nil) {
+        self.init(asking: Arrangement(), version: version)
         let facts = ProcessorFacts(id: "psp", captureBefore: captureBefore)!
         run(.processor(.identified(attempt: 0, facts)))
         run(.answered(.authorization(attempt: 0), .approved(code: "", .absent)))
@@ -28,15 +36,15 @@ struct HeldPayment: Hashable {
 
     private var context: DecisionContext {
         var context = DecisionContext(
-            now: now, link: "east", fees: Fixture.fees, clusterVersion: version)
-        context.arrangement = Arrangement()
+            now: now, link: link, fees: Fixture.fees, clusterVersion: version)
+        context.arrangement = arrangement
         return context
     }
 
     /// The attempt's, or that of our refund with this number.
-    func reference(refund: Int? = nil) -> ProcessorReference {
+    func reference(refund: Int? = nil, about message: AcquirerTrace? = nil) -> ProcessorReference {
         let first = payment.attempts[0].trace
-        let trace = refund.map { payment.refunds[$0].trace } ?? first
+        let trace = refund.map { payment.refunds[$0].trace } ?? message ?? first
         return ProcessorReference(trace, of: first, stem: payment.id.stem)
     }
 
@@ -55,10 +63,11 @@ struct HeldPayment: Hashable {
 
     /// Returns the kind of its break.
     @discardableResult
-    mutating func hear(_ fact: ProcessorNotice.Fact, refund: Int? = nil, id: String? = nil)
-        -> ClearingBreak.Kind?
-    {
-        let sent = ProcessorNotice(reference(refund: refund), fact, id: id)
+    mutating func hear(
+        _ fact: ProcessorNotice.Fact, refund: Int? = nil, about message: AcquirerTrace? = nil,
+        id: String? = nil
+    ) -> ClearingBreak.Kind? {
+        let sent = ProcessorNotice(reference(refund: refund, about: message), fact, id: id)
         guard let notice = try! ProcessorNotice(encoded: sent.encoded).known(in: version) else {
             return nil
         }
@@ -128,6 +137,8 @@ struct ActsExplorer {
         var hasFailed = false
         /// The lines that were read.
         var read: Set<String> = []
+        /// The lines of "a" that are breaks: +1 for the refund's, -1 for its return's.
+        var unpaired = 0
         /// The number of our refund.
         var ours: Int?
         var isOnWire = false
@@ -204,7 +215,11 @@ struct ActsExplorer {
             next.read.insert(line.name)
             let refund = line.id == "ours" && hasReferences ? state.ours : nil
             if let kind = next.held.read(line.kind, line.id, line.amount, refund: refund) {
-                violations.insert("a break \(kind) of the line \(line.name)")
+                if line.id == "a", state.hasFailed {
+                    next.unpaired += line.kind == .refund ? 1 : -1
+                } else {
+                    violations.insert("a break \(kind) of the line \(line.name)")
+                }
             }
             steps.append(next)
         }
@@ -220,6 +235,7 @@ struct ActsExplorer {
             witnesses.insert("ours exists beside its match")
         }
         guard isAtRest else { return }
+        if state.unpaired != 0 { violations.insert("a break stays without its opposite") }
         if state.ours != nil, !state.made.contains("ours") {
             witnesses.insert("a match spares ours")
         }

@@ -146,6 +146,79 @@ import Testing
         for one in [overtaken, early] { #expect(one.payment.disputes.map(\.status) == [.lost]) }
     }
 
+    @Test("a line is not taken for a refund that has failed unpaid, unless it names that")
+    func failedUnpaid() {
+        var held = HeldPayment.captured
+        held.run(refund(400))
+        held.run(.effectAcknowledged(number: 1, isDeferred: true))
+        held.run(.concludeRefund(number: 0, .returned))
+        #expect(held.read(.refund, "ours", -400, refund: 0) == .state)
+        #expect(held.read(.refundReturned, "other", 300) == .state)
+        #expect(held.payment.refunds.count == 1)
+        #expect(held.read(.refund, "a", -400) == nil)
+        #expect(held.payment.refunds.map(\.counts) == [false, true])
+    }
+
+    @Test("a line with an unknown case waits for its notice") func equalDisputes() {
+        var held = HeldPayment.captured
+        held.hear(dispute("a", .open))
+        #expect(held.read(.chargeback, "b", -400) == .state)
+        #expect(held.read(.chargebackReversed, "b", 400) == .state)
+        held.hear(dispute("b", .open))
+        #expect(held.read(.chargeback, "b", -400) == nil)
+        #expect(held.payment.disputes.map(\.status.holdsMoney) == [true, true])
+    }
+
+    @Test("a capture behind our failed one is a break") func capturedAgain() {
+        var held = HeldPayment.captured
+        #expect(held.read(.captureReturned, "c", -1000) == .state)
+        let trace = held.payment.effects[0].trace
+        #expect(held.hear(.returned(code: "x"), about: trace) == nil)
+        #expect(held.hear(.captured(.init("d", 1000))) == .state)
+        #expect(held.read(.capture, "d", 1000) == .state)
+    }
+
+    @Test("the account of a failed attempt has no word on the money of the next")
+    func otherAttempt() throws {
+        var held = HeldPayment(asking: Arrangement(payee: .merchant))
+        held.run(.notSent(.authorization(attempt: 0)))
+        held.link = "west"
+        held.run(.confirm(method: Fixture.visa))
+        held.run(.answered(.authorization(attempt: 1), .approved(code: "", .absent)))
+        held.run(.capture(amount: nil))
+        held.run(refund(400))
+        let told = try #require(ProcessorMovement(id: "a", amount: BookAmount(400, "usd")))
+        try #require(held.payment.effects.count == 2)
+        for effect in held.payment.effects {
+            let before = held.payment
+            #expect(held.hear(.refunded(told)) == .state)
+            for id in [nil, "a"] { held.hear(.done, about: effect.trace, id: id) }
+            #expect(held.payment == before)
+            held.run(.effectAcknowledged(number: effect.number))
+        }
+    }
+
+    @Test("the end of a hold that overtakes a page's approval closes the page") func endedPage() {
+        var held = HeldPayment(asking: Arrangement(prepares: true, usesPage: true))
+        held.run(.processor(.identified(attempt: 0, ProcessorFacts(id: "page")!)))
+        held.run(.processor(.accepted(attempt: 0, nil, seconds: 600)))
+        held.hear(.ended(attemptID: "psp", isExpiry: false))
+        held.run(.answered(.authorization(attempt: 0), .approved(code: "", .absent)))
+        #expect(held.payment.attempts[0].hold == nil)
+        #expect(held.payment.nextEffect?.kind == .reversal(.authorization(attempt: 0)))
+    }
+
+    @Test("a notice without the hold's deadline keeps that of the answer") func keptDeadline() {
+        let end = Fixture.start.advanced(byMilliseconds: 86_400_000)
+        var held = HeldPayment(asking: Arrangement())
+        for told in [end, nil] {
+            let facts = ProcessorFacts(id: "psp", captureBefore: told)!
+            held.run(.processor(.identified(attempt: 0, facts)))
+        }
+        held.run(.answered(.authorization(attempt: 0), .approved(code: "", .absent)))
+        #expect(held.payment.expires == end)
+    }
+
     @Test("an older cluster stores nothing new") func older() {
         let end = Fixture.start.advanced(byMilliseconds: 1000)
         var held = HeldPayment(captureBefore: end, version: .nineteenth)

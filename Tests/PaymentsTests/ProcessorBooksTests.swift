@@ -8,6 +8,9 @@ import Testing
 private struct Books {
     var walk = Walk(.automatic)
     var account = BookAccount(BookSource(link: "east", merchant: nil))
+    /// The open breaks of lines.
+    var breaks: [ClearingBreak] = []
+    private var lineCount = 0
     var payment: Payment { walk.payment }
 
     /// The processor has received the capture, and its notice is lost.
@@ -52,14 +55,24 @@ private struct Books {
 
     @discardableResult
     mutating func take(
-        _ kind: BookLine.Kind, _ gross: Int64, net: BookAmount? = nil, fee: Int64 = 0
+        _ kind: BookLine.Kind, _ gross: Int64, net: BookAmount? = nil, fee: Int64 = 0,
+        id: String = "case"
     ) -> ClearingBreak.Kind? {
         let line = BookLine(
-            kind, reference: reference, id: "case", gross: BookAmount(gross, "usd"),
+            kind, reference: reference, id: id, gross: BookAmount(gross, "usd"),
             net: net ?? BookAmount(gross - fee, "usd"), fee: fee)
         var against = kind.account ?? .suspense
         let broken = kind.account != nil ? nil : clear { against = try $0.take(line, attempt: 0) }
         try! account.post(line, against: against, .standard, at: walk.now)
+        guard let broken else { return nil }
+        lineCount += 1
+        let found = ClearingBreak(
+            id: "east:1:\(lineCount)", kind: broken, source: "east", subject: "\(payment.id)",
+            detail: "", since: walk.now)
+        let money = BreakMoney(line, of: BookSource(link: "east", merchant: nil), .standard)
+        breaks.append(found.with(money, in: SupportedVersions.current.newest))
+        let ended = account.pair(breaks, .standard, at: walk.now).map(\.id)
+        breaks.removeAll { ended.contains($0.id) }
         return broken
     }
 
@@ -137,14 +150,38 @@ private struct Books {
         books.run(.effectAcknowledged(number: 0))
         for step in 0...2 {
             if step == place { #expect(books.clear { try $0.returnCapture(code: "x") } == nil) }
-            if step == 0 { #expect(books.take(.capture, 1000) == nil) }
-            if step == 1 { #expect(books.take(.captureReturned, -1000) == nil) }
+            let broken: ClearingBreak.Kind? = place == 0 ? .state : nil
+            if step == 0 { #expect(books.take(.capture, 1000) == broken) }
+            if step == 1 { #expect(books.take(.captureReturned, -1000) == broken) }
         }
-        #expect(books.sums() == [:])
+        #expect(books.sums() == [:] && books.breaks.isEmpty)
         #expect(books.payment.status.name == .canceled)
         let transactions = BalanceTransaction.Source.payment(books.payment).transactions
         #expect(transactions.map(\.entry.merchantNet) == [1000 - fee, fee - 1000])
         #expect(transactions.allSatisfy { $0.availableSince != nil })
+    }
+
+    @Test("the line of a refund that has failed unpaid is a break until its own opposite comes")
+    func pairs() {
+        var books = Books()
+        books.take(.capture, 1000)
+        books.run(.refund(amount: 400, reason: nil, metadata: []))
+        books.run(.effectAcknowledged(number: 1, isDeferred: true))
+        books.run(.processor(.refundIdentified(number: 0, RefundIdentity("case", .ordered))))
+        books.run(.concludeRefund(number: 0, .returned))
+        let before = books.sums()
+        books.take(.refund, -400)
+        var converted = books
+        books.take(.refundReturned, 400, id: "other")
+        #expect(books.breaks.map(\.difference?.minorUnits) == [-400, 400])
+        books.take(.refundReturned, 400)
+        #expect(books.breaks.map(\.id) == ["east:1:2"] && books.sums()[.suspense] == -400)
+
+        converted.take(.refundReturned, 400, net: BookAmount(360, "eur"))
+        #expect(converted.breaks.isEmpty && converted.sums()[.suspense] == nil)
+        #expect(converted.sums()[.acquirerReceivable] == nil)
+        #expect(converted.sums()[.merchantAvailable] == before[.merchantAvailable])
+        #expect(converted.sums("eur") == [.conversion: -360, .processorBalance: 360])
     }
 
     @Test("a dispute takes its money once, in any order of notices and lines") func disputes() {

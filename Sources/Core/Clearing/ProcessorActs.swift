@@ -49,6 +49,7 @@ extension PaymentClearing {
             ) { _ in false }
             try confirm(told, attempt)
         case .done, .refused, .returned:
+            guard attempt.captured > 0 else { return }
             if let ours = payment.refund(orderedAs: notice.reference) {
                 try take(notice, about: ours, attempt)
             } else if case .returned(let code) = notice.fact {
@@ -106,7 +107,8 @@ extension PaymentClearing {
         let wasReturned = payment.ledger.contains {
             $0.cause == .captureReturned(attempt: attempt.number, capture: 0)
         }
-        guard wasReturned || payment.amountReceived > 0 else {
+        // The notice of an adopted capture may follow that of its failure.
+        guard wasReturned && isAdopted || payment.amountReceived > 0 else {
             throw .broken(.state, "they have captured \(amount), and refused our capture")
         }
         try confirmCharge()
@@ -144,11 +146,11 @@ extension PaymentClearing {
         let told = ToldRefund(
             id: line.id, amount: abs(amount.minorUnits), state: isReturn ? .failed : .done,
             reference: line.reference, attemptID: line.attemptID
-        ) { refund in
-            let number = refund.number
-            return isListed
-                || !before.isSettled(
-                    isReturn ? .returnedRefund(number: number) : .refund(number: number))
+        ) { [adopts] refund in
+            guard !isListed else { return true }
+            if isReturn { return !before.isSettled(.returnedRefund(number: refund.number)) }
+            return !before.isSettled(.refund(number: refund.number))
+                && !(adopts && before.hasFailedUnpaid(refund))
         }
         // A return's line proves that the refund had been paid.
         return try confirm(told, attempt, wasPaid: true)
@@ -171,7 +173,10 @@ extension PaymentClearing {
         let told = ToldRefund(
             id: id, amount: ours.amount, state: notice.fact == .done ? .done : .failed,
             reference: notice.reference, attemptID: nil
-        ) { [payment] in !payment.isSettled(.refund(number: $0.number)) }
+        ) { [payment] refund in
+            !payment.isSettled(.refund(number: refund.number))
+                && !(notice.fact == .done && payment.hasFailedUnpaid(refund))
+        }
         try confirm(told, attempt)
     }
 
@@ -180,7 +185,7 @@ extension PaymentClearing {
         throws(LineFault) -> Int
     {
         // A refund proves its capture, whose notice may be lost.
-        if adopts, attempt.isCalled(told.attemptID) { try confirmCharge() }
+        if adopts, attempt.captured > 0, attempt.isCalled(told.attemptID) { try confirmCharge() }
         // A refund behind an open effect was never sent.
         let head = payment.nextEffect
         let refund =
@@ -200,6 +205,8 @@ extension PaymentClearing {
 
     private mutating func find(_ told: ToldRefund, _ attempt: Attempt) throws(LineFault) -> Refund?
     {
+        // An earlier attempt may be of another account, which has no word on this money.
+        guard attempt.captured > 0 else { return nil }
         if let known = payment.refund(withID: told.id) { return known }
         if let ours = told.reference.flatMap(payment.refund(orderedAs:)) {
             if ours.identity?.origin != .matched || told.id.isEmpty {
@@ -256,5 +263,13 @@ extension PaymentClearing {
             .amount,
             "they have refunded \(told.amount), and \(payment.amountRefundable) is neither "
                 + "refunded nor disputed")
+    }
+}
+
+extension Payment {
+    /// Whether a refund has failed while it was pending. No line ever settles such a one.
+    func hasFailedUnpaid(_ refund: Refund) -> Bool {
+        guard case .failed(.returned, _) = refund.state else { return false }
+        return owed(for: .refund(number: refund.number)) == nil
     }
 }

@@ -18,7 +18,8 @@ import Primitives
 //
 // A processor takes a dispute's money when it opens, and the ledger gives it up when it is lost:
 // the receivable holds it in between. It also holds both lines of a movement that was undone before
-// it was settled. `ProcessorActs.swift` has the adoptions.
+// it was settled, once both have come: see `LinePairs.swift`. `ProcessorActs.swift` has the
+// adoptions.
 
 extension PaymentClearing {
     /// Returns the account that the line's gross amount is booked against.
@@ -119,30 +120,31 @@ extension PaymentClearing {
             guard ours != amount.minorUnits else { return }
             throw .broken(.amount, "\(ours) with us, \(amount.minorUnits) with them")
         }
+        let capture = SettlementItem.capture(attempt: attempt.number, number: 0)
+        // A capture that fails before its line is settled with nothing.
+        let isCaptureSettled = payment.ledger.contains {
+            $0.cause == .settlement(capture) && $0.settledAmount == attempt.captured
+        }
         switch line.kind {
         case .capture:
             try expect(attempt.captured)
             try confirmCharge()
             let returned = LedgerEntry.Cause.captureReturned(attempt: attempt.number, capture: 0)
-            let entries = payment.ledger
-            if entries.contains(where: { $0.cause == returned }),
-                !entries.contains(where: { $0.settledAmount == attempt.captured })
-            {
-                return .acquirerReceivable
+            if payment.ledger.contains(where: { $0.cause == returned }), !isCaptureSettled {
+                return try unpaired("the capture has failed with us")
             }
-            try settle(.capture(attempt: attempt.number, number: 0), amount, by: line)
+            try settle(capture, amount, by: line)
             return .processorClearing
         case .captureReturned:
             try expect(-attempt.captured)
             try returnCapture(code: "returned")
-            return .acquirerReceivable
+            return isCaptureSettled
+                ? .acquirerReceivable : try unpaired("no line has settled the capture")
         case .refund, .refundReturned:
             let isReturn = line.kind == .refundReturned
             let number = try confirmRefund(line, amount, attempt)
-            if case .failed(.returned, _) = payment.refunds[number].state,
-                payment.owed(for: .refund(number: number)) == nil
-            {
-                return .acquirerReceivable
+            if payment.hasFailedUnpaid(payment.refunds[number]) {
+                return try unpaired("the refund has failed with us before it was paid")
             }
             try settle(
                 isReturn ? .returnedRefund(number: number) : .refund(number: number), amount,
@@ -157,6 +159,12 @@ extension PaymentClearing {
             let known =
                 payment.disputes.first { $0.caseNumber == id }
                 ?? payment.disputes.first { $0.amount == disputed.minorUnits }
+            // It may as well be a second case. The return of a debit has no case of its own.
+            if adopts, let known, known.caseNumber != id, !id.isEmpty,
+                !attempt.isRegional || line.kind != .secondChargeback
+            {
+                throw .broken(.state, "a dispute of this amount has another case with us")
+            }
             // Its notice has overtaken the reversal's line, which is a break: the two cancel out.
             if line.kind == .secondChargeback, adopts, !attempt.isRegional, known?.status == .lost {
                 throw .broken(.state, "the dispute is lost with us, and was never won")
@@ -168,6 +176,13 @@ extension PaymentClearing {
         case .fee, .reserve, .payout, .carried, .other:
             throw .broken(.missingWithUs, "the payment has no such line")
         }
+    }
+
+    /// The account of a line for which the ledger has nothing, and which only its opposite can
+    /// explain. That may never come, so the gateway's money is a break until it has.
+    private func unpaired(_ detail: String) throws(LineFault) -> LedgerAccount {
+        guard adopts, !payment.isPaidToMerchant else { return .acquirerReceivable }
+        throw .broken(.state, detail)
     }
 
     private mutating func settle(_ item: SettlementItem, _ amount: Money, by line: BookLine)

@@ -12,8 +12,8 @@ public import Payments
 //                                             of an offline attempt is proven
 //   refused    refused                        a refund is returned
 //   returned   made, and returned             a refund is returned
-//   ended      declined; a capture of the     an open hold is canceled; otherwise as `done`
-//              whole hold is refused
+//   ended      declined, or a page closed; a  an open hold is canceled; otherwise as `done`
+//              capture of all is refused
 //
 // Notices that may change an available balance or become a break are decided in `Clearing`: see
 // `needsBooks`.
@@ -95,7 +95,10 @@ extension ProcessorNotice {
 
     private func effect(of attempt: Attempt, in payment: Payment) -> Effect? {
         guard reference.sequence == attempt.trace.sequence else {
-            return payment.effects.first { $0.trace.sequence == reference.sequence }
+            // An account has no word on the messages that another link has sent.
+            return payment.effects.first {
+                $0.trace.sequence == reference.sequence && $0.trace.link == attempt.trace.link
+            }
         }
         guard let close = payment.nextEffect, close.closes(attempt) else { return nil }
         // The refusal of an earlier close must not end one that is not sent yet.
@@ -149,9 +152,9 @@ extension Payment {
     {
         guard !attempt.isRegional else { return nil }
         if attempt.isUndecided {
-            // It has overtaken the approval. A page stays open for another card.
-            guard attempt.arrangement?.usesPage == false else { return nil }
+            // It has overtaken the approval. A page is closed, as it may take another card.
             let request = AcquirerRequest.authorization(attempt: attempt.number)
+            if attempt.arrangement?.usesPage == true { return .unanswered(request, .abandoned) }
             return .answered(request, .declined(Decline(reason: .generic)))
         }
         // A stray hold of the same page has the same reference.

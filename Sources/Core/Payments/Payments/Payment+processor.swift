@@ -87,6 +87,12 @@ extension Payment {
                 attempts[number].arrangement != nil
                     || context.clusterVersion.supports(.acquirerIdentities)
             else { return [] }
+            // Adyen's notice lacks the deadline that its answer has.
+            if let known = attempts[number].processor, known.id == facts.id,
+                let end = known.captureBefore
+            {
+                facts.captureBefore = min(end, facts.captureBefore ?? end)
+            }
             if terms.capture == .automatic || !context.clusterVersion.supports(.processorActs) {
                 facts.captureBefore = nil
             }

@@ -156,6 +156,12 @@ struct Bookkeeper {
         if account != before, let progress = account.cursor.progress {
             if progress.isDone { account.last = portion.name }
             breaks = await BreakDesk(treasury: treasury).admitting(breaks)
+            // A pair within one portion is never seen open. `LateLines` ends the others.
+            let found: [ClearingBreak] = breaks.compactMap {
+                if case .break(let one) = $0 { one } else { nil }
+            }
+            let paired = account.pair(found, link.currencies, at: now)
+            breaks = found.map { one in .break(paired.first { $0.id == one.id } ?? one) }
             let rows = breaks + closed + [.account(account), .progress(progress)]
             if await shard.propose(facts(of: held, besides: rows) + [.stored(rows)]),
                 progress.isDone

@@ -11,7 +11,7 @@ import Primitives
 ///     break of                                   ends when
 ///     -----------------------------------------  ----------------------------------------------
 ///     a line                                     the payment takes it: it is booked
-///     a reversal's and a second chargeback's     both are there, as they cancel out
+///     two lines that undo each other             both are there, as they cancel out
 ///     the notice of a refund or capture          the payment adopts it
 struct LateLines {
     let treasury: Treasury
@@ -21,26 +21,19 @@ struct LateLines {
     func book() async {
         guard shard.host.clusterVersion.supports(.processorActs) else { return }
         let open = await replica.openBreaks().filter { $0.kind != .duplicate }
-        let bySubject = Dictionary(grouping: open, by: \.subject)
-        for found in open where !shard.hasEnded {
+        var paired = Set<String>()
+        for (name, own) in Dictionary(grouping: open, by: \.source).sorted(by: { $0.key < $1.key })
+        {
+            if let source = BookSource(name) { paired.formUnion(await pair(own, of: source)) }
+        }
+        for found in open where !shard.hasEnded && !paired.contains(found.id) {
             switch found.money {
-            case .moved(let money, let line?)? where line.kind == .secondChargeback:
-                let reversal = bySubject[found.subject]?.first { other in
-                    guard case .moved(let back, let line?)? = other.money else { return false }
-                    return line.kind == .chargebackReversed && back.currency == money.currency
-                        && back.minorUnits == -money.minorUnits
-                }
-                guard let reversal else {
-                    await book(line, of: found)
-                    continue
-                }
-                await end([reversal, found], "the reversal and the second chargeback cancel out")
             case .moved(_, let line?)? where line.kind != .other: await book(line, of: found)
             case .noted?, nil:
                 guard let id = PaymentID(found.subject), let payment = await replica.payment(id)
                 else { continue }
                 if payment.hasAdopted(found) {
-                    await end([found], "its payment has taken it")
+                    await end(found)
                 } else {
                     await NoticeKeeper(treasury: treasury).repeatRefund(of: found, to: payment)
                 }
@@ -49,17 +42,34 @@ struct LateLines {
         }
     }
 
-    /// Ends all of them, or none if an operator has ended one meanwhile.
-    private func end(_ breaks: [ClearingBreak], _ resolution: String) async {
+    /// Returns the ids of all pairs, also of those that are left to the next round.
+    private func pair(_ open: [ClearingBreak], of source: BookSource) async -> [String] {
+        guard let link = shard.routing.links?.options(of: source.link) else { return [] }
+        let now = shard.clock.now(isLive: link.isLive)
+        var trial = BookAccount(source)
+        let ids = trial.pair(open, link.currencies, at: now).map(\.id)
+        guard !ids.isEmpty else { return [] }
+        let chosen = Set(ids.prefix(ClearingBatch.entryCountMax))
         await treasury.enterLane()
         defer { treasury.leaveLane() }
-        var rows: [MoneyRow] = []
-        for var found in breaks {
-            guard await replica.clearingBreak(found.id) == found else { return }
-            found.explain(resolution)
-            rows.append(.break(found))
+        var current: [ClearingBreak] = []
+        for found in open where chosen.contains(found.id) {
+            if await replica.clearingBreak(found.id) == found { current.append(found) }
         }
-        await treasury.store(rows)
+        var account = await Bookkeeper(treasury: treasury).account(source)
+        let ended = account.pair(current, link.currencies, at: now).map(MoneyRow.break)
+        if !ended.isEmpty, await treasury.store(ended + [.account(account)]) {
+            await treasury.wake()
+        }
+        return ids
+    }
+
+    private func end(_ given: ClearingBreak) async {
+        await treasury.enterLane()
+        defer { treasury.leaveLane() }
+        guard var found = await replica.clearingBreak(given.id), found == given else { return }
+        found.explain("its payment has taken it")
+        await treasury.store([.break(found)])
     }
 
     private func book(_ line: BookLine, of given: ClearingBreak) async {
@@ -76,12 +86,9 @@ struct LateLines {
         var account = await keeper.account(source)
         var (actor, clearing) = await treasury.hold(place.payment)
         let now = shard.clock.now(isLive: link.isLive)
-        let undone = BookLine(
-            line.kind, net: BookAmount(-line.net.units, line.net.currency), fee: -line.fee)
         if source.made(clearing.payment.attempts[number], of: clearing.payment, named: reference),
             let against = try? clearing.take(line, attempt: number),
-            (try? account.post(undone, against: .suspense, link.currencies, at: now)) != nil,
-            (try? account.post(line, against: against, link.currencies, at: now)) != nil
+            (try? account.move(line, to: against, link.currencies, at: now)) != nil
         {
             found.explain("its payment has taken it")
             let facts = await keeper.facts(of: [(actor, clearing)])
