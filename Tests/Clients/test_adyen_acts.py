@@ -97,6 +97,20 @@ def test_a_capture_in_the_customer_area_is_booked(own_demo: ProcessorDemo, shop:
     assert shop.balance() == (0, 1470)
 
 
+def test_a_dispute_that_overtakes_its_capture_leaves_no_break(
+    own_demo: ProcessorDemo, shop: Merchant
+) -> None:
+    adyen = own_demo.processors[0]
+    shop.pay(2000, capture_method="manual")
+    adyen.control("notices never count 1")
+    act(own_demo, "capture", is_notified=False)
+    act(own_demo, "dispute")
+    assert len(breaks(own_demo)) == 1
+    settle(own_demo, adyen)
+    assert shop.balance() == (0, -30 - DISPUTE_FEE)
+    eventually(lambda: breaks(own_demo) == [], what="the end of the break")
+
+
 @pytest.mark.parametrize("notices", ["twice", "early"])
 def test_a_visa_hold_that_the_merchant_initiates_lasts_five_days(
     own_demo: ProcessorDemo, shop: Merchant, notices: str

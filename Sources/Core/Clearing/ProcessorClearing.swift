@@ -22,6 +22,9 @@ import Primitives
 // adoptions.
 
 extension PaymentClearing {
+    /// The detail of the break of a dispute that may have overtaken its capture.
+    public static let earlyDispute = "no capture was ordered, and they have a dispute"
+
     /// Returns the account that the line's gross amount is booked against.
     public mutating func take(_ line: BookLine, attempt number: Int) throws(LineFault)
         -> LedgerAccount
@@ -65,7 +68,7 @@ extension PaymentClearing {
             throw .tooEarly
         }
         guard payment.attempts[number].captured > 0 else {
-            throw .broken(.state, "no capture was ordered, and they have a dispute")
+            throw .broken(.state, Self.earlyDispute)
         }
         var next = self
         let amount = try money(dispute.amount, of: attempt)

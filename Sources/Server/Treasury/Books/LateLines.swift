@@ -12,7 +12,7 @@ import Primitives
 ///     -----------------------------------------  ----------------------------------------------
 ///     a line                                     the payment takes it: it is booked
 ///     two lines that undo each other             both are there, as they cancel out
-///     the notice of a refund or capture          the payment adopts it
+///     a notice of a refund, capture or dispute   the payment adopts it
 struct LateLines {
     let treasury: Treasury
     private var shard: ShardGateway { treasury.shard }
@@ -105,6 +105,9 @@ extension Payment {
     fileprivate func hasAdopted(_ found: ClearingBreak) -> Bool {
         if found.id == ClearingBreak.id(ofRefund: nil, in: id) {
             return amountReceived > 0 && amountReceived == found.money?.amount.minorUnits
+        }
+        if found.detail == PaymentClearing.earlyDispute {
+            return disputes.contains { -$0.amount == found.money?.amount.minorUnits }
         }
         return refunds.contains { refund in
             refund.processorID.map { ClearingBreak.id(ofRefund: $0, in: id) } == found.id
