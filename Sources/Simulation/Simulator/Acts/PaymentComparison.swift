@@ -67,8 +67,9 @@ struct PaymentComparison {
     var gatewayShare: Int64 {
         // Where the sides differ for a cause, the fees are those of what the merchant was shown.
         let billed = payment.isPaidToMerchant ? Sums() : mayDiffer ? ours : journaled
+        let loss = min(billed.disputed, max(0, unsent - explained))
         return min(billed.captured, MoneyChecks.fees.fixedMinorUnits)
-            + MoneyChecks.fees.disputeMinorUnits * Int64(billed.disputeCount) + min(0, explained)
+            + MoneyChecks.fees.disputeMinorUnits * Int64(billed.disputeCount) - loss
     }
 
     /// The refunds that wait behind another message, and so have certainly moved nothing.
