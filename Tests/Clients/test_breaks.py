@@ -3,6 +3,7 @@
 import json
 import time
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -11,8 +12,14 @@ from support.browser import inspect, visitor
 from support.demo import Demo, run
 from support.money import Merchant, breaks, operate
 from support.operator_console import running_console
+from support.processors import ProcessorDemo, running_processor
+from support.site import Site, SiteCluster, must
 from support.waiting import eventually
+from test_bank_orders import SilentBank
+from test_deadlines import skip_time, started
+from test_processor_books import cluster_at, restored_behind, settle
 from test_settlement import Clerk
+from test_split_money import move_twice, moving_merchant
 
 pytestmark = pytest.mark.long
 
@@ -117,3 +124,138 @@ def test_the_console_charges_a_merchant(browser: Browser, demo: Demo) -> None:
         expect(page.get_by_text("No breaks")).to_be_visible()
     assert shop.balance() == (0, 300)
     assert "refunded" in json.dumps(operate(demo, "audit"))
+
+
+def test_a_merchant_in_another_shard_is_charged_and_paid_the_rest(demo: Demo) -> None:
+    shop = moving_merchant(demo)
+    first, named = shop.pay(5030), shop.pay(1030)
+    move_twice(demo, shop)
+    clerk = Clerk(demo)
+    lines = ["refund,ZZZ000000001,T-1,700,usd", "sale,ZZZ000000002,T-1,1030,usd"]
+    clerk.deliver(clerk.text(clerk.line(first), *lines))
+    refund, sale = sorted(breaks(demo), key=lambda it: it["id"])
+    end(demo, "charge", refund, "--merchant", shop.id)
+    end(demo, "book", sale, "--payment", named.id)
+    assert (shop.balance(), breaks(demo)) == ((0, 5300), [])
+
+    shop.plan("--schedule", "daily")
+    run("clock", "advance", "1d", "--wait", 0, "--dir", demo.folder)
+    clerk.deliver(clerk.text(days=1, cut_over=int(time.time()) + 86_400))
+    run("clock", "advance", "2h", "--wait", 0, "--dir", demo.folder)
+    [payout] = eventually(shop.payouts)
+    parts = [it.net for it in shop.transactions(payout=payout.id) if it.type != "payout"]
+    assert (payout.amount, sorted(parts)) == (5300, [-700, 1000, 5000])
+
+
+def test_actions_at_a_processor(tmp_path: Path) -> None:
+    with started(ProcessorDemo(tmp_path / "demo", "adyen")) as demo:
+        adyen, shop = demo.processor("adyen"), Merchant(demo, "manual")
+        disputed = shop.pay(3030)
+        eventually(lambda: shop.balance() == (3000, 0))
+        adyen.control("dispute")
+        eventually(lambda: shop.v1.disputes.list().data)
+        settle(demo, adyen)
+        for option, count in [("--from", 1), ("--to", 0)]:
+            done = demo.reconcile("--output", "json", option, "2001-01-01")
+            assert (done.returncode, json.loads(done.stdout)["payments"]) == (0, count)
+
+        def overdue(payment: str) -> Any:
+            return eventually(lambda: [it for it in breaks(demo) if it["subject"] == payment])[0]
+
+        adyen.control("notices never")
+        adyen.control("503 all")
+        skip_time(demo, "130d")
+        end(demo, "fail", overdue(disputed.id))
+        assert shop.v1.disputes.list().data[0].status == "lost"
+        adyen.control("reset")
+
+        other = Merchant(demo, "manual")
+        charged = other.pay(2030)
+        eventually(lambda: other.balance() == (2000, 0))
+        hold = shop.pay(1030, capture_method="manual")
+        adyen.control("503 all")
+        shop.v1.payment_intents.capture(hold.id)
+        skip_time(demo, "15d")
+
+        capture = overdue(hold.id)
+        operate(demo, "settlement", "resolve", capture["id"], "--note", "it has failed: they say")
+        end(demo, "fail", capture)
+        assert shop.v1.payment_intents.retrieve(hold.id).status == "canceled"
+
+        end(demo, "charge", overdue(charged.id))
+        assert other.balance() == (0, -30)
+        adyen.control("fail-captures count 2")
+        eventually(lambda: other.v1.payment_intents.retrieve(charged.id).status == "canceled")
+        eventually(lambda: other.balance() == (0, 0))
+
+
+def test_a_payout_in_transit_is_failed(site: Site) -> None:
+    bank = SilentBank(site)
+    bank.fund()
+    payout, v1 = bank.payout(), bank.cluster.v1
+    before = v1.balance.retrieve().available[0].amount
+    bank.advance(1)
+    bank.advance(6)
+    for _ in range(2):
+        must(*bank.fail(f"{payout}:order-1"))
+    assert (v1.payouts.retrieve(payout).status, bank.breaks()) == ("failed", {})
+    assert v1.balance.retrieve().available[0].amount == before + 1000
+
+
+def differences(cluster: SiteCluster) -> list[dict[str, Any]]:
+    return [it for it in must("settlement", "breaks", *cluster.asked) if it.get("difference")]
+
+
+def test_a_processors_line_is_booked_to_a_payment(site: Site, tmp_path: Path) -> None:
+    with running_processor("adyen", tmp_path / "adyen") as adyen:
+        copy = restored_behind(site, adyen)
+        must("reconcile", *copy.asked, "--adopt", "--accept-conflicts")
+        [lost] = eventually(lambda: differences(copy))
+        sale = copy.pay(lost["difference"])
+        assert copy.v1.charges.retrieve(str(sale.latest_charge)).balance_transaction is None
+        must("settlement", "book", lost["id"], "--payment", sale.id, "--note", "its", *copy.asked)
+        newest = copy.v1.balance_transactions.list().data[0]
+        assert (newest.source, newest.status) == (sale.latest_charge, "available")
+        assert differences(copy) == []
+
+
+def test_a_restore_charges_a_line_only_if_it_breaks_again(site: Site, tmp_path: Path) -> None:
+    with running_processor("adyen", tmp_path / "adyen") as adyen:
+        original = cluster_at(site, adyen)
+        sales = [original.pay(amount) for amount in (5000, 6000)]
+        adyen.control("settle")
+        eventually(lambda: len(original.v1.balance_transactions.list().data) == 2)
+        for sale in sales:
+            original.v1.refunds.create({"payment_intent": sale.id, "amount": sale.amount // 10})
+        eventually(lambda: [it.kind for it in adyen.lines()].count("refund") == 2)
+        adyen.control("503 all")
+        run("clock", "advance", "6d", "--wait", 0, *original.asked)
+
+        def decide(action: str, found: str) -> None:
+            eventually(lambda: must("settlement", action, found, "--note", "x", *original.asked))
+
+        def lines() -> list[str]:
+            return [it["id"] for it in differences(original) if it["kind"] == "duplicate"]
+
+        def total(cluster: SiteCluster) -> tuple[int, int]:
+            found = cluster.v1.balance.retrieve()
+            return found.pending[0].amount, found.available[0].amount
+
+        decide("fail", f"{sales[0].id}:unconfirmed-0")
+        backup = original.back_up()
+        decide("fail", f"{sales[1].id}:unconfirmed-0")
+        adyen.control("reset")
+        adyen.control("settle")
+        eventually(lambda: len(lines()) == 2)
+        for found in lines():
+            decide("charge", found)
+        before = total(original)
+        original.back_up()
+        original.kill(*original.names)
+
+        copy = SiteCluster(site, like=original).restore("--backup", backup)
+        must("reconcile", *copy.asked, "--adopt", "--accept-conflicts")
+        eventually(lambda: (total(copy), differences(copy)) == (before, []))
+        assert [it.net for it in copy.v1.balance_transactions.list({"type": "adjustment"})] == [
+            -500
+        ]
