@@ -162,9 +162,16 @@ def test_actions_at_a_processor(tmp_path: Path) -> None:
         def overdue(payment: str) -> Any:
             return eventually(lambda: [it for it in breaks(demo) if it["subject"] == payment])[0]
 
+        hold = shop.pay(1030, capture_method="manual")
         adyen.control("notices never")
         adyen.control("503 all")
+        shop.v1.payment_intents.capture(hold.id)
         skip_time(demo, "130d")
+        capture = overdue(hold.id)
+        operate(demo, "settlement", "resolve", capture["id"], "--note", "it has failed: they say")
+        assert shop.v1.payment_intents.retrieve(hold.id).status == "succeeded"
+        end(demo, "fail", capture)
+        assert shop.v1.payment_intents.retrieve(hold.id).status == "canceled"
         end(demo, "fail", overdue(disputed.id))
         assert shop.v1.disputes.list().data[0].status == "lost"
         adyen.control("reset")
@@ -172,19 +179,12 @@ def test_actions_at_a_processor(tmp_path: Path) -> None:
         other = Merchant(demo, "manual")
         charged = other.pay(2030)
         eventually(lambda: other.balance() == (2000, 0))
-        hold = shop.pay(1030, capture_method="manual")
         adyen.control("503 all")
-        shop.v1.payment_intents.capture(hold.id)
         skip_time(demo, "15d")
-
-        capture = overdue(hold.id)
-        operate(demo, "settlement", "resolve", capture["id"], "--note", "it has failed: they say")
-        end(demo, "fail", capture)
-        assert shop.v1.payment_intents.retrieve(hold.id).status == "canceled"
 
         end(demo, "charge", overdue(charged.id))
         assert other.balance() == (0, -30)
-        adyen.control("fail-captures count 2")
+        adyen.control("fail-captures")
         eventually(lambda: other.v1.payment_intents.retrieve(charged.id).status == "canceled")
         eventually(lambda: other.balance() == (0, 0))
 
