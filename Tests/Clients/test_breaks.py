@@ -188,6 +188,23 @@ def test_actions_at_a_processor(tmp_path: Path) -> None:
         eventually(lambda: other.v1.payment_intents.retrieve(charged.id).status == "canceled")
         eventually(lambda: other.balance() == (0, 0))
 
+        def moved(payment: str) -> list[int]:
+            own = [it for it in breaks(demo) if it["subject"] == payment]
+            return [it["difference"] for it in own if it.get("difference")]
+
+        assert moved(charged.id) == []
+        adyen.control("reset")
+        settle(demo, adyen)
+        assert (moved(charged.id), other.balance()) == ([], (0, 0))
+
+        settled = other.pay(4030)
+        eventually(lambda: other.balance() == (4000, 0))
+        settle(demo, adyen)
+        adyen.control("fail-captures")
+        eventually(lambda: moved(settled.id) == [4030])
+        settle(demo, adyen)
+        assert (moved(settled.id), other.balance()) == ([], (0, 0))
+
 
 def test_a_payout_in_transit_is_failed(site: Site) -> None:
     bank = SilentBank(site)

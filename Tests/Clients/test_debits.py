@@ -177,11 +177,10 @@ def test_a_return_that_is_read_before_its_credit_pays_the_merchant_nothing(bank:
     held = credit.rename(bank.folder / "held")
     bank.restart_node()
     awaited(shop, payment.id, "requires_payment_method")
-    held.rename(credit)
     (found,) = eventually(lambda: breaks(bank))
-    assert (found["kind"], found["subject"]) == ("state", payment.id)
-    assert (found.get("difference"), found["actions"]) == (None, ["resolve"])
-    operate(bank, "settlement", "resolve", found["id"], "--note", "it has its return")
+    assert (found["kind"], found["subject"], found["difference"]) == ("state", payment.id, -1050)
+    held.rename(credit)
+    eventually(lambda: breaks(bank) == [])
     assert shop.v1.balance_transactions.list().data == []
     assert shop.v1.payment_intents.retrieve(payment.id).status == "requires_payment_method"
 

@@ -187,17 +187,36 @@ extension BookAccount {
         return portion.entries.filter { $0.place >= place }
     }
 
-    /// Gives up all batches up to the one with this name, and the rest of one that was begun.
-    public mutating func skip(through name: String) {
-        if let file = cursor.progress?.file {
-            cursor.advance(in: file, to: file.lineCount, applied: 0, broken: 0)
-        }
-        guard name != last else { return }
+    /// Gives up all batches up to the one with this name, and returns a break for the rest of one
+    /// that was begun. A shard that may have gone on stays, as it would book batches twice.
+    public mutating func skip(through name: String, at now: Timestamp) -> ClearingBreak? {
+        let begun = cursor.progress.flatMap { $0.isDone ? nil : $0 }
         // A second skip in a row replaces the first.
         let isAgain = skips.last.map { $0.through == last } ?? false
+        let isAhead = Int(name).flatMap { next in last.flatMap { Int($0) }.map { $0 < next } }
+        let isStuck = cursor.obstacle != nil && (name == last || isAhead ?? !hasPassed(name))
+        let isIdle = begun == nil && (last == nil || isAgain)
+        guard isStuck || isIdle || isAhead == true else { return nil }
+        let found = begun.map { rest in
+            ClearingBreak(
+                id: "\(cursor.source):\(rest.file.header.number):skipped", kind: .file,
+                source: cursor.source, subject: name,
+                detail: "lines \(rest.place + 1) to \(rest.file.lineCount) were skipped", since: now
+            )
+        }
+        if let file = begun?.file {
+            cursor.advance(in: file, to: file.lineCount, applied: 0, broken: 0)
+        }
+        guard name != last else { return found }
         let from = isAgain ? skips.removeLast().from : last
         skips.append(Skip(from: from, through: name))
         (last, cursor.obstacle) = (name, nil)
+        return found
+    }
+
+    /// Whether this batch is the last one, or ends a skip.
+    public func hasPassed(_ name: String) -> Bool {
+        name == last || skips.contains { $0.through == name }
     }
 
     /// The last batch that was skipped behind this one; nil when none was.

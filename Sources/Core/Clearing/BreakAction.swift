@@ -45,6 +45,8 @@ extension ClearingBreak {
         } else if money?.difference != nil || lacksAmount {
             found = (isOfLine ? [.book] : []) + [.charge, .writeOff]
         }
+        // The notice of that case would take the money from the merchant again.
+        if detail.hasPrefix(PaymentClearing.otherCase) { found.removeAll { $0 == .charge } }
         if mayFail { found.insert(.fail, at: 0) }
         // These breaks name their command where it applies.
         if detail.contains("settlement resend") || orderNumber ?? 0 > 0 { found.append(.resend) }

@@ -44,7 +44,7 @@ public enum BreakMoney: Hashable, Sendable {
     }
 
     /// The money of a line in a foreign file; nil where it states none.
-    public init?(_ content: ForeignLine.Content, brokenBy fault: LineFault) {
+    public init?(_ content: ForeignLine.Content) {
         let found: BreakMoney? =
             switch content {
             case .bank(let line): BreakMoney(line, nil)
@@ -54,8 +54,7 @@ public enum BreakMoney: Hashable, Sendable {
             case .unclear, .ignored: nil
             }
         guard let found else { return nil }
-        // Its return cancels it without a break, and until then the money is the payer's.
-        self = fault == .creditOfFailedDebit ? .noted(found.amount) : found
+        self = found
     }
 
     /// The money of an item that waits for its line; nil where the payment has no such item.

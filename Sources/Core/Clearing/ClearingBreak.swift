@@ -64,6 +64,9 @@ public struct ClearingBreak: Hashable, Sendable {
     /// The id for a loss that the merchant should bear.
     public static func id(ofShareIn payment: String) -> String { "\(payment):share" }
 
+    /// The id for a failed capture whose money no line has taken back.
+    public static func id(ofKept payment: String) -> String { "\(payment):kept" }
+
     /// The id for an attempt whose close has no proof.
     public static func id(ofClose attempt: Int, in payment: PaymentID) -> String {
         "\(payment):close-\(attempt)"

@@ -12,7 +12,7 @@ extension BookAccount {
     ) -> [ClearingBreak] {
         var waiting: [LinePair: [(found: ClearingBreak, line: BookLine)]] = [:]
         var ended: [ClearingBreak] = []
-        for found in breaks where found.resolution == nil && found.kind != .duplicate {
+        for found in breaks where found.resolution == nil {
             guard found.source == cursor.source, PaymentID(found.subject) != nil,
                 case .moved(_, let line?)? = found.money,
                 let pair = LinePair(line, of: found.subject)

@@ -79,16 +79,26 @@ extension PaymentClearing {
                 attempt.trace, of: attempt.trace, stem: payment.id.stem)
             line.attemptID = attempt.isRegional ? line.attemptID : nil
             do {
-                adjustment.to = try take(line, attempt: attempt.number)
+                var next = self
+                // The operator's word stands for the notice of a further case.
+                if line.kind == .chargeback, !attempt.isRegional, !line.id.isEmpty {
+                    let sum = BookAmount(0 &- line.gross.units, line.gross.currency)
+                    let opened = ProcessorDispute(id: line.id, stage: .open, amount: sum)
+                    try next.take(opened, attempt: attempt.number)
+                }
+                adjustment.to = try next.take(line, attempt: attempt.number)
+                self = next
                 if line.gross.currency != amount.currency.code {
                     adjustment.converted = line.gross.money(in: context.currencies)
                 }
                 return
             } catch { fault = error }
         }
+        // A processor's chargeback settles no dispute, as the receivable has its money.
+        let disputes = given == nil || given?.kind == .other ? payment.disputes : []
         let items =
             payment.ledger.compactMap(\.cause.settledBy)
-            + payment.disputes.map { SettlementItem.dispute(number: $0.number) }
+            + disputes.map { SettlementItem.dispute(number: $0.number) }
         guard amount.currency == payment.terms.amount.currency,
             let item = items.first(where: {
                 !payment.isSettled($0) && payment.owed(for: $0)?.amount == amount.minorUnits

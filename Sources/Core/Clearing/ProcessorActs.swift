@@ -92,7 +92,7 @@ extension PaymentClearing {
         let amount = try money(capture.amount, of: attempt).minorUnits
         try adoptCapture(of: amount, attempt, called: capture.attemptID)
         let captured = payment.attempts[attempt.number].captured
-        let isAdopted = captureEffect?.trace.sequence == attempt.trace.sequence
+        let isAdopted = payment.captureEffect?.trace.sequence == attempt.trace.sequence
         if capture.state == .failed {
             // It may have failed because ours has taken the hold.
             guard isAdopted, captured == amount, attempt.isCalled(capture.attemptID) else { return }
@@ -104,11 +104,8 @@ extension PaymentClearing {
         guard captured == amount else {
             throw .broken(.amount, "\(captured) with us, \(amount) with them")
         }
-        let wasReturned = payment.ledger.contains {
-            $0.cause == .captureReturned(attempt: attempt.number, capture: 0)
-        }
         // The notice of an adopted capture may follow that of its failure.
-        guard wasReturned && isAdopted || payment.amountReceived > 0 else {
+        guard payment.hasReturned(attempt) && isAdopted || payment.amountReceived > 0 else {
             throw .broken(.state, "they have captured \(amount), and refused our capture")
         }
         try confirmCharge()

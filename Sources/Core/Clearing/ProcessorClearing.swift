@@ -24,6 +24,16 @@ import Primitives
 extension PaymentClearing {
     /// The detail of the break of a dispute that may have overtaken its capture.
     public static let earlyDispute = "no capture was ordered, and they have a dispute"
+    static let otherCase = "a dispute of this amount has another case with us"
+    /// The detail of the break of a failed capture's line, where the ledger has that failure.
+    public static let failedBefore = "the capture has failed before"
+
+    /// Whether the events have booked back a settled capture of the gateway's own account.
+    public var returnsSettlement: Bool {
+        guard let last = original.attempts.last, !last.isRegional else { return false }
+        return !payment.isPaidToMerchant && original.hasSettled(last)
+            && !original.hasReturned(last) && payment.hasReturned(last)
+    }
 
     /// Returns the account that the line's gross amount is booked against.
     public mutating func take(_ line: BookLine, attempt number: Int) throws(LineFault)
@@ -72,14 +82,14 @@ extension PaymentClearing {
         }
         var next = self
         let amount = try money(dispute.amount, of: attempt)
-        let id = try caseNumber(dispute.id, namesCase: dispute.namesCase, amount, attempt)
+        let id = try next.caseNumber(dispute.id, namesCase: dispute.namesCase, amount, attempt)
         try next.follow(dispute, as: id, amount)
         self = next
     }
 
     /// Books a posted capture back, and fails the payment.
     public mutating func returnCapture(code: String) throws(LineFault) {
-        guard let effect = captureEffect else { throw Self.fault(.nothingCaptured) }
+        guard let effect = payment.captureEffect else { throw Self.fault(.nothingCaptured) }
         switch effect.state {
         case .open, .accepted:
             // Refunds that wait behind it must not be sent.
@@ -98,11 +108,6 @@ extension PaymentClearing {
         }
         add(.cleared(.captureReturned(effect: effect.number, code: code, at: context.now)))
         correct()
-    }
-
-    /// An attempt at a processor has one capture.
-    var captureEffect: Effect? {
-        payment.effects.first { if case .capture = $0.kind { true } else { false } }
     }
 
     func money(_ given: BookAmount, of attempt: Attempt) throws(LineFault) -> Money {
@@ -124,25 +129,19 @@ extension PaymentClearing {
             throw .broken(.amount, "\(ours) with us, \(amount.minorUnits) with them")
         }
         let capture = SettlementItem.capture(attempt: attempt.number, number: 0)
-        // A capture that fails before its line is settled with nothing.
-        let isCaptureSettled = payment.ledger.contains {
-            $0.cause == .settlement(capture) && $0.settledAmount == attempt.captured
-        }
+        let (isSettled, hadFailed) = (payment.hasSettled(attempt), payment.hasReturned(attempt))
         switch line.kind {
         case .capture:
             try expect(attempt.captured)
             try confirmCharge()
-            let returned = LedgerEntry.Cause.captureReturned(attempt: attempt.number, capture: 0)
-            if payment.ledger.contains(where: { $0.cause == returned }), !isCaptureSettled {
-                return try unpaired("the capture has failed with us")
-            }
+            if hadFailed, !isSettled { return try unpaired("the capture has failed with us") }
             try settle(capture, amount, by: line)
             return .processorClearing
         case .captureReturned:
             try expect(-attempt.captured)
             try returnCapture(code: "returned")
-            return isCaptureSettled
-                ? .acquirerReceivable : try unpaired("no line has settled the capture")
+            guard isSettled else { return try unpaired("no line has settled the capture") }
+            return hadFailed ? try unpaired(Self.failedBefore) : .acquirerReceivable
         case .refund, .refundReturned:
             let isReturn = line.kind == .refundReturned
             let number = try confirmRefund(line, amount, attempt)
@@ -166,7 +165,7 @@ extension PaymentClearing {
             if adopts, let known, known.caseNumber != id, !id.isEmpty,
                 !attempt.isRegional || line.kind != .secondChargeback
             {
-                throw .broken(.state, "a dispute of this amount has another case with us")
+                throw .broken(.state, Self.otherCase)
             }
             // Its notice has overtaken the reversal's line, which is a break: the two cancel out.
             if line.kind == .secondChargeback, adopts, !attempt.isRegional, known?.status == .lost {
@@ -200,7 +199,9 @@ extension PaymentClearing {
     }
 
     /// The case of a step. One that names none, or only the payment, is of the payment's dispute.
-    private func caseNumber(_ id: String, namesCase: Bool, _ amount: Money, _ attempt: Attempt)
+    private mutating func caseNumber(
+        _ id: String, namesCase: Bool, _ amount: Money, _ attempt: Attempt
+    )
         throws(LineFault) -> String
     {
         guard !payment.disputes.contains(where: { $0.caseNumber == id }) else { return id }
@@ -208,8 +209,17 @@ extension PaymentClearing {
         let cases = payment.disputes.filter { !seconds.contains($0.caseNumber) }
         let alike = cases.filter { $0.amount == amount.minorUnits }
         guard !namesCase || id == attempt.creditID else {
-            // A step without a case may have come first.
-            return alike.first { $0.caseNumber == attempt.creditID }?.caseNumber ?? id
+            // A step without a case may have come first. Only the first name is of that dispute.
+            guard let old = attempt.creditID, alike.contains(where: { $0.caseNumber == old })
+            else { return id }
+            guard adopts, !attempt.isRegional,
+                (1...Dispute.caseNumberByteCountMax).contains(id.utf8.count)
+            else { return old }
+            for one in payment.disputes where [old, Self.second(of: old)].contains(one.caseNumber) {
+                let name = one.caseNumber == old ? id : Self.second(of: id)
+                add(.cleared(.caseNamed(dispute: one.number, name)))
+            }
+            return id
         }
         let candidates = alike.isEmpty ? cases : alike
         guard candidates.count <= 1 else {
@@ -266,5 +276,22 @@ extension PaymentClearing {
         {
             try run(.closeDispute(number: number, .lost))
         }
+    }
+}
+
+extension Payment {
+    /// An attempt at a processor has one capture.
+    public var captureEffect: Effect? {
+        effects.first { if case .capture = $0.kind { true } else { false } }
+    }
+
+    /// A capture that fails before its line is settled with nothing, which does not count.
+    fileprivate func hasSettled(_ attempt: Attempt) -> Bool {
+        let cause = LedgerEntry.Cause.settlement(.capture(attempt: attempt.number, number: 0))
+        return ledger.contains { $0.cause == cause && $0.settledAmount == attempt.captured }
+    }
+
+    func hasReturned(_ attempt: Attempt) -> Bool {
+        ledger.contains { $0.cause == .captureReturned(attempt: attempt.number, capture: 0) }
     }
 }

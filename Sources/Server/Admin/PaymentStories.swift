@@ -390,6 +390,7 @@ extension ClearingEvent {
         case .captureReturned:
             "the capture has failed after all, and is booked back"
         case .fraudWarned: "the issuer reported fraud"
+        case .caseNamed(let number, let name): "dispute \(number) is the case \(name)"
         case .evidenceDue(let number, let due):
             "evidence for dispute \(number) is due on \(CivilDay(due))"
         }

@@ -234,6 +234,9 @@ package struct SkipInput: AdminInput {
             try await money.accounts(.skip(source, through: through))
         }
         guard !accounts.isEmpty else { throw unknown }
+        guard accounts.contains(where: { $0.hasPassed(through) }) else {
+            throw .invalid("nothing was skipped: \(source) is not held up, and may be past it")
+        }
         return ChangeAnswer("\(source) is read from behind batch \(through)")
     }
 

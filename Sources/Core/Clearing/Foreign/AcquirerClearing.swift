@@ -74,13 +74,14 @@ extension PaymentClearing {
         }
     }
 
-    /// Whether an unsettled capture or refund of the line's amount was sent by the line's day.
+    /// Whether an unsettled capture or refund of the line's amount was made by the line's day.
     public func awaits(_ line: AcquirerLine, minutesAhead: Int64) -> Bool {
         guard let day = line.day else { return false }
         let end = day.advanced(by: 1).start.advanced(byMilliseconds: minutesAhead * -60_000)
         let given = abs(line.gross.units)
         return payment.effects.contains { effect in
-            guard effect.trace.transmittedAt < end else { return false }
+            // An open one may never have arrived, and a repeated row must not confirm it.
+            guard !effect.isOpen, effect.trace.transmittedAt < end else { return false }
             switch (effect.kind, effect.state, line.kind) {
             case (_, .refused, _), (_, .withdrawn, _): return false
             case (.capture(let attempt, let number, given), _, .sale):

@@ -11,12 +11,8 @@ public import Primitives
 //   returned    it fails; suspense  a dispute, lost        suspense
 //
 // Many banks credit a debit that they have rejected, and take it back by a return. Such a credit is
-// no surplus: the two bookings cancel out in suspense.
-
-extension LineFault {
-    static let creditOfFailedDebit = broken(
-        .state, "the bank credits a debit that has failed: look for its return")
-}
+// no surplus: the two bookings cancel out in suspense. The inbox makes such a return a break too,
+// and ends the two together.
 
 extension PaymentClearing {
     /// Returns the account that the line is booked against. A return is cut to the debit's amount,
@@ -28,7 +24,8 @@ extension PaymentClearing {
         switch attempt.state {
         // The answer to its order is on its way.
         case .pending: throw .tooEarly
-        case .declined where line.kind == .collected: throw .creditOfFailedDebit
+        case .declined where line.kind == .collected:
+            throw .broken(.state, "the bank credits a debit that has failed: look for its return")
         case .declined: return .suspense
         case .accepted, .authorized, .captured, .notSent, .reversing, .reversed, .voided: break
         }

@@ -78,7 +78,7 @@ public struct Dispute: Hashable, Sendable {
 
     public let number: Int
     /// The network's case number, up to 32 characters: the same case is never opened twice.
-    public let caseNumber: String
+    public internal(set) var caseNumber: String
     public let amount: Int64
     public let reason: Reason
     public let opened: Timestamp

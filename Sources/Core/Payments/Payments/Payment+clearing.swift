@@ -13,6 +13,8 @@ public enum ClearingEvent: Hashable, Sendable {
     /// The capture of this effect has failed after it was posted, and is booked back. From version
     /// 9 of the cluster on.
     case captureReturned(effect: Int, code: String, at: Timestamp)
+    /// A dispute that was opened without its case gets that. From version 20 of the cluster on.
+    case caseNamed(dispute: Int, String)
 }
 
 extension Payment {
@@ -41,6 +43,9 @@ extension Payment {
             disputes[number].evidenceDue = due
         case .captureReturned(let effect, let code, let at):
             try returnCapture(of: effect, code, at)
+        case .caseNamed(let number, let name):
+            guard disputes.indices.contains(number) else { throw .unexpectedNumber }
+            disputes[number].caseNumber = name
         }
     }
 
@@ -83,6 +88,7 @@ extension ClearingEvent: BinaryCodable {
         case .fraudWarned(let at): writer.fields(2, at)
         case .evidenceDue(let dispute, let due): writer.fields(3, dispute, due)
         case .captureReturned(let effect, let code, let at): writer.fields(4, effect, code, at)
+        case .caseNamed(let dispute, let name): writer.fields(5, dispute, name)
         }
     }
 
@@ -96,6 +102,7 @@ extension ClearingEvent: BinaryCodable {
         case 4:
             self = .captureReturned(
                 effect: try reader.readIndex(), code: try reader.field(), at: try reader.field())
+        case 5: self = .caseNamed(dispute: try reader.readIndex(), try reader.field())
         default: throw .invalid(what: "clearing event", offset: start)
         }
     }

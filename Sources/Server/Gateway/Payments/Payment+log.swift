@@ -97,6 +97,7 @@ extension PaymentEvent {
         case .cleared(.fraudWarned): "fraud_warning"
         case .cleared(.captureReturned): "capture_returned"
         case .cleared(.evidenceDue): "evidence_due"
+        case .cleared(.caseNamed): "case_named"
         }
     }
 }

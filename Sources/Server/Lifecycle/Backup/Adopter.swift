@@ -259,14 +259,21 @@ actor Adopter: LoopActor {
     private func carried(_ event: ShardEvent) async -> ShardEvent {
         if case .recordChanged(let record, _) = event { return .recordCarried(record) }
         guard case .stored(let rows) = event else { return event }
-        var carried: [MoneyRow] = []
+        var carried: [ClearingBreak] = []
+        var spared: [IdentifierStem] = []
         for case .break(var found) in rows where found.booking != nil {
             let known = await replica.clearingBreak(found.id)
+            // It follows from a capture's failure, which is lost too, and has to come again.
+            if known == nil, let own = found.booking?.adjustment, own.from == .acquirerReceivable {
+                if let stem = own.undone { spared.append(stem) }
+                continue
+            }
             let isDue = !found.isOfLine || known != nil && known?.booking?.isDue != false
             found.booking?.isDue = isDue
-            carried.append(.break(found))
+            carried.append(found)
         }
-        return .stored(carried)
+        carried.removeAll { found in spared.contains { $0 == found.booking?.adjustment.stem } }
+        return .stored(carried.map(MoneyRow.break))
     }
 
     private func isOwn(_ event: ShardEvent, of log: LaterLog) async -> Bool {

@@ -45,15 +45,19 @@ struct Bookkeeper {
         case .obstruct(let source, let last, let reason):
             let isLive = shard.routing.links?.options(of: source.link)?.isLive ?? true
             return await change(source) { account in
-                guard account.last == last else { return }
+                guard account.last == last else { return nil }
                 let since = account.cursor.obstacle?.since ?? shard.clock.now(isLive: isLive)
                 account.cursor.obstacle = reason.map { .init(text: $0, since: since) }
+                return nil
             }
         case .skip(let source, let name):
             guard source.merchant.map({ shard.holds($0.stem.slot) }) ?? true else {
                 return .accounts([])
             }
-            return await change(source) { $0.skip(through: name) }
+            let isLive = shard.routing.links?.options(of: source.link)?.isLive ?? true
+            return await change(source) {
+                $0.skip(through: name, at: shard.clock.now(isLive: isLive))
+            }
         case .submissions: return .submissions(await submissions())
         case .submitted(var submission, let refusal):
             submission.isSent = true
@@ -84,16 +88,17 @@ struct Bookkeeper {
         }
     }
 
-    private func change(_ source: BookSource, _ edit: (inout BookAccount) -> Void) async
+    private func change(_ source: BookSource, _ edit: (inout BookAccount) -> ClearingBreak?) async
         -> ClearingAnswer?
     {
         await treasury.enterLane()
         defer { treasury.leaveLane() }
         let before = await account(source)
         var after = before
-        edit(&after)
+        let found = edit(&after).map { [MoneyRow.break($0)] } ?? []
+        let rows = shard.host.clusterVersion.supports(.breakActions) ? found : []
         if after != before {
-            guard await treasury.store([.account(after)]) else { return nil }
+            guard await treasury.store(rows + [.account(after)]) else { return nil }
             await treasury.wake()
         }
         return .accounts([after])
@@ -124,7 +129,7 @@ struct Bookkeeper {
         guard let entries = account.rest(of: portion) else { return }
         let (before, now) = (account, shard.clock.now(isLive: link.isLive))
         var (end, appliedCount, held, breaks) = (portion.end, 0, Held(), [MoneyRow]())
-        var closed: [MoneyRow] = []
+        var (closed, returned) = ([MoneyRow](), Set<String>())
         for entry in entries {
             let line = entry.line
             var subject = line.id
@@ -140,6 +145,16 @@ struct Bookkeeper {
                     end = entry.place
                     break
                 }
+                let keeper = NoticeKeeper(treasury: treasury)
+                if detail == PaymentClearing.failedBefore, returned.insert(subject).inserted,
+                    let kept = await keeper.endKept(of: subject),
+                    (try? account.post(
+                        line, against: .acquirerReceivable, link.currencies, at: now)) != nil
+                {
+                    closed.append(.break(kept))
+                    appliedCount += 1
+                    continue
+                }
                 account = suspended
                 let id = "\(source):\(portion.file.header.number):\(entry.place + 1)"
                 let money = BreakMoney(line, of: source, link.currencies)
@@ -148,7 +163,7 @@ struct Bookkeeper {
                     detail: "\(detail), in batch \(portion.name)", since: now
                 ).with(money, in: shard.host.clusterVersion)
                 breaks.append(.break(found))
-                closed += await NoticeKeeper(treasury: treasury).handOver(line, to: found)
+                closed += await keeper.handOver(line, to: found)
             }
         }
         account.cursor.advance(

@@ -20,13 +20,14 @@ struct LateLines {
 
     func book() async {
         guard shard.host.clusterVersion.supports(.processorActs) else { return }
-        let open = await replica.openBreaks().filter { $0.kind != .duplicate }
+        let open = await replica.openBreaks()
         var paired = Set<String>()
         for (name, own) in Dictionary(grouping: open, by: \.source).sorted(by: { $0.key < $1.key })
         {
             if let source = BookSource(name) { paired.formUnion(await pair(own, of: source)) }
         }
-        for found in open where !shard.hasEnded && !paired.contains(found.id) {
+        for found in open
+        where !shard.hasEnded && found.kind != .duplicate && !paired.contains(found.id) {
             switch found.money {
             case .moved(_, let line?)? where line.kind != .other: await book(line, of: found)
             case .noted?, nil:

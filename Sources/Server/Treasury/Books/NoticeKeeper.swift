@@ -48,6 +48,12 @@ struct NoticeKeeper {
             }
             isTaken = error != .tooEarly
         }
+        if clearing.returnsSettlement, var kept = await keptBreak(of: payment) {
+            let undone = await BreakDesk(treasury: treasury).undoingCapture(
+                of: clearing, besides: [])
+            if !undone.isEmpty { kept.explain("no line had brought the money") }
+            rows.append(.break(kept))
+        }
         let facts =
             await Bookkeeper(treasury: treasury).facts(of: [(actor, clearing)])
             + (rows.isEmpty ? [] : [.stored(rows)])
@@ -57,6 +63,34 @@ struct NoticeKeeper {
         }
         await actor.release()
         return isTaken && !shard.hasEnded
+    }
+
+    /// The break of a settled capture's failure, until its line comes; nil if it has had one.
+    private func keptBreak(of payment: Payment) async -> ClearingBreak? {
+        let id = ClearingBreak.id(ofKept: "\(payment.id)")
+        guard shard.host.clusterVersion.supports(.breakActions), let last = payment.attempts.last,
+            await replica.clearingBreak(id) == nil
+        else { return nil }
+        let money = Money(minorUnits: last.captured, currency: payment.terms.amount.currency)
+        return ClearingBreak(
+            id: id, kind: .state, source: last.trace.link, subject: "\(payment.id)",
+            detail: "its capture has failed, and no line takes the money back",
+            since: shard.clock.now(isLive: payment.isLive)
+        ).with(.moved(money, nil), in: shard.host.clusterVersion)
+    }
+
+    /// That break, ended by the line of the failure; nil unless it still waits for one.
+    func endKept(of subject: String) async -> ClearingBreak? {
+        var kept = await replica.clearingBreak(ClearingBreak.id(ofKept: subject))
+        // A notice from before version 20 has left none. A line fails a capture as "returned".
+        if kept == nil, let id = PaymentID(subject), let payment = await replica.payment(id),
+            case .refused(let code, _)? = payment.captureEffect?.state, code != "returned"
+        {
+            kept = await keptBreak(of: payment)
+        }
+        guard kept?.booking == nil, kept?.money?.difference != nil else { return nil }
+        kept?.explain("its line has come")
+        return kept
     }
 
     /// Tells a payment once more of a refund that it could not take. The break lacks its state, so

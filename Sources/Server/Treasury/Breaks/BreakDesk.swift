@@ -82,6 +82,9 @@ struct BreakDesk {
 
     /// Banks and files in Sunny's format have no books of their own, and so no suspense.
     private func account(of found: ClearingBreak) -> LedgerAccount {
+        guard found.id != ClearingBreak.id(ofKept: found.subject) else {
+            return .acquirerReceivable
+        }
         let source = treasury.sources.first { $0.name == found.source }
         let hasBooks = source.map { !$0.isBank && $0.makeReader != nil } ?? true
         return hasBooks && found.isOfLine ? .suspense : .bank

@@ -190,7 +190,7 @@ struct Inbox {
                             detail: "\(detail), in line \(entry.line.row) of \(file.name)",
                             since: intake.now
                         ).with(
-                            BreakMoney(entry.line.content, brokenBy: error),
+                            BreakMoney(entry.line.content),
                             in: shard.host.clusterVersion)))
             }
         }
@@ -235,6 +235,12 @@ struct Inbox {
             intake.subject = "\(line.reference)"
             do throws(LineFault) {
                 let account = try await account(of: &line, &intake)
+                // The debit's failure is committed all the same.
+                if account == .suspense, line.kind == .returned,
+                    shard.host.clusterVersion.supports(.breakActions)
+                {
+                    throw .broken(.state, "the bank takes back a debit that no credit has settled")
+                }
                 try books.post(line, against: account, at: intake.now)
             } catch {
                 if error != .tooEarly { try books.post(line, against: .suspense, at: intake.now) }

@@ -26,6 +26,31 @@ extension Treasury {
         }
         await TransferMatcher(treasury: self).match(transfers)
         for source in sources where source.mapping != nil { await RowCounter.sweep(source, self) }
+        for source in sources where source.collectsDebits { await pairBreaks(of: source) }
+    }
+
+    /// Ends the breaks of a debit's credit and return. Suspense has both sums, so nothing moves.
+    private func pairBreaks(of source: ClearingSource) async {
+        var waiting: [String: [ClearingBreak]] = [:]
+        for found in await replica.openBreaks() where found.source == source.name && found.isOfLine
+        {
+            guard PaymentID(found.subject) != nil, let sum = found.difference?.minorUnits else {
+                continue
+            }
+            guard let other = waiting["\(found.subject) \(-sum)"]?.popLast() else {
+                waiting["\(found.subject) \(sum)", default: []].append(found)
+                continue
+            }
+            await inLane { treasury in
+                var rows: [MoneyRow] = []
+                for var one in [other, found] {
+                    guard await treasury.replica.clearingBreak(one.id) == one else { return }
+                    one.explain("\(other.id) and \(found.id) cancel out")
+                    rows.append(.break(one))
+                }
+                await treasury.store(rows)
+            }
+        }
     }
 
     private func reportIfStalled(_ file: Arrival) async {
