@@ -129,6 +129,26 @@ private struct Desk {
         #expect(desk.sum(.processorClearing) == 0 && desk.books[.suspense] == 1000)
     }
 
+    @Test("the line of a further case is not charged, and opens its dispute when it is booked")
+    func furtherCase() throws {
+        var desk = try Desk()
+        var clearing = PaymentClearing(desk.payment, in: desk.walk.context)
+        try clearing.take(
+            ProcessorDispute(id: "a", stage: .lost, amount: BookAmount(400, "usd")), attempt: 0)
+        desk.walk.payment = clearing.payment
+        let line = BookLine(.chargeback, id: "b", net: BookAmount(-400, "usd"))
+        let fault = #expect(throws: LineFault.self) { try clearing.take(line, attempt: 0) }
+        guard case .broken(let kind, let detail)? = fault else { return }
+        let found = ClearingBreak(
+            id: "east:1:1", kind: kind, source: "east", subject: "\(desk.payment.id)",
+            detail: detail, since: desk.walk.now
+        ).with(.moved(usd(-400), line), in: ClusterFeature.breakActions.version)
+        #expect(found.commands == [.book, .writeOff])
+        try desk.enter(try desk.booking(.book(desk.payment.id), found))
+        #expect(desk.payment.disputes.map(\.caseNumber) == ["a", "b"])
+        #expect(!desk.payment.isSettled(.dispute(number: 0)))
+    }
+
     @Test("a failed refund leaves nothing pending, confirmed or not", arguments: [false, true])
     func failedRefund(isConfirmed: Bool) throws {
         var desk = try Desk()

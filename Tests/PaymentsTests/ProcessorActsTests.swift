@@ -146,6 +146,28 @@ import Testing
         for one in [overtaken, early] { #expect(one.payment.disputes.map(\.status) == [.lost]) }
     }
 
+    @Test("only the first named case is that of a step without one") func firstName() {
+        var held = HeldPayment.captured
+        for stage in [ProcessorDispute.Stage.won, .lost] {
+            held.hear(dispute("other", stage, namesCase: false))
+        }
+        for id in ["a", "b", "a"] { #expect(held.hear(dispute(id, .open)) == nil) }
+        #expect(held.payment.disputes.map(\.caseNumber) == ["a", "a-2", "b"])
+    }
+
+    @Test("a repeated row confirms no refund that is still open") func repeatedRow() {
+        var held = HeldPayment.captured
+        held.run(refund(400))
+        let sum = BookAmount(-400, "usd")
+        var line = AcquirerLine(.refund, gross: sum, net: sum, fee: 0)
+        line.day = CivilDay(held.now)
+        for isMade in [false, true] {
+            let clearing = PaymentClearing(held.payment, in: Walk(.manual).context)
+            #expect(clearing.awaits(line, minutesAhead: 0) == isMade)
+            held.run(.effectAcknowledged(number: 1))
+        }
+    }
+
     @Test("a line is not taken for a refund that has failed unpaid, unless it names that")
     func failedUnpaid() {
         var held = HeldPayment.captured

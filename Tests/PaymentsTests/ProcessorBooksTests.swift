@@ -150,11 +150,14 @@ private struct Books {
         books.run(.effectAcknowledged(number: 0))
         for step in 0...2 {
             if step == place { #expect(books.clear { try $0.returnCapture(code: "x") } == nil) }
-            let broken: ClearingBreak.Kind? = place == 0 ? .state : nil
-            if step == 0 { #expect(books.take(.capture, 1000) == broken) }
-            if step == 1 { #expect(books.take(.captureReturned, -1000) == broken) }
+            if step == 0 { #expect(books.take(.capture, 1000) == (place == 0 ? .state : nil)) }
+            if step == 1 { #expect((books.take(.captureReturned, -1000) == nil) == (place == 2)) }
         }
-        #expect(books.sums() == [:] && books.breaks.isEmpty)
+        // Behind its notice, the treasury books the line with that notice's break.
+        let rest: [LedgerAccount: Int64] = [.suspense: 1000, .acquirerReceivable: -1000]
+        #expect(books.sums() == (place == 1 ? rest : [:]))
+        #expect(books.breaks.count == (place == 1 ? 1 : 0))
+        #expect(books.take(.captureReturned, -1000) == .state)
         #expect(books.payment.status.name == .canceled)
         let transactions = BalanceTransaction.Source.payment(books.payment).transactions
         #expect(transactions.map(\.entry.merchantNet) == [1000 - fee, fee - 1000])
@@ -182,6 +185,56 @@ private struct Books {
         #expect(converted.sums()[.acquirerReceivable] == nil)
         #expect(converted.sums()[.merchantAvailable] == before[.merchantAvailable])
         #expect(converted.sums("eur") == [.conversion: -360, .processorBalance: 360])
+    }
+
+    @Test("only the first failure of a settled capture leaves money with the gateway") func kept() {
+        var books = Books()
+        var unsettled = PaymentClearing(books.payment, in: books.walk.context)
+        try! unsettled.returnCapture(code: "x")
+        #expect(!unsettled.returnsSettlement)
+        books.take(.capture, 1000)
+        for isFirst in [true, false] {
+            var clearing = PaymentClearing(books.payment, in: books.walk.context)
+            try! clearing.returnCapture(code: "x")
+            #expect(clearing.returnsSettlement == isFirst)
+            books.walk.payment = clearing.payment
+        }
+    }
+
+    @Test("two duplicates that undo each other end together") func duplicates() {
+        var books = Books()
+        books.take(.capture, 1000)
+        for expected in [nil, ClearingBreak.Kind.duplicate] {
+            #expect(books.take(.refund, -400) == expected)
+            #expect(books.take(.refundReturned, 400) == expected)
+        }
+        #expect(books.breaks.isEmpty && books.sums()[.suspense] == nil)
+    }
+
+    @Test("a skip rewinds no shard, and names the lines that it drops", arguments: ["", "po_"])
+    func skips(prefix: String) throws {
+        var account = BookAccount(BookSource(link: "east", merchant: nil))
+        func skip(_ number: Int) -> ClearingBreak? {
+            account.skip(through: "\(prefix)\(number)", at: Fixture.start)
+        }
+        for number in [40, 4] { #expect(skip(number) == nil) }
+        #expect(account.last == "\(prefix)4")
+        let lines = Array(repeating: BookLine(.fee, net: BookAmount(0, "usd")), count: 9)
+        let file = try ProcessorBatch(name: "5", day: CivilDay(Fixture.start), lines: lines)
+            .summary(of: BookSource(link: "east", merchant: nil), number: 1)
+        account.cursor.advance(in: file, to: 2, applied: 2, broken: 0)
+        var (ahead, reading) = (account, account)
+        #expect(skip(4) == nil && account == reading)
+
+        account.cursor.obstacle = .init(text: "changed", since: Fixture.start)
+        let found = skip(5)
+        #expect(found?.id == "east:1:skipped" && found?.detail == "lines 3 to 9 were skipped")
+        #expect(account.hasPassed("\(prefix)5") && account.cursor.next.file == 2)
+
+        ahead.cursor.advance(in: file, to: 9, applied: 7, broken: 0)
+        ahead.last = "\(prefix)7"
+        (account, reading) = (ahead, ahead)
+        #expect(skip(5) == nil && account == reading)
     }
 
     @Test("a dispute takes its money once, in any order of notices and lines") func disputes() {
