@@ -91,7 +91,7 @@ struct ProcessorPageTests {
         arguments: [
             ("GET", "redirectResult=a%2Bb", "", "redirectResult=a%2Bb"),
             ("POST", "", "MD=1&PaRes=2", "MD=1&PaRes=2"), ("POST", "a=1", "b=2", "a=1&b=2"),
-            ("POST", "", "a=é", ""), ("POST", "", "a=" + String(repeating: "x", count: 16383), ""),
+            ("POST", "", "a=é", ""), ("POST", "", "a=" + String(repeating: "x", count: 28671), ""),
         ])
     func comingBack(method: String, query: String, body: String, result: String) async throws {
         let world = world(with: try Self.waiting())

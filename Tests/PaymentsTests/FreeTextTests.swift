@@ -26,7 +26,7 @@ struct FreeTextTests {
             "RefundFailure.refused.responseCode", "State.refused.responseCode",
             "PaymentMethod.networkTransactionID", "Status.succeeded.networkTransactionID",
             "StoredCredential.networkTransactionID", "Import", "ProcessorFacts",
-            "AssignedTerminal", "Surplus",
+            "AssignedTerminal", "Surplus", "ProcessorRefusal", "RefundIdentity",
         ],
         "a processor's page or code, which soon ends": ["CustomerAction"],
         "figures of a model, without a name or an address": ["RiskDecision.evidence"],

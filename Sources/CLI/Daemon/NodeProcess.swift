@@ -73,12 +73,7 @@ struct NodeProcess: Sendable {
         certificates = CertificateWatch(file, channels, hostLinks, listenerCertificates)
         let folder = file.configuration.dataDirectory
         try Files.makeFolder(folder)
-        guard let lock = try FileLock(folder + "/lock") else {
-            throw CommandFailure(
-                .tryAgain, "another process works in this folder", at: folder,
-                remedy: "end it first, or give this node a folder of its own")
-        }
-        self.lock = lock
+        lock = try Self.takeLock(of: folder)
         let vault = try VaultFiles.open(file)
         ThisProcess.allowPacedWrites()
         store = try Self.openStore(folder)
@@ -161,6 +156,15 @@ struct NodeProcess: Sendable {
                 if freshness == .local { return await node.revokedOperators }
                 return await node.latestRevokedOperators()
             })
+    }
+
+    private static func takeLock(of folder: String) throws(CommandFailure) -> FileLock {
+        guard let lock = try FileLock(folder + "/lock") else {
+            throw CommandFailure(
+                .tryAgain, "another process works in this folder", at: folder,
+                remedy: "end it first, or give this node a folder of its own")
+        }
+        return lock
     }
 
     private static func makeWebhookSender(

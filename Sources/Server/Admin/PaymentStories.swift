@@ -293,9 +293,6 @@ extension PaymentEvent {
             return "\(request.words) was blocked: no acquirer has seen it"
         case .notSent(let request, _) where payment.attempts[request.attempt].refusal != nil:
             return "\(request.words) has failed: the processor has done nothing"
-        case .processor(.refused(let attempt, let number, let refusal, _)):
-            let call = number.map { "the \(effect($0))" } ?? "attempt \(attempt)"
-            return "the processor refused \(call): \(refusal.text)"
         case .notSent(let request, _): return "\(request.words) was not sent: no link took it"
         case .lost(let request, .blocked(let check), let reversal):
             return "\(request.words) approved with cvc_check \(check.name ?? "absent"), and "
@@ -345,25 +342,36 @@ extension PaymentEvent {
         case .quoted(let quote): return quote?.words ?? "not converted any more"
         case .deferral(let event): return event.words(effect)
         case .challengePassed: return "the cardholder authenticated: the merchant has to confirm"
-        case .processor(.identified(let attempt, let facts)):
+        case .processor(let event): return event.words(in: payment, effect)
+        case .cleared(let event): return event.words
+        }
+    }
+}
+
+extension ProcessorEvent {
+    fileprivate func words(in payment: Payment, _ effect: (_ number: Int) -> String) -> String {
+        switch self {
+        case .refused(let attempt, let number, let refusal, _):
+            let call = number.map { "the \(effect($0))" } ?? "attempt \(attempt)"
+            return "the processor refused \(call): \(refusal.text)"
+        case .identified(let attempt, let facts):
             let party = payment.attempts[attempt].arrangement == nil ? "host" : "processor"
             return "the \(party) calls attempt \(attempt) \(facts.id)"
-        case .processor(.accepted(let attempt, let acceptance)):
+        case .accepted(let attempt, let acceptance):
             return "attempt \(attempt) waits for "
                 + (acceptance.action == nil ? "a notice" : "the customer")
-        case .processor(.effectAccepted(let number, _)):
+        case .effectAccepted(let number, _):
             return "the processor has received message \(number), and tells the result later"
-        case .processor(.reopened(let attempt, let acceptance, _)):
+        case .reopened(let attempt, let acceptance, _):
             return "the close of attempt \(attempt) is withdrawn"
                 + (acceptance == nil ? "" : ": it is under way")
-        case .processor(.surplus(let event)): return event.words
-        case .processor(.refundIdentified(let number, let identity)):
+        case .surplus(let event): return event.words
+        case .refundIdentified(let number, let identity):
             let id = CardNumber.masked(in: identity.id)
             return identity.origin == .matched
                 ? "the processor's refund \(id) is taken for refund \(number)"
                 : "the processor calls refund \(number) \(id)"
-        case .processor(.holdShortened): return "the processor ends the hold sooner"
-        case .cleared(let event): return event.words
+        case .holdShortened: return "the processor ends the hold sooner"
         }
     }
 }
