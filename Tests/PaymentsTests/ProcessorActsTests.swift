@@ -83,6 +83,14 @@ import Testing
         #expect(ours.payment == HeldPayment.captured.payment)
     }
 
+    @Test("a capture that overtakes the approval has to come again") func earlyCapture() {
+        let held = HeldPayment(asking: Arrangement())
+        let notice = ProcessorNotice(held.reference(), .captured(.init("c", 1000)))
+        let context = DecisionContext(now: held.now, link: held.link, fees: Fixture.fees)
+        var clearing = PaymentClearing(held.payment, in: context)
+        #expect(throws: LineFault.tooEarly) { try clearing.take(notice, attempt: 0) }
+    }
+
     @Test("a refund that does not fit is a break, and moves no money") func misfits() {
         var held = HeldPayment.captured
         #expect(held.hear(.refunded(.init("a", 1001))) == .amount)

@@ -89,6 +89,8 @@ extension PaymentClearing {
 
     private mutating func take(capture: ProcessorMovement, _ attempt: Attempt) throws(LineFault) {
         guard capture.state != .pending, !attempt.isRegional else { return }
+        // It has overtaken the approval, whose answer is on its way.
+        guard attempt.state != .pending else { throw .tooEarly }
         let amount = try money(capture.amount, of: attempt).minorUnits
         try adoptCapture(of: amount, attempt, called: capture.attemptID)
         let captured = payment.attempts[attempt.number].captured
