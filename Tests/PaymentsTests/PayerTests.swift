@@ -147,6 +147,19 @@ import Testing
         #expect(walk.payment.statusName == .succeeded)
     }
 
+    @Test("a surplus that was refunded by hand stays returned when our refund is refused")
+    func refundedByHand() {
+        var walk = paidTwice
+        let ours = walk.payment.surpluses[0].refunds.last
+        for kind in [BookLine.Kind.capture, .refund] {
+            #expect(walk.book(walk.line(kind, second)) == nil)
+        }
+        walk.hear(.refused(code: "05"), of: ours)
+        #expect(walk.payment.surpluses[0].state == .returned && walk.sum(.suspense) == 0)
+        walk.hear(.returned(code: "05"), of: ours)
+        #expect(walk.payment.surpluses[0].isRefused)
+    }
+
     @Test("a surplus that bounces is owed again, until an operator has paid it")
     func bounce() {
         var walk = paidTwice

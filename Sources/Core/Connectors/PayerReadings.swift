@@ -100,6 +100,8 @@ extension ProcessorNotice {
         let made = surplus.command(.returned(refund: refund))
         return switch fact {
         case .done: PaymentInput(made)
+        // The line was of a refund by hand, which has left nothing for ours.
+        case .refused where surplus.isSettled(.refund(number: refund)): PaymentInput(nil)
         case .refused(let code): PaymentInput(surplus.command(.refused(refund: refund, code: code)))
         // It was made, so the books have both of its lines.
         case .returned(let code):

@@ -123,7 +123,10 @@ extension JSONValue {
         guard status == "processed" || status == "failed" else { return nil }
         let isDone = status == "processed"
         if let own = ownReference {
-            return ProcessorNotice(own, isDone ? .done : .refused(code: "05"), id: id)
+            let wasDeducted = self["deducted_amount"].whole ?? 0 > 0
+            let failure: ProcessorNotice.Fact =
+                wasDeducted ? .returned(code: "05") : .refused(code: "05")
+            return ProcessorNotice(own, isDone ? .done : failure, id: id)
         }
         // One without its note may be ours. A failed one matters once a settlement has adopted it.
         guard self["merchant_note"].text != nil, isDone || self["deducted_amount"].whole ?? 0 > 0,

@@ -345,16 +345,23 @@ extension TransactionActor {
             let surplus = due.first(where: { $0.number > last }) ?? due.first
         {
             last = surplus.number
-            var input = surplus.state == .owed ? PaymentInput(.payer(.orderRefunds)) : nil
+            var input: Input?
+            if surplus.state == .owed { input = .answer(PaymentInput(.payer(.orderRefunds))) }
             if input == nil, let trace = surplus.refunds.last,
                 let operation = LinkOperation(
                     surplus, of: payment, isRepeat: sentEffects.contains(trace.sequence))
             {
-                input = await deliver(operation, reversing: nil) { reading, _ in
+                let answer = await deliver(operation, reversing: nil) { reading, _ in
                     reading.command(for: surplus).map { PaymentInput($0) }
                 }
+                input = answer.map(Input.answer)
+                // A line may have settled the surplus meanwhile, and a notice heeds that.
+                if case .processor(.payer(.surplus(_, .refused(_, let code))))? = answer?.command {
+                    let refusal = ProcessorNotice(operation.reference, .refused(code: code))
+                    input = .notice(refusal, attempt: surplus.attempt)
+                }
             }
-            if let input, await advance(.answer(input)) {
+            if let input, await advance(input) {
                 backoff.reset()
             } else {
                 await loop.sleep(for: backoff.next(chance: shard.random.next()))
