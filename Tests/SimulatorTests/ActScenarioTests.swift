@@ -22,6 +22,16 @@ import Testing
         #expect(paths.filter { !seen.contains($0) } == [])
     }
 
+    // Adyen refuses our capture before it tells its own; a refused refund gets Stripe's 500;
+    // one batch has a surplus and its refund by hand; the refund of a surplus is lost; Paystack
+    // fails a refund that it has confirmed; a refund waits for the last batch.
+    @Test(
+        "seeds that have failed", .tags(.long),
+        arguments: [90, 114, 555, 1151, 1279, 1432] as [UInt64])
+    func regressions(seed: UInt64) throws {
+        #expect(try ActScenario.run(seed: seed).violations == [])
+    }
+
     @Test("two seeds keep every promise, and one goes the same way twice") func replay() throws {
         let verdicts = try [1, 2, 1].map { try ActScenario.run(seed: $0) }
         #expect(verdicts.flatMap(\.violations) == [])

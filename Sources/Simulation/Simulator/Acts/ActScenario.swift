@@ -48,6 +48,8 @@ private final class ActRun: @unchecked Sendable {
     private static let stepCount = 30
     /// The longest time for which a call or a notice is held up.
     private static let stallMilliseconds: Int64 = 1500
+    /// Enough for the repetitions of a payment's messages, once nothing is broken.
+    private static let repetitionTime = Duration.seconds(20)
     /// Beyond the end of a hold, and the day on which money is overdue.
     private static let restDayCount: Int64 = 8
     /// A payout has to reach the bank, and overdue money is looked for seconds after a new day.
@@ -106,8 +108,13 @@ private final class ActRun: @unchecked Sendable {
         gateway.folders?.startBank(on: world.addProcess("bank"), bankJournal)
         for processor in processors { try processor.start(seed: world.random.next()) }
         try live()
-        try rest()
-        try readLastBatches()
+        // A capture or credit that only its batch has told frees a refund, which needs another.
+        var count: Int
+        repeat {
+            try rest()
+            count = refundCount
+            try readLastBatches()
+        } while refundCount > count
         var checks = try checkLater(days: 1)
         for number in 1..<Self.checkCountMax where !checks.violations.isEmpty {
             checks = try checkLater(days: number.isMultiple(of: 3) ? 1 : 0)
@@ -229,7 +236,30 @@ private final class ActRun: @unchecked Sendable {
         try desk.wait("the shops' requests") {
             shops.allSatisfy { $0.client.openCount == 0 } && world.elapsed >= calmAt
         }
+        try outlastStoredErrors()
         try waitForMessages()
+    }
+
+    /// Stripe replays a 500 for a day, also that of a refund which it has refused. Until then the
+    /// gateway cannot know that no refund will come of it.
+    private func outlastStoredErrors() throws {
+        let end = world.elapsed + Self.repetitionTime
+        try desk.wait("Stripe's refunds") {
+            playPayers()
+            guard world.elapsed < end else { return true }
+            return try isQuiet
+                && !GatewaySnapshot.read(gateway).payments.contains(where: isRefundingAtStripe)
+        }
+        guard world.elapsed >= end else { return }
+        try pass(days: 1)
+        processors[0].tell("expire-keys")
+    }
+
+    private func isRefundingAtStripe(_ payment: Payment) -> Bool {
+        payment.effects.contains { effect in
+            guard case .refund = effect.kind else { return false }
+            return effect.isOpen && effect.trace.link == ProcessorKind.stripe.rawValue
+        }
     }
 
     /// A capture that another has overtaken may be repeated until an operator ends it.
@@ -242,6 +272,7 @@ private final class ActRun: @unchecked Sendable {
                 open = try GatewaySnapshot.read(gateway).payments.filter {
                     $0.nextEffect?.state == .open && !isCapturedUnasked($0)
                         || $0.attempts.last?.state == .pending
+                        || $0.surpluses.contains { $0.isDue && !isRefundedUnasked($0) }
                 }
                 return open.isEmpty && isQuiet
             }
@@ -261,6 +292,18 @@ private final class ActRun: @unchecked Sendable {
             $0.attempt == payment.attempts[attempt].trace.reference && $0.isCapturedUnasked
                 && $0.captured != amount
         }
+    }
+
+    /// Only the line of such a refund may end the surplus.
+    private func isRefundedUnasked(_ surplus: Surplus) -> Bool {
+        let lines = processors.flatMap(\.lines).filter { $0.payment == surplus.credit.id }
+        return lines.contains {
+            $0.kind == .refund && $0.reference.isEmpty && $0.amount == surplus.credit.amount
+        }
+    }
+
+    private var refundCount: Int {
+        processors.reduce(0) { $0 + $1.lines.count { $0.kind == .refund } }
     }
 
     /// Whether every notice is acknowledged.

@@ -3,6 +3,7 @@ import Connectors
 import Gateway
 import Payments
 import Primitives
+import ProcessorHost
 import Processors
 
 /// A payment beside its attempts in the processors' journals, and its open breaks.
@@ -22,7 +23,8 @@ struct PaymentComparison {
     enum Cause: String {
         /// No batch has its money.
         case elsewhere = "settled_elsewhere"
-        /// The processor has captured against our cancel, or our capture of another amount.
+        /// The processor has captured against our cancel or our capture of another amount, or
+        /// Adyen has told the refusal of ours before the capture that was the reason for it.
         case rivalCapture = "capture_against_an_order"
         /// The processor has not made a capture that was ordered, or has undone it.
         case failedCapture = "capture_failed"
@@ -32,7 +34,11 @@ struct PaymentComparison {
         case disputedRefund = "refund_of_disputed_money"
         /// Adyen tells of a refused order only by a notice, which is lost.
         case unconfirmed = "refusal_never_told"
+        /// Paystack has confirmed a refund, and failed it before any batch had it.
+        case undeductedRefund = "refund_never_deducted"
         case unprovenClose = "close_unproven"
+        /// A surplus's refund has come back, or the processor has refunded a part by itself.
+        case refusedSurplus = "surplus_refused"
     }
 
     let payment: Payment
@@ -89,6 +95,24 @@ struct PaymentComparison {
         return unsent - books.pending(.merchantPending) - books.pending(.merchantAvailable)
     }
 
+    /// The payers' money that cannot go back. It waits in suspense, and its break states the sum.
+    var refusedSurplus: Int64 {
+        payment.surpluses.reduce(0) { sum, surplus in
+            let isNamed = breaks.contains { $0.id == "\(payment.id):surplus-\(surplus.number)" }
+            return surplus.isRefused && isNamed ? sum + surplus.amount.minorUnits : sum
+        }
+    }
+
+    private var isSurplusObstructed: Bool {
+        let credits = payment.surpluses.map(\.credit.id)
+        return theirs.contains { one in
+            credits.contains(one.id)
+                && one.lines.contains {
+                    $0.kind == .refundFailed || $0.kind == .refund && $0.reference.isEmpty
+                }
+        }
+    }
+
     var causes: [Cause] {
         let refunds = theirs.flatMap(\.lines).filter { $0.kind == .refund }
         let made = refunds.compactMap { ProcessorReference($0.reference)?.sequence }
@@ -112,8 +136,17 @@ struct PaymentComparison {
             ),
             (.unconfirmed, losesNotices && isWaitingForAdyen),
             (.unprovenClose, payment.effects.contains(where: Self.isRefusedClose)),
+            (.undeductedRefund, isRefundUndeducted),
+            (.refusedSurplus, isSurplusObstructed),
         ]
         return all.filter(\.1).map(\.0)
+    }
+
+    private var isRefundUndeducted: Bool {
+        theirs.contains { $0.kind == .paystack && $0.count(.refundFailed) > 0 }
+            && payment.refunds.contains {
+                payment.owed(for: .returnedRefund(number: $0.number)) != nil
+            }
     }
 
     private var isWaitingForAdyen: Bool {
@@ -132,6 +165,9 @@ struct PaymentComparison {
         // An adopted capture or cancel has the attempt's trace.
         return payment.effects.filter { $0.trace != attempt.trace }.contains { effect in
             if case .capture(attempt.number, _, let amount) = effect.kind {
+                if journaled.kind == .adyen, journaled.captured > 0, case .refused = effect.state {
+                    return true
+                }
                 return amount != journaled.sum(.capture)
             }
             return effect.kind == .reversal(.authorization(attempt: attempt.number))
@@ -153,7 +189,7 @@ struct PaymentComparison {
         guard ours == journaled || mayDiffer else {
             return "P2 \(payment.id) has \(ours), and its processor \(journaled)"
         }
-        let owed = payment.isPaidToMerchant ? 0 : ours.net + unsent
+        let owed = payment.isPaidToMerchant ? 0 : ours.net + unsent + refusedSurplus
         guard owed == explained else {
             return "P6 \(payment.id) has \(owed), and batches less breaks come to \(explained)"
         }

@@ -82,7 +82,7 @@ final class ChaosProcessors {
 
     /// Compares the payments with the processors' journals.
     func violations(_ final: GatewaySnapshot) -> [String] {
-        ProcessorChecks(final, witness).violations(
-            lostNotices: steps.contains { $0.fault == .noticesNever }, sold: [])
+        let losesNotices = steps.contains { $0.fault == .noticesNever }
+        return ProcessorChecks(final, witness, losesNotices: losesNotices).violations(sold: [])
     }
 }

@@ -8,12 +8,14 @@ import Processors
 struct ProcessorChecks {
     private let books: GatewaySnapshot
     private let witness: ProcessorWitness
+    private let losesNotices: Bool
     /// The lines of each attempt with their places in the journal, by its trace's reference.
     private var lines: [String: [(place: Int, line: ProcessorLine)]] = [:]
 
-    init(_ books: GatewaySnapshot, _ witness: ProcessorWitness) {
-        self.books = books
-        self.witness = witness
+    /// - Parameter losesNotices: whether a processor may drop any. A late hold behind an unproven
+    ///   close is then left to expire.
+    init(_ books: GatewaySnapshot, _ witness: ProcessorWitness, losesNotices: Bool = false) {
+        (self.books, self.witness, self.losesNotices) = (books, witness, losesNotices)
         var attempts: [String: String] = [:]
         for (place, line) in witness.lines.enumerated() where line.kind != .payout {
             let attempt =
@@ -23,9 +25,7 @@ struct ProcessorChecks {
         }
     }
 
-    /// - Parameter lostNotices: whether a processor has dropped any. A late hold behind an unproven
-    ///   close is then left to expire.
-    func violations(lostNotices: Bool, sold: Set<String>) -> [String] {
+    func violations(sold: Set<String>) -> [String] {
         var found = witness.repeatedHolds.map { "P2 a hold was sent twice: \($0)" }
         found += books.booksTotals.filter { $0 != 0 }.map {
             "P6 the books are out of balance by \($0)"
@@ -41,7 +41,7 @@ struct ProcessorChecks {
         let succeeded = books.payments.filter { $0.amountCaptured > 0 }.map { "\($0.id)" }
         found += sold.subtracting(succeeded).sorted().map { "P1 \($0) had succeeded" }
         for payment in books.payments {
-            guard let fault = moneyFault(payment) ?? holdFault(payment, lostNotices) else {
+            guard let fault = moneyFault(payment) ?? holdFault(payment) else {
                 continue
             }
             found.append("P2 \(payment.id): \(fault); \(story(payment))")
@@ -109,10 +109,22 @@ struct ProcessorChecks {
         if captured != payment.amountReceived { return "\(captured) captured there" }
         // A refund that waits behind a capture has not left.
         guard payment.nextEffect == nil else { return nil }
-        return refunded == payment.amountRefunded ? nil : "\(refunded) refunded there"
+        return refunded + refusedUntold(payment) == payment.amountRefunded
+            ? nil : "\(refunded) refunded there"
     }
 
-    private func holdFault(_ payment: Payment, _ lostNotices: Bool) -> String? {
+    /// Adyen refuses the refund of a failed capture by a notice alone. If that is lost, the refund
+    /// has to stay pending until its deadline opens a break.
+    private func refusedUntold(_ payment: Payment) -> Int64 {
+        guard losesNotices, let attempt = payment.attempts.last,
+            attempt.trace.link == ProcessorKind.adyen.rawValue, sum(.captureFailed, attempt) > 0
+        else { return 0 }
+        return payment.refunds.reduce(0) {
+            if case .pending = $1.state { $0 + $1.amount } else { $0 }
+        }
+    }
+
+    private func holdFault(_ payment: Payment) -> String? {
         for attempt in payment.attempts where attempt.arrangement != nil {
             let own = lines[attempt.trace.reference, default: []]
             guard own.contains(where: { $0.line.kind == .hold }) else { continue }
@@ -125,7 +137,7 @@ struct ProcessorChecks {
             }
             let isUnproven = payment.effects.contains { $0.isUnprovenClose(of: attempt) }
             if end == nil, payment.openHold == nil || attempt.hold == nil,
-                !(lostNotices && isUnproven)
+                !(losesNotices && isUnproven)
             {
                 return "attempt \(attempt.number) still holds money"
             }

@@ -80,8 +80,8 @@ private final class ProcessorRun: @unchecked Sendable {
         try rest(faults)
         try settle()
         let books = try GatewaySnapshot.read(gateway)
-        let checks = ProcessorChecks(books, witness)
-        var found = checks.violations(lostNotices: losesNotices, sold: shop.sold)
+        let checks = ProcessorChecks(books, witness, losesNotices: losesNotices)
+        var found = checks.violations(sold: shop.sold)
         found += try balanceFaults() + breaks() + gateway.links.violations
         for rule in gateway.routing?.policy.rules ?? [] {
             found += books.payments.filter { payment in
@@ -191,7 +191,7 @@ private final class ProcessorRun: @unchecked Sendable {
                 step()
                 let isTold = try isQuiet()
                 let books = try GatewaySnapshot.read(gateway)
-                let checks = ProcessorChecks(books, witness)
+                let checks = ProcessorChecks(books, witness, losesNotices: losesNotices)
                 open = books.payments.filter { isOpen($0, checks) }
                 return isTold && open.isEmpty
             }
