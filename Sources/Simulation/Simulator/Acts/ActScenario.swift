@@ -265,12 +265,14 @@ private final class ActRun: @unchecked Sendable {
     /// A capture that another has overtaken may be repeated until an operator ends it.
     private func waitForMessages() throws {
         var open: [Payment] = []
+        let end = world.elapsed + Self.repetitionTime
         do {
             try desk.wait("the messages") {
                 playPayers()
                 guard isQuiet else { return false }
                 open = try GatewaySnapshot.read(gateway).payments.filter {
                     $0.nextEffect?.state == .open && !isCapturedUnasked($0)
+                        && !(world.elapsed >= end && mayLackNotice($0))
                         || $0.attempts.last?.state == .pending
                         || $0.surpluses.contains { $0.isDue && !isRefundedUnasked($0) }
                 }
@@ -282,6 +284,12 @@ private final class ActRun: @unchecked Sendable {
             throw WorldFailure.violated(
                 "\(text): notices \(counts), \(open.compactMap(checks.story))", elapsed: elapsed)
         }
+    }
+
+    /// Adyen replays a 500, and has no look-up. Without the notice, only a line or the deadline's
+    /// break ends such a wait, and the verdict demands that.
+    private func mayLackNotice(_ payment: Payment) -> Bool {
+        losesNotices && payment.nextEffect?.trace.link == ProcessorKind.adyen.rawValue
     }
 
     private func isCapturedUnasked(_ payment: Payment) -> Bool {
