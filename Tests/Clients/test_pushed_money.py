@@ -169,3 +169,20 @@ def test_an_operator_ends_a_way_back_whose_refusal_was_lost(tmp_path: Path) -> N
         await_story(demo, payment, "returned to the payer")
         assert (kept(adyen, payment), breaks(demo)) == (7000, [])
         advance(demo, 1)
+
+
+@pytest.mark.long
+def test_an_operator_ends_a_way_back_that_was_never_answered(tmp_path: Path) -> None:
+    with running_demo(ProcessorDemo(tmp_path / "demo", "pix")) as demo:
+        bank = demo.processor("pix")
+        payment = ask(Merchant(demo, "manual"), 7000)
+        bank.control("503 advice")
+        play(bank, payment, "pay_twice")
+        await_story(demo, payment, "refund sent")
+        operate(demo, "clock", "advance", "6d", "--wait", 0)
+        [found] = eventually(lambda: breaks(demo))
+        operate(demo, "settlement", "return", found["id"], "--by-hand", "--note", "it has none")
+        await_story(demo, payment, "by hand")
+        bank.control("reset")
+        advance(demo, 1)
+        assert (kept(bank, payment), breaks(demo)) == (14_000, [])

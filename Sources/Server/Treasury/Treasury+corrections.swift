@@ -67,9 +67,9 @@ extension Treasury {
         var (actor, clearing) = await hold(id)
         var isCommitted = true
         let surplus = clearing.payment.surpluses[number]
-        // Its refusal was lost, as the operator has found at the processor.
+        // The refund or its refusal was lost, as the operator has found at the processor.
         let unconfirmed = await replica.resolution(of: "\(id):\(surplus.unconfirmedPart)", note)
-        if surplus.state == .accepted, !unconfirmed.isEmpty {
+        if [.sending, .accepted].contains(surplus.state), !unconfirmed.isEmpty {
             _ = clearing.decide(
                 .refused(refund: surplus.refunds.count - 1, code: "lost"), of: surplus)
         }
