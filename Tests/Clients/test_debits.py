@@ -13,7 +13,7 @@ from sepaxml import SepaDD
 from support import wire
 from support.demo import Demo, address, run
 from support.iso20022 import assert_valid, leaves, version_of
-from support.money import DISPUTE_FEE, Merchant, advance, breaks, operate
+from support.money import DISPUTE_FEE, Merchant, advance, breaks
 from support.waiting import eventually
 
 # No test account: it pays on its day, or when its payer is played.
