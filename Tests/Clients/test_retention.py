@@ -91,6 +91,14 @@ def test_a_period_removes_old_payments_and_the_ledger_still_balances(site: Site)
     assert len(v1.payment_intents.search({"query": "currency:'usd'"}).data) == 4
 
     age(*asked)
+
+    def overdue() -> list[str]:
+        return [it["id"] for it in must("settlement", "breaks", *asked)]
+
+    # Without files, the disputed payment is never settled, and its dispute never decided.
+    eventually(lambda: len(overdue()) == 2, within=60)
+    for name in overdue():
+        must("settlement", "resolve", name, "--note", "it stays open", *asked)
     must(*HOLDS, "place", held.id, "--matter", "case-1", *asked)
     # Two payments, their cards, and the payout.
     expected = {"removed": 5, "erased": 0, "open": 1, "held": 1}
