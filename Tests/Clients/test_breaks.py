@@ -195,7 +195,8 @@ def test_actions_at_a_processor(tmp_path: Path) -> None:
         assert moved(charged.id) == []
         adyen.control("reset")
         settle(demo, adyen)
-        assert (moved(charged.id), other.balance()) == ([], (0, 0))
+        # The two lines may be in two batches, and a chore then ends their breaks.
+        eventually(lambda: (moved(charged.id), other.balance()) == ([], (0, 0)))
 
         settled = other.pay(4030)
         eventually(lambda: other.balance() == (4000, 0))
@@ -203,7 +204,7 @@ def test_actions_at_a_processor(tmp_path: Path) -> None:
         adyen.control("fail-captures")
         eventually(lambda: moved(settled.id) == [4030])
         settle(demo, adyen)
-        assert (moved(settled.id), other.balance()) == ([], (0, 0))
+        eventually(lambda: (moved(settled.id), other.balance()) == ([], (0, 0)))
 
 
 def test_a_payout_in_transit_is_failed(site: Site) -> None:

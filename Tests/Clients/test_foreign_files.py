@@ -118,6 +118,8 @@ def test_days_settle_net_of_fees_and_the_bank_confirms_them(demo: Demo) -> None:
         shop.v1.refunds.create({"payment_intent": sale.id, "amount": 500})
     shop.pay(6000, "createDispute")
     eventually(lambda: all(it.status == "succeeded" for it in shop.v1.refunds.list().data))
+    # This host forgets reversals, so the release waits in real time, and must not become overdue.
+    demo.assert_reconciled()
     advance(demo, 1)
     assert shop.balance() == (0, 18_000 - 90 - 1000 - 6000 - 1500)
     shop.v1.disputes.close(shop.v1.disputes.list().data[0].id)
