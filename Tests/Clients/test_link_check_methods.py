@@ -23,7 +23,8 @@ def test_each_method_is_paid_and_refunded(own_demo: ProcessorDemo, kind: str) ->
     processor = own_demo.processor(kind)
     status, cases = check(own_demo, processor.id, "--wait", 20)
     # Adyen's first report may not be there yet.
-    assert cases.pop("reports")["result"] == "passed" or kind == "adyen"
+    allowed = ["passed", "skipped"] if kind == "adyen" else ["passed"]
+    assert cases.pop("reports")["result"] in allowed
     assert (status, [it for it in cases.values() if it["result"] != "passed"]) == (0, [])
     assert ("sale" in cases, "ideal_cancel" in cases) == (kind != "paystack",) * 2
     for method in METHODS[kind]:
