@@ -121,9 +121,8 @@ def test_a_hold_that_the_processor_ends_is_not_captured(
 def test_a_refund_that_overtakes_its_capture_is_adopted_with_it(demo: ProcessorDemo) -> None:
     shop, processor = Merchant(demo, "manual"), demo.processor("stripe")
     hold = shop.pay(9300, capture_method="manual")
-    processor.control("notices never")
-    processor.control("capture")
-    processor.control("reset")
+    # In one write, so that the fault always ends before the capture is journaled.
+    processor.control("notices never\ncapture\nreset")
     processor.control("refund 700")
     [found] = eventually(lambda: [it for it in breaks(demo) if it["subject"] == hold.id])
     assert found["amount"] == -700

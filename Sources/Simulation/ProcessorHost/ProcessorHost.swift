@@ -54,6 +54,7 @@ public actor ProcessorHost: LoopActor, ControlledHost {
     }
 
     typealias Action = @Sendable (isolated ProcessorHost) -> Void
+    private typealias Notice = (notification: Notification, fault: HostFault?)
 
     /// A million payments, which take some GB of memory. Further calls get 503.
     private static let inputCountMax = 4_000_000
@@ -246,16 +247,16 @@ public actor ProcessorHost: LoopActor, ControlledHost {
         let ending = isPayer ? .whole(output.response) : ending(of: output.response, group)
         let delay = isPayer ? 0 : faults.take(.late, .delay, for: group)?.milliseconds ?? 0
         let dueAt = loop.now + .milliseconds(delay)
-        let notifications = output.notifications
-        let isEarly = !notifications.isEmpty && faults.take(.noticesEarly, for: group) != nil
+        let notices = withFaults(output.notifications, group)
+        let isEarly = !notices.isEmpty && faults.take(.noticesEarly, for: group) != nil
         let answer: Action = { host in
             let now: Action = { host in
                 if let ending { host.calls.answer(id, ending, host) }
-                if !isEarly { host.send(notifications, group) }
+                if !isEarly { host.send(notices) }
             }
             if dueAt > host.loop.now { host.after(dueAt - host.loop.now, now) } else { now(host) }
         }
-        commit { isEarly ? $0.send(notifications, group, then: answer) : answer($0) }
+        commit { isEarly ? $0.send(notices, then: answer) : answer($0) }
     }
 
     /// Takes requests that came as files, and returns a part of the state once it is journaled.
@@ -286,14 +287,19 @@ public actor ProcessorHost: LoopActor, ControlledHost {
 
     var sendsNotices: Bool { listener != nil && !faults.isDark }
 
+    /// A notification meets the faults of the moment of its cause. It leaves only after the commit,
+    /// and by then the control port may have taken further lines.
+    private func withFaults(_ notifications: [Notification], _ group: MessageGroup) -> [Notice] {
+        notifications.map {
+            ($0, faults.take(.noticesNever, .noticesLate, .noticesTwice, .duplicate, for: group))
+        }
+    }
+
     /// - Parameter action: follows the first attempts of those that are sent at once.
-    private func send(
-        _ notifications: [Notification], _ group: MessageGroup, then action: Action? = nil
-    ) {
-        guard let notification = notifications.first else { return action?(self) ?? () }
-        let rest = Array(notifications.dropFirst())
-        let next: Action = { $0.send(rest, group, then: action) }
-        let fault = faults.take(.noticesNever, .noticesLate, .noticesTwice, .duplicate, for: group)
+    private func send(_ notices: [Notice], then action: Action? = nil) {
+        guard let (notification, fault) = notices.first else { return action?(self) ?? () }
+        let rest = Array(notices.dropFirst())
+        let next: Action = { $0.send(rest, then: action) }
         let waits = action != nil && fault?.name != .noticesNever && fault?.name != .noticesLate
         if fault?.name == .noticesNever {
             forget(notification)
@@ -368,7 +374,8 @@ public actor ProcessorHost: LoopActor, ControlledHost {
     @discardableResult
     private func perform(_ content: ProcessorInput.Content) -> Int {
         guard let output = apply(content), output.needsReplay else { return 0 }
-        commit { $0.send(output.notifications, .all) }
+        let notices = withFaults(output.notifications, .all)
+        commit { $0.send(notices) }
         return output.changedCount
     }
 

@@ -89,12 +89,12 @@ class Processor:
     journal: Path
 
     def control(self, command: str) -> list[str]:
-        """The control port's answer to a valid command."""
+        """The control port's answer to a valid command, or to several on lines of their own."""
         host, port = self.control_address.rsplit(":", 1)
         with socket.create_connection((host, int(port)), timeout=10) as connection:
             connection.sendall(command.encode() + b"\n")
             with connection.makefile() as stream:
-                lines = [stream.readline().rstrip("\n")]
+                lines = [stream.readline().rstrip("\n") for _ in command.split("\n")]
                 if lines[0] in ("ok status", "ok help"):
                     while line := stream.readline().rstrip("\n"):
                         lines.append(line)
