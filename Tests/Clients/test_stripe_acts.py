@@ -94,6 +94,43 @@ def test_a_hold_that_stripe_ends_early_is_canceled(
     assert count_events(merchant, "payment_intent.canceled") == 1
 
 
+@pytest.mark.parametrize(
+    ("verb", "order", "status", "amount"),
+    [
+        ("expire", "capture", "canceled", 10_011),
+        ("cancel", "capture", "canceled", 10_012),
+        ("capture 7000", "capture", "succeeded", 10_013),
+        ("capture 7000", "cancel", "succeeded", 10_014),
+    ],
+)
+def test_a_hold_is_looked_up_before_the_shop_ends_it(
+    shop: ProcessorDemo, processor: Processor, verb: str, order: str, status: str, amount: int
+) -> None:
+    merchant = Merchant(shop, "manual")
+    held = merchant.pay(amount, currency="usd", capture_method="manual")
+    processor.control("notices never")
+    act(processor, verb, held)
+    for _ in range(2):
+        with pytest.raises(stripe.InvalidRequestError) as refusal:
+            getattr(merchant.v1.payment_intents, order)(held.id, {}, {"idempotency_key": held.id})
+        assert refusal.value.code == "payment_intent_unexpected_state"
+    found, is_paid = merchant.v1.payment_intents.retrieve(held.id), status == "succeeded"
+    assert (found.status, found.amount_received) == (status, 7000 * is_paid)
+    assert count_events(merchant, "payment_intent.succeeded") == is_paid
+    assert count_events(merchant, "payment_intent.canceled") == (not is_paid)
+
+
+@pytest.mark.long
+def test_a_capture_goes_on_without_the_answer_of_its_look_up(tmp_path: Path) -> None:
+    with running_demo(ProcessorDemo(tmp_path / "demo", "stripe")) as demo:
+        merchant, processor = Merchant(demo, "manual"), demo.processor("stripe")
+        held = merchant.pay(10_015, currency="usd", capture_method="manual")
+        # The narrower fault lets the capture pass. All reads outlast the request's deadline.
+        processor.control("stall advice 1\nstall all 60000")
+        assert merchant.v1.payment_intents.capture(held.id).status == "succeeded"
+        eventually(lambda: processor.story(10_015) == [("hold", 10_015), ("capture", 10_015)])
+
+
 def test_a_hold_has_the_deadline_of_stripe(shop: ProcessorDemo) -> None:
     merchant = Merchant(shop, "manual")
     held = merchant.pay(10_007, currency="usd", capture_method="manual", off_session=True)

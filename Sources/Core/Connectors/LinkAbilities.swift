@@ -9,6 +9,8 @@ public struct LinkAbilities: Sendable {
     public var holdsFirst = false
     /// An object is made before money is asked for.
     public var prepares = false
+    /// A look-up tells whether an approved hold was captured or has ended.
+    public var showsHolds = false
     /// The processor can authenticate a cardholder.
     public var challenges = false
     /// The processor has a payment page.

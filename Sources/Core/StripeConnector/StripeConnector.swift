@@ -30,6 +30,7 @@ public struct StripeConnector: WebConnector {
         abilities.holdsFirst = true
         abilities.methods = [.card] + StripeMethod.kinds
         abilities.prepares = true
+        abilities.showsHolds = true
         abilities.challenges = true
         abilities.hostsPage = true
         abilities.parametersOnRequest = [StripeCalls.exemptionParameter]

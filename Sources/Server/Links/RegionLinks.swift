@@ -245,6 +245,11 @@ package actor RegionLinks: TermServing, ShardObserver, AskHandler {
         statuses?.contains { $0.name == link && $0.connection == .up && knows($0) } ?? false
     }
 
+    /// Whether the link is known to be down, or its breaker to be open. Loop only.
+    package nonisolated func isFailing(_ link: String) -> Bool {
+        statuses?.contains { $0.name == link && ($0.connection == .down || !$0.mayAdmit) } ?? false
+    }
+
     /// Whether the link has no known owner, or a new one that has not connected yet. Loop only.
     package nonisolated func isChangingOwner(_ link: String) -> Bool {
         statuses?.contains { $0.name == link && $0.connection == .opening } ?? true

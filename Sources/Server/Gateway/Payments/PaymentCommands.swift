@@ -39,6 +39,15 @@ struct PaymentCommands {
         return reply
     }
 
+    /// Runs a capture or cancel. It is answered once it is committed, so the processor is first
+    /// asked whether the hold is still open. No lane is held meanwhile: the answer needs them.
+    func endHold(by command: PaymentCommand, of id: PaymentID) async -> CommandReply {
+        if let payment = await context.payment(id) {
+            await ProcessorWatch(shard: shard, id: id).checkHold(of: payment, by: request.deadline)
+        }
+        return await run(command, on: id)
+    }
+
     func createMethod(_ new: NewPaymentMethod) async -> CommandReply {
         let method = await MethodResolver(context).register(new)
         if case .payer(let payer) = request.browser { await shard.payers.keep(payer, of: new.id) }

@@ -82,6 +82,20 @@ struct ProcessorWatch {
         return await shard.payerWatch.inTurn(id) { await lookUp(operation, number) }
     }
 
+    /// Takes what a processor tells of an open hold, if it does so in time. A later answer counts
+    /// as a late notice does.
+    func checkHold(of payment: Payment, by deadline: MonotonicInstant) async {
+        guard case .requiresCapture(let number) = payment.status,
+            shard.host.clusterVersion.supports(.processorActs), let links = shard.routing.links,
+            case let link = payment.attempts[number].trace.link,
+            links.connector(of: link).abilities.showsHolds, !links.isFailing(link)
+        else { return }
+        // The command keeps half of its caller's time.
+        let patience = min(shard.options.advicePatience, (deadline - loop.now) / 2)
+        guard patience > .zero else { return }
+        await BoundedWait(loop: loop).run(atMost: patience) { await ask(.lookUp, about: number) }
+    }
+
     private func lookUp(_ operation: LinkOperation, _ number: Int) async -> Bool {
         let link = operation.trace.link
         guard let connector = shard.routing.links?.connector(of: link) else { return false }

@@ -143,9 +143,9 @@ package actor MerchantActor: LoopActor {
         case .incrementPayment(let payment, let total):
             await payments.run(.increment(total: total), on: payment)
         case .capturePayment(let payment, let amount, let isFinal):
-            await payments.run(.capture(amount: amount, isFinal: isFinal), on: payment)
+            await payments.endHold(by: .capture(amount: amount, isFinal: isFinal), of: payment)
         case .cancelPayment(let payment, let reason):
-            await payments.run(.cancel(reason: reason), on: payment)
+            await payments.endHold(by: .cancel(reason: reason), of: payment)
         case .createRefund(let payment, let charge, let amount, let reason, let metadata):
             try await payments.refund(
                 payment, charge: charge, .refund(amount: amount, reason: reason, metadata: metadata)
