@@ -17,7 +17,7 @@ import Testing
             verbs.flatMap { ["stripe_\($0)", "adyen_\($0)"] } + [
                 "adopted_refund", "adopted_capture", "adopted_second_dispute",
                 "break_settled_elsewhere", "fault_notices_never", "fault_leader_killed",
-                "paid_to_merchant", "merchants_paid",
+                "paid_to_merchant", "merchants_paid", "decision_outlived_its_leader",
             ]
         #expect(paths.filter { !seen.contains($0) } == [])
     }

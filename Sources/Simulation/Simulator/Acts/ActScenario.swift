@@ -119,11 +119,26 @@ private final class ActRun: @unchecked Sendable {
         for number in 1..<Self.checkCountMax where !checks.violations.isEmpty {
             checks = try checkLater(days: number.isMultiple(of: 3) ? 1 : 0)
         }
+        let undecided = world.seed % 4 == 1 ? try interruptDecision() : []
         return MoneyScenario.Verdict(
             traceHash: world.traceHash,
             counts: Dictionary((cases + checks.cases).map { ($0, 1) }, uniquingKeysWith: +),
-            violations: checks.violations + shops.flatMap(checks.deadCaptures)
+            violations: checks.violations + undecided + shops.flatMap(checks.deadCaptures)
                 + processors.flatMap(\.process.haltReasons))
+    }
+
+    /// The sales beside the gateway have left breaks. A shop is charged only if it has a balance.
+    private func interruptDecision() throws -> [String] {
+        let shop = shops[1].client
+        guard
+            let found = try openBreaks().first(where: {
+                $0.commands.contains(.charge) && $0.isOfLine
+            }),
+            try !shop.list("/v1/balance_transactions").isEmpty
+        else { return [] }
+        return try InterruptedDecision(
+            gateway: gateway, shop: shop, merchant: gateway.merchants[1].id, found: found
+        ).play(cases: &cases)
     }
 
     private func live() throws {
@@ -371,13 +386,19 @@ private final class ActRun: @unchecked Sendable {
         return try check()
     }
 
-    private func check() throws -> ActChecks {
-        var (breaks, held) = ([ClearingBreak](), Int64(0))
+    private func openBreaks() throws -> [ClearingBreak] {
+        var breaks: [ClearingBreak] = []
         for case .breaks(let all) in try desk.operate({
             try await MoneyOperations($0).ask(.breaks(areOpen: true))
         }) {
             breaks += all
         }
+        return breaks
+    }
+
+    private func check() throws -> ActChecks {
+        let breaks = try openBreaks()
+        var held: Int64 = 0
         for shop in shops {
             let balance = try shop.client.get("/v1/balance")
             held += ["available", "pending"].flatMap { balance[$0]?.elements ?? [] }.sum("amount")
