@@ -9,10 +9,11 @@ from typing import Any
 import pytest
 from playwright.sync_api import Browser, expect
 from support.browser import inspect, visitor
+from support.cluster import pay
 from support.demo import Demo, run
 from support.money import Merchant, breaks, operate
 from support.operator_console import running_console
-from support.processors import ProcessorDemo, running_processor
+from support.processors import ProcessorDemo, notify, running_processor
 from support.site import Site, SiteCluster, must
 from support.waiting import eventually
 from test_bank_orders import SilentBank
@@ -207,17 +208,90 @@ def test_actions_at_a_processor(tmp_path: Path) -> None:
         eventually(lambda: (moved(settled.id), other.balance()) == ([], (0, 0)))
 
 
-def test_a_payout_in_transit_is_failed(site: Site) -> None:
+def test_a_notice_of_another_account_is_a_break_and_moves_nothing(tmp_path: Path) -> None:
+    with started(ProcessorDemo(tmp_path / "demo", "stripe:merchant")) as demo:
+        v1, link, other = demo.client.v1, demo.processor("stripe"), Merchant(demo)
+        secrets = tmp_path / "other.env"
+        secrets.write_text("api_key=sk_test_other\nnotice_secret=whsec_other")
+        demo.tell("links", "credentials", "set", link.id, "--merchant", other.id, "--file", secrets)
+        hold = pay(demo.client, amount=2000, capture_method="manual")
+        [held] = link.lines(2000)
+        intent = {"object": "payment_intent", "id": held.payment, "status": "succeeded"}
+        intent |= {"amount": 2000, "amount_received": 2000, "currency": "usd"}
+        intent |= {"metadata": {"sunny_reference": held.reference}}
+        event = {"object": "event", "type": "payment_intent.succeeded", "livemode": False}
+        body = json.dumps(event | {"data": {"object": intent}}).encode()
+
+        for _ in range(2):
+            assert notify(demo.node, body, "whsec_other", f"{link.id}/{other.id}") == (200, None)
+        [found] = [it for it in breaks(demo) if it["subject"] == hold.id]
+        assert (found["id"], found["kind"]) == (f"{hold.id}:other-account", "other_acquirer")
+        assert (found["amount"], found.get("difference")) == (2000, None)
+        assert v1.payment_intents.retrieve(hold.id).status == "requires_capture"
+        assert "it ends by resolve" in refusal(demo, "charge", found)
+        assert "a later line books it" in demo.tell("settlement", "breaks")
+        assert "a later line books it" in end(demo, "resolve", found)
+
+        # The same words count when the payment's own account says them.
+        own = f"{link.id}/{v1.accounts.retrieve_current().id}"
+        assert notify(demo.node, body, link.accounts[0]["notice_secret"], own) == (200, None)
+        assert v1.payment_intents.retrieve(hold.id).status == "succeeded"
+
+
+def test_each_wait_of_a_payout_is_a_break_at_which_it_can_be_failed(site: Site) -> None:
     bank = SilentBank(site)
     bank.fund()
-    payout, v1 = bank.payout(), bank.cluster.v1
-    before = v1.balance.retrieve().available[0].amount
+    cluster = bank.cluster
+
+    def available() -> int:
+        return int(cluster.v1.balance.retrieve().available[0].amount)
+
+    def kinds() -> dict[str, str]:
+        listed = must("settlement", "breaks", *cluster.asked)
+        return {it["id"]: it["kind"] for it in listed if it["id"].startswith("po_")}
+
+    before = available()
+    silent, resent, accepted = (bank.payout() for _ in range(3))
     bank.advance(1)
-    bank.advance(6)
+    order = bank.folder / f"out/{accepted}.xml"
+    eventually(order.exists)
+    reference = order.read_text().split("<MsgId>")[1].split("<")[0]
+    (bank.folder / "in").mkdir(exist_ok=True)
+    (bank.folder / "in/status.xml").write_text(
+        f"<Document><CstmrPmtStsRpt><OrgnlGrpInfAndSts><OrgnlMsgId>{reference}</OrgnlMsgId>"
+        "<GrpSts>ACCP</GrpSts></OrgnlGrpInfAndSts></CstmrPmtStsRpt></Document>"
+    )
+    eventually(
+        lambda: any(
+            it.get("name") == "status.xml" and it["is_read"]
+            for it in must("settlement", "list", *cluster.asked)["files"]
+        )
+    )
+    bank.advance(5)
+    assert kinds() == {}
+    bank.advance(1)
+    orders = {f"{it}:order-1": "missing_with_them" for it in (silent, resent)}
+    assert kinds() == orders | {accepted: "late"}
+
+    must(*bank.resend(f"{resent}:order-1"))
+    assert "it has ended" in run(*bank.fail(f"{resent}:order-1")).stderr
+    for found in (f"{silent}:order-1", accepted):
+        hidden = must("settlement", "resolve", found, "--note", "later", *cluster.asked)
+        assert "goes on waiting" in hidden["result"]
+        for _ in range(2):
+            must(*bank.fail(found))
+    assert (kinds(), available()) == ({}, before - 1000)
+
+    unsent = bank.payout()
+    cluster.kill(*cluster.names)
+    cluster.configure(cluster.files[0], banks=None)
+    cluster.start()
+    eventually(lambda: kinds() == {unsent: "state", resent: "state"})
     for _ in range(2):
-        must(*bank.fail(f"{payout}:order-1"))
-    assert (v1.payouts.retrieve(payout).status, bank.breaks()) == ("failed", {})
-    assert v1.balance.retrieve().available[0].amount == before + 1000
+        must(*bank.fail(unsent))
+    statuses = [cluster.v1.payouts.retrieve(it).status for it in (silent, accepted, resent, unsent)]
+    assert statuses == ["failed", "failed", "in_transit", "canceled"]
+    assert (kinds(), available()) == ({resent: "state"}, before - 1000)
 
 
 def differences(cluster: SiteCluster) -> list[dict[str, Any]]:

@@ -134,6 +134,11 @@ def test_an_operator_ends_a_refused_way_back(
     play(bank, payment, "pay_twice")
     [found] = eventually(lambda: breaks(own_demo))
     assert found["id"] == f"{payment.id}:surplus-0"
+    assert (found["difference"], found["actions"]) == (amount, ["return", "repaid"])
+    kept_by_us = run(
+        "settlement", "write-off", found["id"], "--note", "x", "--dir", own_demo.folder
+    )
+    assert "it ends by return, repaid" in kept_by_us.stderr
 
     def objection(name: str) -> str:
         done = run("settlement", "return", name, "--note", "x", *options, "--dir", own_demo.folder)
@@ -181,6 +186,8 @@ def test_an_operator_ends_a_way_back_that_was_never_answered(tmp_path: Path) -> 
         await_story(demo, payment, "refund sent")
         operate(demo, "clock", "advance", "6d", "--wait", 0)
         [found] = eventually(lambda: breaks(demo))
+        hidden = operate(demo, "settlement", "resolve", found["id"], "--note", "later")
+        assert "goes on waiting" in hidden["result"]
         operate(demo, "settlement", "return", found["id"], "--by-hand", "--note", "it has none")
         await_story(demo, payment, "by hand")
         bank.control("reset")

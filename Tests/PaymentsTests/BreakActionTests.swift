@@ -75,21 +75,58 @@ private struct Desk {
         "every kind of break has an action, with any money", arguments: ClearingBreak.Kind.allCases)
     func everyKind(_ kind: ClearingBreak.Kind) throws {
         let desk = try Desk()
-        let all: [BreakMoney?] = [
-            nil, .noted(usd(5)), .moved(usd(-5), nil), .awaited(usd(-5), .refund(number: 0)),
-            .awaited(usd(1000), .capture(attempt: 0, number: 0)),
+        let booked: [BreakCommand] = [.charge, .writeOff]
+        let all: [(BreakMoney?, ofLine: [BreakCommand], other: [BreakCommand])] = [
+            (nil, [.book] + booked + [.resolve], [.resolve]),
+            (.noted(usd(5)), [.resolve], [.resolve]),
+            (.moved(usd(-5), nil), [.book] + booked, booked),
+            (
+                .awaited(usd(-5), .refund(number: 0)), [.fail, .elsewhere, .writeOff],
+                [.fail, .elsewhere, .writeOff]
+            ),
+            (
+                .awaited(usd(1000), .capture(attempt: 0, number: 0)), [.elsewhere] + booked,
+                [.elsewhere] + booked
+            ),
         ]
-        for money in all {
-            for id in ["east:1:1", "\(desk.payment.id):other"] {
+        for (money, ofLine, other) in all {
+            for (id, commands) in [("east:1:1", ofLine), ("\(desk.payment.id):other", other)] {
                 var found = desk.found(id, kind, money)
-                #expect(!found.commands.isEmpty)
-                guard kind != .file, let difference = found.difference else { continue }
-                // Hiding it would leave its money unexplained.
-                #expect(!found.commands.contains(.resolve))
-                found.booking = try desk.booking(.writeOff, found)
-                #expect(found.booking?.adjustment.amount == difference)
+                #expect(found.commands == (kind == .file ? [.resolve] : commands))
+                if kind != .file, let difference = money?.difference {
+                    found.booking = try desk.booking(.writeOff, found)
+                    #expect(found.booking?.adjustment.amount == difference)
+                } else {
+                    #expect(throws: ClearingError.self) { try desk.booking(.writeOff, found) }
+                }
                 #expect(try ClearingBreak(encoded: found.encoded) == found)
             }
+        }
+    }
+
+    @Test("a break that books nothing says whether its money waits, or comes with a line")
+    func outlooks() throws {
+        let desk = try Desk()
+        let (waits, comes) = ("goes on waiting", "a later line")
+        let all: [(String, BreakMoney?, [BreakCommand], String?)] = [
+            ("surplus-0", .moved(usd(5), nil), [.return, .repaid], waits),
+            ("unconfirmed-1:surplus-0", .noted(usd(-5)), [.return, .repaid], waits),
+            ("unconfirmed-close-1", nil, [.fail, .resolve], waits),
+            ("undecided-0", .noted(usd(-5)), [.fail, .resolve], waits),
+            ("captured", .noted(usd(5)), [.resolve], comes),
+            ("refunded-re_1", .noted(usd(-5)), [.resolve], comes),
+            ("other-account", nil, [.resolve], comes),
+            ("capture-0", nil, [.resolve], comes),
+            ("close-0", nil, [.resolve], comes),
+            ("evidence-0", nil, [.resolve], nil),
+            ("share", nil, [.correct, .resolve], nil),
+            ("kept", .moved(usd(5), nil), [.charge, .writeOff], nil),
+        ]
+        for (part, money, commands, words) in all {
+            let found = desk.found("\(desk.payment.id):\(part)", .state, money)
+            #expect(found.commands == commands, "\(part)")
+            #expect(
+                [waits, comes].first { found.outlook?.contains($0) == true } == words, "\(part)")
         }
     }
 
@@ -108,8 +145,8 @@ private struct Desk {
 
             let back = booking.opposite(from: .suspense, at: desk.walk.now, random: desk.random)
             #expect((back == nil) == (action == .elsewhere))
-            guard let back else { continue }
-            try desk.enter(back)
+            if action == .elsewhere { continue }
+            try desk.enter(try #require(back))
             #expect(desk.books[account] == 0 && desk.books[.suspense] == 1000)
         }
     }
@@ -138,7 +175,10 @@ private struct Desk {
         desk.walk.payment = clearing.payment
         let line = BookLine(.chargeback, id: "b", net: BookAmount(-400, "usd"))
         let fault = #expect(throws: LineFault.self) { try clearing.take(line, attempt: 0) }
-        guard case .broken(let kind, let detail)? = fault else { return }
+        guard case .broken(let kind, let detail)? = fault else {
+            Issue.record("the line is no break: \(String(describing: fault))")
+            return
+        }
         let found = ClearingBreak(
             id: "east:1:1", kind: kind, source: "east", subject: "\(desk.payment.id)",
             detail: detail, since: desk.walk.now

@@ -172,6 +172,8 @@ import Testing
                 #expect(walk.book(walk.line(kind, second, of: trace)) == nil)
             }
             #expect(walk.sum(.suspense) == -1000)
+            let money = BreakMoney(refused: walk.payment.surpluses[0], of: walk.payment)
+            #expect(money.difference?.minorUnits == 1000)
             walk.run(surplus.command(.retried))
             walk.run(.payer(.orderRefunds))
         }

@@ -1,4 +1,5 @@
 import Clearing
+import Connectors
 import Foundation
 import Payments
 import Primitives
@@ -21,18 +22,23 @@ struct WaitTests {
         }
     }
 
-    @Test("the manual has each wait with its deadline") func manual() throws {
+    /// The cells of the manual's table whose first column has this title.
+    private static func rows(under title: String) throws -> [[String]] {
         let folder = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
         let text = try String(contentsOfFile: "/\(folder)/docs/deadlines.md", encoding: .utf8)
-        let rows = text.split(separator: "\n").drop { !$0.hasPrefix("| wait ") }.dropFirst(2)
+        return text.split(separator: "\n").drop { !$0.hasPrefix("| \(title) ") }.dropFirst(2)
             .prefix { $0.hasPrefix("|") }
             .map { $0.split(separator: "|").map { $0.trimmingCharacters(in: .whitespaces) } }
+    }
+
+    @Test("the manual has each wait with its deadline") func manual() throws {
+        let rows = try Self.rows(under: "wait")
         #expect(
             rows.map { [$0[0], $0[2]] }
                 == Wait.allCases.map { ["`\($0.rawValue)`", Self.cell($0.deadline)] })
     }
 
-    // A new state of a payout, or a new reason to hold funds, does not compile without its wait.
+    // A new state of a payout, reason to hold funds, or account does not compile without its wait.
 
     private static func wait(of state: Payout.State) -> Wait? {
         switch state {
@@ -54,11 +60,52 @@ struct WaitTests {
         }
     }
 
+    private static func wait(in account: LedgerAccount) -> Wait? {
+        switch account {
+        case .acquirerReceivable, .merchantPending: .settlement
+        case .merchantAvailable: .bankAccount
+        case .disputeHold: .dispute
+        case .payoutInTransit: .payout
+        // The rest of it is in open breaks.
+        case .suspense: .surplus
+        case .processorReserve, .carried, .processorBalance, .processorClearing, .conversion, .fees,
+            .processorFees, .losses, .bank:
+            nil
+        }
+    }
+
+    @Test("a reserve is the gateway's own money, and the manual has each account without a wait")
+    func accounts() throws {
+        let free = LedgerAccount.allCases.filter { Self.wait(in: $0) == nil }
+        let listed = try Self.rows(under: "account").flatMap { $0[0].split(separator: ", ") }
+        #expect(listed.map(String.init).sorted() == free.map { "`\($0)`" }.sorted())
+        #expect(free.filter(\.belongsToMerchant) == [])
+
+        var account = BookAccount(BookSource(link: "east", merchant: nil))
+        let line = BookLine(.reserve, net: BookAmount(-300, "usd"))
+        try account.post(line, against: try #require(line.kind.account), .standard, at: Self.day(0))
+        let books = try #require(account.books[Fixture.usd])
+        #expect(
+            LedgerAccount.allCases.filter { books[$0] != 0 } == [
+                .processorBalance, .processorReserve,
+            ])
+    }
+
     @Test("a payout has a wait for as long as it is open") func payouts() throws {
-        var payout = try Samples.payout().get()
-        for command in [PayoutCommand.send, .accept, .arrive, .return(code: "AC04")] {
-            #expect((Self.wait(of: payout.state) != nil) == payout.isOpen)
-            payout = try payout.decide(command, at: Self.day(3)).get()
+        let walks: [([PayoutCommand], [Wait?])] = [
+            ([.send, .accept, .arrive, .return(code: "AC04")], [.order, .payout, nil, nil]),
+            ([.send, .return(code: "AC04")], [.order, nil]), ([.cancel], [nil]),
+        ]
+        for (commands, waits) in walks {
+            var payout = try Samples.payout().get()
+            #expect(Self.wait(of: payout.state) == .departure && payout.isOpen)
+            for (command, wait) in zip(commands, waits) {
+                payout = try payout.decide(command, at: Self.day(3)).get()
+                #expect(Self.wait(of: payout.state) == wait)
+                #expect(payout.isOpen == (wait != nil))
+                let held = payout.ledger.reduce(Int64(0)) { $0 + $1.sum(of: .payoutInTransit) }
+                #expect(held == (wait == nil ? 0 : -500))
+            }
         }
         #expect(
             HeldFunds.Reason.allCases.filter { Self.wait(of: $0) == nil } == [.fraction, .noBank])
@@ -70,7 +117,12 @@ struct WaitTests {
         let written = PayoutDelivery(id, .written(on: day))
         #expect(Wait.order.deadline == .days(5))
         #expect(written.step(today: day.advanced(by: 5), closed: nil) == .wait)
-        #expect(written.step(today: day.advanced(by: 6), closed: nil) != .wait)
+        let remedy = "if the bank has no such order, run sunny settlement resend \(id):order-1"
+        let overdue = PayoutDelivery.Step.report(
+            .missingWithThem, "ordered on \(day), and not confirmed; \(remedy)")
+        #expect(written.step(today: day.advanced(by: 6), closed: nil) == overdue)
+        #expect(written.step(today: day.advanced(by: 2), closed: day.advanced(by: 1)) == .wait)
+        #expect(written.step(today: day.advanced(by: 3), closed: day.advanced(by: 2)) == overdue)
     }
 
     @Test("a sale that no batch has is a break with its amount, which its line ends")

@@ -39,6 +39,8 @@ extension ClearingBreak {
     /// money unexplained.
     public var commands: [BreakCommand] {
         guard kind != .file else { return [.resolve] }
+        // It is the payer's money, which neither a merchant nor the gateway may keep.
+        guard !isOfSurplus else { return [.return, .repaid] }
         var found: [BreakCommand] = []
         if case .awaited(let amount, _)? = money {
             found = [.elsewhere] + (amount.minorUnits > 0 ? [.charge] : []) + [.writeOff]
@@ -50,11 +52,29 @@ extension ClearingBreak {
         if mayFail { found.insert(.fail, at: 0) }
         // These breaks name their command where it applies.
         if detail.contains("settlement resend") || orderNumber ?? 0 > 0 { found.append(.resend) }
-        if id.contains(":surplus-") { found += [.return, .repaid] }
         if id == Self.id(ofShareIn: subject) { found.append(.correct) }
         let isBookable = money?.difference.map { $0.minorUnits.magnitude <= Adjustment.amountMax }
         return isBookable == true ? found : found + [.resolve]
     }
+
+    /// The fate of its money if it is only resolved; nil for money that has moved and has to be
+    /// booked, and where it is about no money.
+    public var outlook: String? {
+        let commands = commands
+        let endsWait = commands.contains { $0 == .fail || $0 == .resend || $0 == .return }
+        if endsWait || orderNumber == 0 || PaymentWait.owns(self) {
+            return "resolve only hides it: the money goes on waiting"
+        }
+        guard money?.difference == nil, !lacksAmount, !commands.contains(.correct),
+            !id.hasPrefix(subject + ":evidence-")
+        else { return nil }
+        if BookSource(source)?.merchant != nil { return "none of the gateway's money has moved" }
+        if kind == .file { return "money that no file or batch brings gets breaks of its own" }
+        guard money != nil || PaymentID(subject) != nil else { return nil }
+        return "if money has moved, a later line books it or gets a break of its own"
+    }
+
+    private var isOfSurplus: Bool { id.contains(":surplus-") }
 
     /// Whether it is about a line of the gateway's own account at an acquirer or a bank.
     public var isOfLine: Bool {
@@ -79,7 +99,7 @@ extension ClearingBreak {
 
     private var mayFail: Bool {
         if case .awaited(_, .refund)? = money { return true }
-        return id.hasPrefix(subject + ":unconfirmed") && !id.contains(":surplus-")
+        return id.hasPrefix(subject + ":unconfirmed")
             || id.hasPrefix(subject + ":undecided-") || unansweredPayout != nil
             || id == subject + ":bank" && detail.contains("settlement fail")
     }

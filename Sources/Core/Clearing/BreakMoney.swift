@@ -76,6 +76,12 @@ public enum BreakMoney: Hashable, Sendable {
         self = payment.isPaidToMerchant ? .noted(money) : .awaited(money, item)
     }
 
+    /// The money of a surplus that cannot go back: suspense has it, and no merchant.
+    public init(refused surplus: Surplus, of payment: Payment) {
+        let isOwn = payment.attempts[surplus.attempt].arrangement?.payee == .gateway
+        self = isOwn ? .moved(surplus.amount, nil) : .noted(surplus.amount)
+    }
+
     public var amount: Money {
         switch self {
         case .moved(let money, _), .awaited(let money, _), .noted(let money): money

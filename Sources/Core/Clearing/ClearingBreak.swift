@@ -67,6 +67,11 @@ public struct ClearingBreak: Hashable, Sendable {
     /// The id for a failed capture whose money no line has taken back.
     public static func id(ofKept payment: String) -> String { "\(payment):kept" }
 
+    /// The id for a surplus whose way back is refused.
+    public static func id(of surplus: Surplus, in payment: PaymentID) -> String {
+        "\(payment):surplus-\(surplus.number)"
+    }
+
     /// The id for an attempt whose close has no proof.
     public static func id(ofClose attempt: Int, in payment: PaymentID) -> String {
         "\(payment):close-\(attempt)"

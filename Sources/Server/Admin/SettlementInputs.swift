@@ -132,8 +132,10 @@ package struct BreakInput: AdminInput {
         for case .breaks(let found) in answers {
             if let one = found.first, let resolution = one.resolution {
                 let isHidden = one.money?.difference != nil && one.booking == nil
-                return
-                    "\(id) is resolved\(isHidden ? ", and no money is booked" : ""): \(resolution)"
+                // A break that has ended in another way keeps that resolution.
+                let outlook = resolution == note ? one.outlook.map { "; \($0)" } ?? "" : ""
+                return "\(id) is resolved\(isHidden ? ", and no money is booked" : ""): "
+                    + resolution + outlook
             }
         }
         throw AdminError(404, "there is no such break; that of a file ends once it is read")

@@ -97,6 +97,8 @@ package struct SettlementPage: Codable, Sendable {
         package var difference: Int64?
         /// The commands that end it.
         package var actions: [String]?
+        /// The fate of its money if it is only resolved.
+        package var outlook: String?
     }
 
     package private(set) var testTime = ""
@@ -256,7 +258,8 @@ package struct SettlementPage: Codable, Sendable {
                 owner: found.owner, detail: found.detail, resolution: found.resolution,
                 amount: found.money?.amount.minorUnits, currency: found.money?.amount.currency.code,
                 difference: found.difference?.minorUnits,
-                actions: found.resolution == nil ? found.commands.map(\.rawValue) : []))
+                actions: found.resolution == nil ? found.commands.map(\.rawValue) : [],
+                outlook: found.resolution == nil ? found.outlook : nil))
     }
 
     private mutating func addFiles(

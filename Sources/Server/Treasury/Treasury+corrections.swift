@@ -68,8 +68,10 @@ extension Treasury {
         var isCommitted = true
         let surplus = clearing.payment.surpluses[number]
         // The refund or its refusal was lost, as the operator has found at the processor.
-        let unconfirmed = await replica.resolution(of: "\(id):\(surplus.unconfirmedPart)", note)
-        if [.sending, .accepted].contains(surplus.state), !unconfirmed.isEmpty {
+        let name = "\(id):\(surplus.unconfirmedPart)"
+        let unconfirmed = await replica.resolution(of: name, note)
+        // `resolve` may have hidden its break.
+        if [.sending, .accepted].contains(surplus.state), await replica.clearingBreak(name) != nil {
             _ = clearing.decide(
                 .refused(refund: surplus.refunds.count - 1, code: "lost"), of: surplus)
         }
@@ -77,7 +79,7 @@ extension Treasury {
             let fact = clearing.fact
         {
             let note = "\(isRepaid ? "paid by hand" : "sent again"): \(note)"
-            let rows = await SurplusBreaks(replica: replica).rows(
+            let rows = await SurplusBreaks(shard).rows(
                 after: clearing.events, of: clearing.payment, note: note)
             isCommitted = await shard.proposeCertainly([fact, .stored(rows + unconfirmed)])
         }

@@ -18,6 +18,8 @@ interface Break {
   amount?: number;
   currency?: string;
   actions?: string[];
+  /** The fate of its money if it is only resolved. */
+  outlook?: string;
 }
 
 export const ACTIONS: Record<string, readonly [verb: string, effect: string]> = {
@@ -64,6 +66,7 @@ function EndDialog({ found, onClose }: { found: Break; onClose: () => void }): J
     <Dialog title={`End ${found.id}`} onClose={onClose}>
       <form className="stack" onSubmit={submit}>
         <p className="soft wrap">{amountOf(found)}. {sentence(found.detail)}</p>
+        {found.outlook && <p className="soft wrap">{sentence(found.outlook)}</p>}
         <Select
           label="Action"
           hint={ACTIONS[action]?.[1]}

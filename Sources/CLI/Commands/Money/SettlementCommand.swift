@@ -257,7 +257,8 @@ enum SettlementText {
                 one.id, one.kind, age(one.ageSeconds), one.resolution == nil ? one.owner : "-",
                 one.subject, one.amount.map { "\($0) \(one.currency ?? "")" } ?? "-",
                 one.resolution == nil ? one.actions?.joined(separator: ",") ?? "-" : "-",
-                one.detail + (one.resolution.map { "; resolved: \($0)" } ?? ""))
+                [one.detail, one.outlook, one.resolution.map { "resolved: \($0)" }]
+                    .compactMap { $0 }.joined(separator: "; "))
         }
         if breaks.isEmpty { return read.text }
         return files.isEmpty ? broken.text : read.text + "\n\n" + broken.text

@@ -11,7 +11,8 @@ struct SettlementFailCommand: ParsableCommand {
               sunny settlement fail po_1a0…:bank --note "the bank pays neither" --dir /tmp/shop
 
             Ask the processor or the bank first: the merchant gets the amount of a refund or \
-            payout back, and may send it again. sunny audit shows the note.
+            payout back, and may send it again. A payout that was never ordered is canceled. \
+            sunny audit shows the note.
             """)
 
     @Argument(help: "The break, as `sunny settlement breaks` names it.")

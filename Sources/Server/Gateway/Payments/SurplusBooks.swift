@@ -1,5 +1,5 @@
 import Clearing
-package import Cluster
+import Cluster
 import Environment
 package import Payments
 import Primitives
@@ -47,17 +47,16 @@ struct SurplusParticipant: PaymentParticipant {
     func followsOthers(on payment: Payment) -> Bool { payment.surpluses.contains(where: \.isDue) }
 
     func facts(of step: PaymentStep, in shard: ShardGateway) async -> [ShardEvent] {
-        let rows = await SurplusBreaks(replica: shard.replica).rows(
-            after: step.events, of: step.new)
+        let rows = await SurplusBreaks(shard).rows(after: step.events, of: step.new)
         return rows.isEmpty ? [] : [.stored(rows)]
     }
 }
 
 /// The break of a surplus is open for as long as its way back is refused.
 package struct SurplusBreaks {
-    let replica: Replica<GatewayMachine>
+    let shard: ShardGateway
 
-    package init(replica: Replica<GatewayMachine>) { self.replica = replica }
+    package init(_ shard: ShardGateway) { self.shard = shard }
 
     /// The breaks that these events, which led to the payment, open or resolve.
     package func rows(after events: [PaymentEvent], of payment: Payment, note: String? = nil) async
@@ -66,21 +65,21 @@ package struct SurplusBreaks {
         var rows: [MoneyRow] = []
         for case .processor(.surplus(let event)) in events {
             let surplus = payment.surpluses[event.number]
-            let id = "\(payment.id):surplus-\(surplus.number)"
+            let id = ClearingBreak.id(of: surplus, in: payment.id)
             if case .refused(_, let code) = event.step, surplus.isRefused {
                 let detail =
                     "they refused to send \(surplus.amount.minorUnits) "
                     + "\(surplus.amount.currency.code) of credit \(surplus.credit.id) back to the "
                     + "payer, with code \(code): sunny settlement return \(id)"
-                rows.append(
-                    .break(
-                        ClearingBreak(
-                            id: id, kind: .state, source: event.link, subject: "\(payment.id)",
-                            detail: detail, since: event.at)))
+                let found = ClearingBreak(
+                    id: id, kind: .state, source: event.link, subject: "\(payment.id)",
+                    detail: detail, since: event.at)
+                let money = BreakMoney(refused: surplus, of: payment)
+                rows.append(.break(found.with(money, in: shard.host.clusterVersion)))
             } else if !surplus.isRefused, !surplus.refunds.isEmpty,
-                var found = await replica.clearingBreak(id), found.resolution == nil
+                var found = await shard.replica.clearingBreak(id), found.resolution == nil
             {
-                found.resolution = note ?? "the payer has the money after all"
+                found.explain(note ?? "the payer has the money after all")
                 rows.append(.break(found))
             }
         }

@@ -235,8 +235,7 @@ struct Bookkeeper {
                     session, CheckoutProgress(payment), after: CheckoutProgress(before))
             }
             guard !payment.surpluses.isEmpty else { continue }
-            let rows = await SurplusBreaks(replica: replica).rows(
-                after: clearing.events, of: payment)
+            let rows = await SurplusBreaks(shard).rows(after: clearing.events, of: payment)
             if !rows.isEmpty { facts.append(.stored(rows)) }
         }
         return facts

@@ -52,12 +52,18 @@ struct BreakDesk {
         return await work()
     }
 
-    /// The break with the money that it awaits, if it is from before breaks had that.
+    /// The break with the money that waits, if it is from before breaks had that.
     func completed(_ found: ClearingBreak) async -> ClearingBreak {
-        guard found.money == nil, found.kind == .missingWithThem,
-            let payment = await payment(of: found), let item = found.awaitedItem(of: payment)
+        guard found.money == nil, found.kind == .missingWithThem || found.commands.first == .return,
+            let payment = await payment(of: found)
         else { return found }
-        return found.with(BreakMoney(awaiting: item, of: payment), in: shard.host.clusterVersion)
+        let refused = payment.surpluses.first {
+            $0.isRefused && ClearingBreak.id(of: $0, in: payment.id) == found.id
+        }
+        let money =
+            refused.map { BreakMoney(refused: $0, of: payment) }
+            ?? found.awaitedItem(of: payment).flatMap { BreakMoney(awaiting: $0, of: payment) }
+        return found.with(money, in: shard.host.clusterVersion)
     }
 
     /// Nil also for a payment that a split has given away.
@@ -277,12 +283,16 @@ struct BreakDesk {
         found.resolution = resolution
         let done = BreakAnswer.done(isTrial ? "\(found.subject) stops waiting for it" : resolution)
         if let id = found.unansweredPayout {
-            guard stored.resolution == nil else { return .refused("it has ended") }
-            guard let payout = await replica.payout(id), payout.status == .inTransit,
-                case .success(let next) = payout.decide(
-                    .return(code: "could_not_process"),
-                    at: shard.clock.now(isLive: payout.terms.owner.isLive))
-            else { return .refused("the payout is not in transit") }
+            guard let payout = await replica.payout(id), await waits(payout, for: stored) else {
+                return .refused("it has ended")
+            }
+            // A payout whose bank is not configured any more was never ordered.
+            let command: PayoutCommand =
+                payout.state == .pending ? .cancel : .return(code: "could_not_process")
+            let now = shard.clock.now(isLive: payout.terms.owner.isLive)
+            guard payout.isOpen, case .success(let next) = payout.decide(command, at: now) else {
+                return .refused("the payout is not in transit")
+            }
             let rows = await replica.resolution(of: "\(id)", resolution) + [.break(found)]
             return await commit([next.fact(after: payout), .stored(rows)], isTrial) ? done : nil
         }
@@ -301,12 +311,22 @@ struct BreakDesk {
         return answer
     }
 
+    /// `resolve` may only have hidden the break. That of an order also ends by a later order, or by
+    /// the bank's answer, and then says nothing about the payout.
+    private func waits(_ payout: Payout, for found: ClearingBreak) async -> Bool {
+        guard found.resolution != nil, let (_, number) = PayoutDelivery.parts(ofName: found.id)
+        else { return true }
+        guard case .unknown = payout.state else { return false }
+        return await replica.delivery(of: payout.id)?.number ?? 1 == number
+    }
+
     /// The resolution alone does not tell, as a note of `resolve` may have the same words.
     private func hasFailed(_ found: ClearingBreak) async -> Bool {
         guard let id = found.unansweredPayout else {
             return await payment(of: found).flatMap(found.wait(in:)) == nil
         }
-        return if case .failed? = await replica.payout(id)?.status { true } else { false }
+        let status = await replica.payout(id)?.status
+        return status == .failed || status == .canceled
     }
 
     private func commit(_ facts: [ShardEvent], _ isTrial: Bool) async -> Bool {

@@ -48,7 +48,7 @@ struct ActChecks {
             .reduce(0) { $1.kind == .payout ? $0 + $1.amount : $0 }
         let theirFees = journaled.reduce(0) { $1.isPaidToMerchant ? $0 : $0 + $1.fees }
         let share = payments.reduce(0) { $0 + $1.gatewayShare }
-        let held = payments.reduce(held) { $0 + $1.unconfirmed + $1.refusedSurplus }
+        let held = payments.reduce(held) { $0 + $1.unconfirmed }
         let rest = payouts + theirFees - paidOut - held - share - breaks.difference
         guard rest != 0 else { return nil }
         return "P6 \(rest) are unexplained: the processors paid \(payouts) and kept \(theirFees), "

@@ -95,14 +95,6 @@ struct PaymentComparison {
         return unsent - books.pending(.merchantPending) - books.pending(.merchantAvailable)
     }
 
-    /// The payers' money that cannot go back. It waits in suspense, and its break states the sum.
-    var refusedSurplus: Int64 {
-        payment.surpluses.reduce(0) { sum, surplus in
-            let isNamed = breaks.contains { $0.id == "\(payment.id):surplus-\(surplus.number)" }
-            return surplus.isRefused && isNamed ? sum + surplus.amount.minorUnits : sum
-        }
-    }
-
     private var isSurplusObstructed: Bool {
         let credits = payment.surpluses.map(\.credit.id)
         return theirs.contains { one in
@@ -189,7 +181,7 @@ struct PaymentComparison {
         guard ours == journaled || mayDiffer else {
             return "P2 \(payment.id) has \(ours), and its processor \(journaled)"
         }
-        let owed = payment.isPaidToMerchant ? 0 : ours.net + unsent + refusedSurplus
+        let owed = payment.isPaidToMerchant ? 0 : ours.net + unsent
         guard owed == explained else {
             return "P6 \(payment.id) has \(owed), and batches less breaks come to \(explained)"
         }
