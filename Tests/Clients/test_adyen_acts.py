@@ -1,5 +1,6 @@
 """Sunny follows what the simulated Adyen does without an order."""
 
+import contextlib
 import json
 import os
 from collections.abc import Iterator
@@ -95,6 +96,31 @@ def test_a_capture_in_the_customer_area_is_booked(own_demo: ProcessorDemo, shop:
     assert (paid.status, paid.amount_received) == ("succeeded", 1500)
     settle(own_demo, own_demo.processors[0])
     assert shop.balance() == (0, 1470)
+
+
+@pytest.mark.parametrize("amount", [2000, 1500])
+def test_a_payment_whose_capture_is_refused_for_one_in_the_customer_area_succeeds(
+    own_demo: ProcessorDemo, shop: Merchant, amount: int
+) -> None:
+    adyen, intents = own_demo.processors[0], shop.v1.payment_intents
+    hold = shop.pay(2000, capture_method="manual")
+    adyen.control("notices never count 1")
+    act(own_demo, f"capture {amount}", is_notified=False)
+    # The refusal may overtake the answer.
+    with contextlib.suppress(stripe.CardError):
+        intents.capture(hold.id)
+    eventually(lambda: intents.retrieve(hold.id).status == "canceled")
+    assert len(breaks(own_demo)) == 1
+    settle(own_demo, adyen)
+    paid = intents.retrieve(hold.id)
+    assert (paid.status, paid.amount_received) == ("succeeded", amount)
+    assert (paid.last_payment_error, paid.canceled_at) == (None, None)
+    assert shop.balance() == (0, amount - 30)
+    assert shop.events("payment_intent.*")[-2:] == [
+        "payment_intent.canceled",
+        "payment_intent.succeeded",
+    ]
+    assert breaks(own_demo) == []
 
 
 def test_a_dispute_that_overtakes_its_capture_leaves_no_break(

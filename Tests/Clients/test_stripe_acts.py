@@ -82,6 +82,24 @@ def test_a_dashboard_capture_is_booked_once(
     assert processor.story(amount) == [("hold", amount), ("capture", 7000)]
 
 
+@pytest.mark.parametrize(("order", "amount"), [("capture", 10_021), ("cancel", 10_022)])
+def test_stripes_refusal_tells_the_capture_that_has_overtaken_an_order(
+    shop: ProcessorDemo, processor: Processor, order: str, amount: int
+) -> None:
+    merchant = Merchant(shop, "manual")
+    held = merchant.pay(amount, currency="usd", capture_method="manual")
+    processor.control("notices never")
+    act(processor, "capture 7000", held)
+    answer = getattr(merchant.v1.payment_intents, order)(held.id)
+    if order == "capture":
+        assert (answer.status, answer.amount_received) == ("succeeded", 7000)
+    eventually(lambda: merchant.v1.payment_intents.retrieve(held.id).amount_received == 7000)
+    assert breaks(shop) == []
+    await_settled(merchant, processor, 6970)
+    assert count_events(merchant, "payment_intent.canceled") == (order == "cancel")
+    assert count_events(merchant, "payment_intent.succeeded") == 1
+
+
 @pytest.mark.parametrize(("verb", "amount"), [("expire", 10_005), ("cancel", 10_006)])
 def test_a_hold_that_stripe_ends_early_is_canceled(
     shop: ProcessorDemo, processor: Processor, verb: str, amount: int

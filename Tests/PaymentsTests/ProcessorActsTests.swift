@@ -53,7 +53,6 @@ import Testing
         for _ in 0..<2 { held.hear(.ended(attemptID: "psp", isExpiry: isExpiry)) }
         #expect(held.payment.status == .canceled(at: held.now, reason: isExpiry ? .automatic : nil))
         #expect(!held.payment.hasUnfinishedWork)
-        #expect(held.hear(.captured(.init("c", 1000))) == .state)
     }
 
     @Test("the end of a hold fails an open capture of all of it, and not of a part")

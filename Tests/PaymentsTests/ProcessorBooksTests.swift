@@ -121,11 +121,11 @@ private struct Books {
 
     @Test("a line that does not fit is a break, and its money is in suspense") func breaks() {
         var books = Books()
-        #expect(books.take(.capture, 999) == .amount)
+        #expect(books.take(.capture, 1001) == .amount)
         #expect(books.take(.refund, -1001) == .amount)
         #expect(books.take(.capture, 1000) == nil)
         #expect(books.take(.capture, 1000) == .duplicate)
-        #expect(books.sums()[.suspense] == -998)
+        #expect(books.sums()[.suspense] == -1000)
         #expect(books.sums()[.merchantAvailable] == fee - 1000)
         var unordered = Books(answers: false)
         #expect(unordered.take(.capture, 1000) == .state)

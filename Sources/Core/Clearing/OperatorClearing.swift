@@ -40,7 +40,7 @@ extension PaymentClearing {
         if let effect = payment.effects.first(where: {
             $0.isOpen && ($0.number == close || item != nil && $0.item == item)
         }) {
-            let code = close == nil ? "operator" : Reading.unproven
+            let code = close == nil ? Capture.givenUpCode : Reading.unproven
             try next.run(.effectRefused(number: effect.number, responseCode: code))
             if case .capture = effect.kind { next.correct() }
         } else if case .refund(let number)? = item {
@@ -75,8 +75,10 @@ extension PaymentClearing {
         if var line = given, let attempt = payment.attempts.last, attempt.arrangement != nil,
             attempt.trace.link == adjustment.link, line.kind != .other
         {
+            // As the line of our own capture it has to fit that, and cannot replace it.
+            let ours = line.kind == .capture ? payment.captureEffect?.trace : nil
             line.reference = ProcessorReference(
-                attempt.trace, of: attempt.trace, stem: payment.id.stem)
+                ours ?? attempt.trace, of: attempt.trace, stem: payment.id.stem)
             line.attemptID = attempt.isRegional ? line.attemptID : nil
             do {
                 var next = self

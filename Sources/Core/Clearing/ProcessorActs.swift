@@ -52,7 +52,11 @@ extension PaymentClearing {
             guard attempt.captured > 0 else { return }
             if let ours = payment.refund(orderedAs: notice.reference) {
                 try take(notice, about: ours, attempt)
-            } else if case .returned(let code) = notice.fact {
+            } else if case .returned(let code) = notice.fact,
+                attempt.hold?.captures.count == 1
+                    || notice.reference.sequence == payment.captureEffect?.trace.sequence
+            {
+                // The failure of a capture that was overtaken says nothing about its rival.
                 try returnCapture(code: code)
             }
         case .unknown(let type, _):
@@ -78,6 +82,7 @@ extension PaymentClearing {
             return
         }
         try adoptCapture(of: amount.minorUnits, attempt, called: nil, sequence: sequence)
+        try adoptRival(of: amount.minorUnits, attempt, called: line.attemptID, sequence: sequence)
         guard payment.amountCaptured == amount.minorUnits else {
             throw .broken(
                 .amount, "it has captured \(payment.amountCaptured), not \(amount.minorUnits)")
@@ -87,18 +92,23 @@ extension PaymentClearing {
 
     // MARK: Captures
 
-    private mutating func take(capture: ProcessorMovement, _ attempt: Attempt) throws(LineFault) {
-        guard capture.state != .pending, !attempt.isRegional else { return }
+    private mutating func take(capture: ProcessorMovement, _ before: Attempt) throws(LineFault) {
+        guard capture.state != .pending, !before.isRegional else { return }
         // It has overtaken the approval, whose answer is on its way.
-        guard attempt.state != .pending else { throw .tooEarly }
-        let amount = try money(capture.amount, of: attempt).minorUnits
-        try adoptCapture(of: amount, attempt, called: capture.attemptID)
-        let captured = payment.attempts[attempt.number].captured
+        guard before.state != .pending else { throw .tooEarly }
+        let amount = try money(capture.amount, of: before).minorUnits
+        try adoptCapture(of: amount, before, called: capture.attemptID)
+        // A failed one is recorded where ours is over, so that its late notice revives nothing.
+        if capture.state == .done || payment.statusName == .canceled {
+            try adoptRival(of: amount, before, called: capture.attemptID)
+        }
+        let attempt = payment.attempts[before.number]
+        let captured = attempt.captured
         let isAdopted = payment.captureEffect?.trace.sequence == attempt.trace.sequence
         if capture.state == .failed {
             // It may have failed because ours has taken the hold.
             guard isAdopted, captured == amount, attempt.isCalled(capture.attemptID) else { return }
-            return try returnCapture(code: "returned")
+            return try returnCapture(code: Capture.undoneCode)
         }
         guard captured > 0, attempt.isCalled(capture.attemptID) else {
             throw .broken(.state, "they have captured \(amount) of a hold that is not open with us")
@@ -126,6 +136,38 @@ extension PaymentClearing {
         }
         let sequence = sequence ?? attempt.trace.sequence
         try run(.processor(.unordered(.capture(amount: amount, sequence: sequence))))
+    }
+
+    /// The same for a hold that is not open with us. Has no consequence unless it is a
+    /// `RivalCapture` that fits.
+    mutating func adoptRival(
+        of amount: Int64, _ attempt: Attempt, called id: String?, sequence: UInt64? = nil
+    ) throws(LineFault) {
+        guard adopts, let rival = RivalCapture(of: attempt.number, in: payment),
+            amount > 0, amount <= rival.limit
+        else { return }
+        if attempt.hold != nil {
+            guard attempt.isCalled(id) else { return }
+        } else if attempt.processor == nil || attempt.arrangement?.usesPage == true {
+            // Refunds need the id of the hold, which the approval would have told.
+            guard let facts = id.flatMap({ ProcessorFacts(id: $0) }) else { return }
+            try run(.processor(.identified(attempt: attempt.number, facts)))
+        } else if id != nil, id != attempt.processor?.id {
+            return
+        }
+        let sequence = sequence ?? attempt.trace.sequence
+        try run(.processor(.unordered(.capture(amount: amount, sequence: sequence))))
+    }
+
+    /// The ids of the breaks that our order may have left, if the events adopt its rival.
+    var overtakenBreaks: [String] {
+        for case .processor(.overtaken(let attempt, _)) in events {
+            return [
+                ClearingBreak.prefix(ofCapturesOf: "\(payment.id)") + "0",
+                ClearingBreak.id(ofClose: attempt, in: payment.id),
+            ]
+        }
+        return []
     }
 
     // MARK: Refunds

@@ -7,7 +7,7 @@ import Primitives
 //   line                 may find                    events                  the line's account
 //   -------------------  --------------------------  ----------------------  ------------------
 //   capture              an accepted capture         acknowledged; settled   clearing
-//                        an open hold                adopted; settled        clearing
+//                        an open hold, or a rival    adopted; settled        clearing
 //   refund               a pending refund            concluded; settled      clearing
 //                        none                        adopted; settled        clearing
 //   refund_returned                                  concluded, settled      clearing
@@ -55,6 +55,12 @@ extension PaymentClearing {
         let amount = try money(line.gross, of: before)
         if line.kind == .capture, adopts {
             try adoptCapture(of: amount.minorUnits, before, called: line.attemptID)
+            // The line of our own capture is no rival of it, whatever its amount.
+            if payment.amountReceived == 0
+                || line.reference?.sequence != payment.captureEffect?.trace.sequence
+            {
+                try adoptRival(of: amount.minorUnits, before, called: line.attemptID)
+            }
         }
         let attempt = payment.attempts[before.number]
         guard attempt.captured > 0 else {
@@ -77,7 +83,8 @@ extension PaymentClearing {
         if attempt.isRegional, isUncounted, payment.surpluses.count < Surplus.countMax {
             throw .tooEarly
         }
-        guard payment.attempts[number].captured > 0 else {
+        let mayHaveRival = adopts && attempt.collectible == 0 && !payment.hasReturned(attempt)
+        guard attempt.captured > 0, !mayHaveRival else {
             throw .broken(.state, Self.earlyDispute)
         }
         var next = self
@@ -94,6 +101,8 @@ extension PaymentClearing {
         case .open, .accepted:
             // Refunds that wait behind it must not be sent.
             guard payment.effects.last == effect else {
+                // Its line must not be taken for a rival's.
+                let code = adopts ? Capture.undoneCode : code
                 return try run(.effectRefused(number: effect.number, responseCode: code))
             }
             // It was made, so the report has both of its lines.
@@ -128,7 +137,7 @@ extension PaymentClearing {
             guard ours != amount.minorUnits else { return }
             throw .broken(.amount, "\(ours) with us, \(amount.minorUnits) with them")
         }
-        let capture = SettlementItem.capture(attempt: attempt.number, number: 0)
+        let capture = SettlementItem.capture(attempt: attempt.number, number: attempt.lastCapture)
         let (isSettled, hadFailed) = (payment.hasSettled(attempt), payment.hasReturned(attempt))
         switch line.kind {
         case .capture:
@@ -139,7 +148,7 @@ extension PaymentClearing {
             return .processorClearing
         case .captureReturned:
             try expect(-attempt.captured)
-            try returnCapture(code: "returned")
+            try returnCapture(code: Capture.undoneCode)
             guard isSettled else { return try unpaired("no line has settled the capture") }
             return hadFailed ? try unpaired(Self.failedBefore) : .acquirerReceivable
         case .refund, .refundReturned:
@@ -279,19 +288,22 @@ extension PaymentClearing {
     }
 }
 
-extension Payment {
-    /// An attempt at a processor has one capture.
-    public var captureEffect: Effect? {
-        effects.first { if case .capture = $0.kind { true } else { false } }
-    }
+extension Attempt {
+    /// The number of the capture that counts: 1 where the processor's has overtaken ours.
+    fileprivate var lastCapture: Int { hold?.captures.last?.number ?? 0 }
+}
 
+extension Payment {
     /// A capture that fails before its line is settled with nothing, which does not count.
     fileprivate func hasSettled(_ attempt: Attempt) -> Bool {
-        let cause = LedgerEntry.Cause.settlement(.capture(attempt: attempt.number, number: 0))
+        let cause = LedgerEntry.Cause.settlement(
+            .capture(attempt: attempt.number, number: attempt.lastCapture))
         return ledger.contains { $0.cause == cause && $0.settledAmount == attempt.captured }
     }
 
     func hasReturned(_ attempt: Attempt) -> Bool {
-        ledger.contains { $0.cause == .captureReturned(attempt: attempt.number, capture: 0) }
+        ledger.contains {
+            $0.cause == .captureReturned(attempt: attempt.number, capture: attempt.lastCapture)
+        }
     }
 }

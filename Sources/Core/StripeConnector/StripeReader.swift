@@ -32,11 +32,22 @@ struct StripeReader {
         }
     }
 
-    /// The capture or cancel that a look-up of a card's attempt has found.
+    /// The capture or cancel that a look-up of a card's attempt has found, or the capture for which
+    /// Stripe has refused ours, or our cancel.
     var notices: [ProcessorNotice] {
+        if method == nil, let captured = capturedIntent { return StripeNotices.end(of: captured) }
         let intent = answer.call == .readSession ? session["payment_intent"] : intent
         guard isLookUp, method == nil, isOwn(intent), matches(intent) else { return [] }
         return StripeNotices.end(of: intent)
+    }
+
+    /// The attempt's intent in an error which proves that the call did nothing, as it is captured.
+    private var capturedIntent: JSONValue? {
+        let intent = answer.error["payment_intent"]
+        let isCaptured =
+            answer.error["code"] == "payment_intent_unexpected_state" && isOwn(intent)
+            && intent["status"] == "succeeded"
+        return isCaptured ? intent : nil
     }
 
     private var isLookUp: Bool {
@@ -194,12 +205,8 @@ struct StripeReader {
             return .approved()
         }
         if let decline = answer.decline { return .declined(decline) }
-        // Only another's capture leaves another amount. The error proves that ours did nothing.
-        let other = answer.error["payment_intent"]
-        if answer.error["code"] == "payment_intent_unexpected_state", isOwn(other),
-            other["status"] == "succeeded", let received = other["amount_received"].integer,
-            received != operation.amount
-        {
+        // Only another's capture leaves another amount. `notices` has it.
+        if let received = capturedIntent?["amount_received"].integer, received != operation.amount {
             return .declined(.invalidTransaction)
         }
         switch (answer.call, status) {

@@ -215,7 +215,7 @@ extension PaymentEvent {
         switch self {
         case .created(let facts): facts.at
         case .attemptStarted(let start): start.at
-        case .processor(.effectAccepted(_, let at)): at
+        case .processor(.effectAccepted(_, let at)), .processor(.overtaken(_, let at)): at
         case .processor(.reopened(_, _, let at)), .processor(.refused(_, _, _, let at)): at
         case .processor(.surplus(let event)): event.at
         case .deferral(.begun(let deferral)): deferral.stamp
@@ -372,6 +372,7 @@ extension ProcessorEvent {
                 ? "the processor's refund \(id) is taken for refund \(number)"
                 : "the processor calls refund \(number) \(id)"
         case .holdShortened: return "the processor ends the hold sooner"
+        case .overtaken: return "the processor has captured the hold without our order"
         }
     }
 }

@@ -237,5 +237,7 @@ extension Surplus {
 
 extension PaymentClearing {
     /// The ids of the breaks that its events resolve, if they are open.
-    public var endedBreaks: [String] { payment.endedBreaks(since: original, at: context.now) }
+    public var endedBreaks: [String] {
+        payment.endedBreaks(since: original, at: context.now) + overtakenBreaks
+    }
 }

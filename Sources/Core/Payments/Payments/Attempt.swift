@@ -287,7 +287,7 @@ public struct Hold: Hashable, Sendable {
 
     /// The captured amount, also of captures that are not acknowledged, or were rejected.
     @inline(__always)
-    public var captured: Int64 { captures.sum { $0.amount } }
+    public var captured: Int64 { captures.sum { $0.isOvertaken ? 0 : $0.amount } }
 
     /// The captured amount without rejected captures.
     @inline(__always)

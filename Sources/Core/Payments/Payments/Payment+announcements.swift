@@ -17,6 +17,7 @@
 //   the same, with a fallback      charge.failed
 //   captured, more to follow       charge.updated *, payment_intent.amount_capturable_updated
 //   last capture                   charge.captured, payment_intent.succeeded
+//   the processor's replaces it    charge.captured
 //   rest of the hold released      charge.captured *, payment_intent.succeeded
 //   every capture refused          charge.failed, payment_intent.payment_failed and .canceled
 //   canceled                       charge.refunded or charge.expired if there was a hold, and
@@ -89,6 +90,9 @@ extension Payment {
             // The cardholder is asked instead.
             if case .actionRequired? = next { return [] }
             return failure(of: number, next: next)
+        // A second success could make the shop deliver twice.
+        case .captured(let capture) where hasReplacedCapture:
+            return [Announcement(.chargeCaptured, capture.attempt)]
         case .captured(let capture) where isSaleInTwoSteps(capture.attempt):
             return [
                 Announcement(.chargeSucceeded, capture.attempt), Announcement(.paymentSucceeded),

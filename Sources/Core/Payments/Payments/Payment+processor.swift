@@ -49,6 +49,8 @@ public enum ProcessorEvent: Hashable, Sendable {
     case refundIdentified(number: Int, RefundIdentity)
     /// The processor's deadline has come after the approval.
     case holdShortened(attempt: Int, expires: Timestamp)
+    /// The processor has captured the hold against our order: see `RivalCapture.swift`.
+    case overtaken(attempt: Int, at: Timestamp)
 }
 
 extension Payment {
@@ -176,6 +178,7 @@ extension Payment {
                 && identity.origin != .adopted && refund(withID: identity.id) == nil
         case .holdShortened(let number, let end):
             return status == .requiresCapture(attempt: number) && end < (expires ?? end)
+        case .overtaken(let number, _): return RivalCapture(of: number, in: self) != nil
         }
     }
 
@@ -196,6 +199,7 @@ extension Payment {
             if effect == nil { attempts[number].refusal = refusal }
         case .refundIdentified(let number, let identity): refunds[number].identity = identity
         case .holdShortened(let number, let end): try changeHold(number) { $0.expires = end }
+        case .overtaken(let number, let at): try reopenOvertaken(number, at: at)
         }
     }
 }
@@ -252,6 +256,7 @@ extension ProcessorEvent: BinaryCodable {
             if let effect { writer.fields(effect) }
         case .refundIdentified(let number, let identity): writer.fields(30, number, identity)
         case .holdShortened(let attempt, let expires): writer.fields(31, attempt, expires)
+        case .overtaken(let attempt, let at): writer.fields(35, attempt, at)
         }
     }
 
@@ -273,6 +278,7 @@ extension ProcessorEvent: BinaryCodable {
             self = .refused(attempt: attempt, effect: effect, refusal, at: at)
         case 30: self = .refundIdentified(number: try reader.readIndex(), try reader.field())
         case 31: self = .holdShortened(attempt: try reader.readIndex(), expires: try reader.field())
+        case 35: self = .overtaken(attempt: try reader.readIndex(), at: try reader.field())
         default: throw .invalid(what: "processor's event", offset: start)
         }
     }

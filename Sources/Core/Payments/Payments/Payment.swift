@@ -76,6 +76,7 @@ public import Primitives
 // A processor over HTTPS adds `processor` events, and closes at `expire` and `cancel` what it has
 // accepted (`Payment+processor.swift`).
 // It may also capture, refund or end a hold on its own (`UnorderedAct.swift`).
+// Its capture also ends a payment that is canceled, or has failed (`RivalCapture.swift`).
 // A regional method adds credits and surpluses (`Payment+payer.swift`).
 // A payment without a link may be deferred (`Payment+deferral.swift`).
 // `quoted` precedes the events that need another exchange rate (`Converter.swift`).
@@ -168,7 +169,7 @@ public enum PaymentStatus: Hashable, Sendable {
     case requiresCapture(attempt: Int)
     /// The attempt's money was captured. Final, unless the acquirer refuses every capture.
     case succeeded(attempt: Int)
-    /// No money has come, and none will. Final.
+    /// No money has come. Final, unless a processor tells that it has captured the hold.
     case canceled(at: Timestamp, reason: CancellationReason?)
 }
 

@@ -14,6 +14,13 @@ public enum UnorderedAct: Hashable, Sendable {
 extension Payment {
     public func refund(withID id: String) -> Refund? { refunds.first { $0.processorID == id } }
 
+    /// The refunds behind an open effect.
+    var unsentRefunds: [Refund] {
+        effects.filter { $0.isOpen }.dropFirst().compactMap {
+            if case .refund(let number) = $0.kind { refunds[number] } else { nil }
+        }
+    }
+
     /// No events for an act that the payment's state does not allow.
     func decide(_ act: UnorderedAct, _ context: DecisionContext) -> [PaymentEvent] {
         guard let attempt = attempts.last, attempt.arrangement != nil else { return [] }
@@ -27,13 +34,21 @@ extension Payment {
             number: effects.count, at: context.now, isDeferred: false)
         switch act {
         case .capture(let amount, let sequence):
-            guard amount > 0, amount <= amountCapturable, sequence < .max else { return [] }
+            guard amount > 0, sequence < .max else { return [] }
+            var first: [PaymentEvent] = []
+            if amount > amountCapturable {
+                guard context.clusterVersion.supports(.processorActs),
+                    let events = RivalCapture(of: attempt.number, in: self)?
+                        .reopening(for: amount, at: context.now)
+                else { return [] }
+                first = events
+            }
             let fee = context.fees.fee(
                 for: Money(minorUnits: amount, currency: terms.amount.currency))
             let made = CaptureMade(
                 attempt: attempt.number, amount: amount, fee: fee, isFinal: true, at: context.now,
                 advice: trace(sequence), release: nil)
-            return [.captured(made), answered]
+            return first + [.captured(made), answered]
         case .end(let isExpiry):
             guard openHold != nil else { return [] }
             let reason: CancellationReason? = isExpiry ? .automatic : nil
@@ -53,11 +68,9 @@ extension Payment {
     /// them.
     private func decideAdoption(of refund: Refund) -> [PaymentEvent] {
         var (after, events) = (self, [PaymentEvent]())
-        for effect in effects.reversed() where effect.isOpen && effect.number != nextEffect?.number
-        {
-            guard case .refund(let number) = effect.kind, refund.counts,
-                refund.amount > after.amountRefundable
-            else { continue }
+        for unsent in unsentRefunds.reversed() {
+            guard refund.counts, refund.amount > after.amountRefundable else { continue }
+            let number = unsent.number
             events.append(.refundCanceled(number: number, at: refund.created))
             guard (try? after.cancelRefund(number, refund.created)) != nil else { return [] }
         }

@@ -89,6 +89,7 @@ extension PaymentEvent {
         case .processor(.effectAccepted): "effect_accepted"
         case .processor(.refundIdentified): "refund_identified"
         case .processor(.holdShortened): "hold_shortened"
+        case .processor(.overtaken): "order_overtaken"
         case .processor(.reopened): "close_withdrawn"
         case .processor(.refused): "call_refused"
         case .processor(.surplus(let event)): event.step.name

@@ -150,6 +150,26 @@ extension ShardGateway {
         return (reading, last)
     }
 
+    /// Commits the processor's own capture for which it has refused our capture or close, so that
+    /// the refusal finds nothing to cancel. False when that has to be tried again.
+    func takeRival(
+        in answer: LinkMessage?, readAs reading: Reading, of operation: LinkOperation
+    ) async -> Bool {
+        switch (operation.kind, reading) {
+        case (.capture, .declined), (.reverse, .notFound): break
+        default: return true
+        }
+        let link = operation.trace.link
+        guard let connector = routing.links?.connector(of: link) as? any WebConnector,
+            let answer, let web = try? WebAnswer(encoded: answer.bytes)
+        else { return true }
+        for notice in connector.notices(in: web, to: operation) {
+            guard case .captured = notice.fact else { continue }
+            return await take(notice, link: link, account: operation.account)
+        }
+        return true
+    }
+
     /// Commits the consequence of a verified notice. True once that is done, or if it has none.
     ///
     /// - Parameter account: the merchant whose credential has signed it; nil for the link's.

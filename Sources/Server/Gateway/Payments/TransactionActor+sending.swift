@@ -441,9 +441,9 @@ extension TransactionActor {
         }
         let reply = await send(message, card, to: link, reversing: request, over: links)
         if case .notSent = reply { return nil }
-        var reading = Reading.unknown
+        var (reading, last) = (Reading.unknown, LinkMessage?.none)
         if case .answered(let answer, _) = reply {
-            reading = connector.read(answer, to: operation)
+            (reading, last) = (connector.read(answer, to: operation), answer)
             let reason = retries.reason(
                 connector.refusal(in: answer), readAs: reading, of: sequence)
             if let reason { await advance(reason) }
@@ -460,8 +460,12 @@ extension TransactionActor {
         // Also if the result is not committed, the next sending is a repetition.
         if mayRefund { sentEffects.insert(sequence) }
         defer { if mayRefund { refundSentAt[sequence] = loop.now + shard.options.sendWithin } }
-        if case .follow = reading { reading = await shard.follow(reading, of: operation).reading }
-        if let input = input(reading, operation) { return input }
+        if case .follow = reading { (reading, last) = await shard.follow(reading, of: operation) }
+        if await shard.takeRival(in: last, readAs: reading, of: operation),
+            let input = input(reading, operation)
+        {
+            return input
+        }
         sentEffects.insert(sequence)
         return nil
     }

@@ -72,9 +72,10 @@ extension GatewayMachine {
         _ before: Review?, of payment: Payment, _ group: GroupID,
         _ table: inout AggregateTable<GatewayAggregate>
     ) -> Announcement? {
-        guard let review = payment.review, review != before, before?.closing == nil else {
-            return nil
-        }
+        guard let review = payment.review, review != before,
+            // A processor's own capture may revive a canceled payment.
+            before?.closing == nil || review.closing == nil
+        else { return nil }
         let isOpen = review.closing == nil
         let place = PaymentIndexEntry(
             payment: payment.id, number: review.attempt, created: review.opened,

@@ -26,7 +26,7 @@ public struct HourTotals: Hashable, Sendable {
 
     public static func hour(of time: Timestamp) -> Int64 { max(0, time.seconds) / 3600 }
 
-    /// - Parameter captured: by these events.
+    /// - Parameter captured: by these events; negative where a smaller capture replaces ours.
     package mutating func count(_ events: [PaymentEvent], captured: Int64, _ currency: Currency) {
         for event in events {
             switch event {
@@ -38,7 +38,7 @@ public struct HourTotals: Hashable, Sendable {
             default: continue
             }
         }
-        guard captured > 0 else { return }
+        guard captured != 0 else { return }
         if let place = volumes.firstIndex(where: { $0.currency == currency }) {
             volumes[place].minorUnits += captured
         } else {

@@ -84,7 +84,7 @@ struct NoticeKeeper {
         var kept = await replica.clearingBreak(ClearingBreak.id(ofKept: subject))
         // A notice from before version 20 has left none. A line fails a capture as "returned".
         if kept == nil, let id = PaymentID(subject), let payment = await replica.payment(id),
-            case .refused(let code, _)? = payment.captureEffect?.state, code != "returned"
+            case .refused(let code, _)? = payment.captureEffect?.state, code != Capture.undoneCode
         {
             kept = await keptBreak(of: payment)
         }
@@ -119,7 +119,9 @@ struct NoticeKeeper {
         else { return [] }
         let id = ClearingBreak.id(ofRefund: line.kind == .refund ? line.id : nil, in: payment)
         let known = await replica.clearingBreak(id)
-        guard known?.resolution == nil, known != nil || line.kind == .refund else { return [] }
+        let captured = await replica.payment(payment)?.amountCaptured
+        let mayBeAdopted = line.kind == .refund || captured != found.difference?.minorUnits
+        guard known?.resolution == nil, known != nil || mayBeAdopted else { return [] }
         var ended =
             known
             ?? ClearingBreak(
@@ -168,7 +170,10 @@ extension ProcessorNotice {
     }
 
     fileprivate func mayAdopt(into payment: Payment) -> Bool {
-        refundID.map { payment.refund(withID: $0) == nil } ?? false
+        if case .captured(let capture) = fact {
+            return capture.state == .done || payment.amountReceived == 0
+        }
+        return refundID.map { payment.refund(withID: $0) == nil } ?? false
     }
 
     fileprivate var isOfFailure: Bool {

@@ -96,6 +96,12 @@ struct ActChecks {
             names += one.payment.refunds.filter(\.isAdopted).map { _ in "adopted_refund" }
             if one.theirs.contains(where: \.isCapturedUnasked), one.payment.amountReceived > 0 {
                 names.append("adopted_capture")
+                // Any effect beside it and our refunds is an order that it has overtaken.
+                if one.payment.effects.count > one.payment.refunds.count(where: { !$0.isAdopted })
+                    + 1
+                {
+                    names.append("adopted_rival_capture")
+                }
             }
             if one.payment.disputes.count > 1 { names.append("adopted_second_dispute") }
         }

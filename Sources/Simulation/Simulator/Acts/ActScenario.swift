@@ -277,7 +277,7 @@ private final class ActRun: @unchecked Sendable {
         }
     }
 
-    /// A capture that another has overtaken may be repeated until an operator ends it.
+    /// A capture that another has overtaken may be repeated until that one's line comes.
     private func waitForMessages() throws {
         var open: [Payment] = []
         let end = world.elapsed + Self.repetitionTime

@@ -23,9 +23,6 @@ struct PaymentComparison {
     enum Cause: String {
         /// No batch has its money.
         case elsewhere = "settled_elsewhere"
-        /// The processor has captured against our cancel or our capture of another amount, or
-        /// Adyen has told the refusal of ours before the capture that was the reason for it.
-        case rivalCapture = "capture_against_an_order"
         /// The processor has not made a capture that was ordered, or has undone it.
         case failedCapture = "capture_failed"
         /// The processor has refunded while a refund of ours, which it never made, held the money.
@@ -114,7 +111,6 @@ struct PaymentComparison {
         let hasOwnRefund = refunds.contains { $0.reference.isEmpty }
         let all: [(Cause, Bool)] = [
             (.elsewhere, theirs.contains(where: \.isElsewhere)),
-            (.rivalCapture, theirs.contains(where: isCapturedAgainstOrder)),
             (.failedCapture, payment.amountCaptured > journaled.captured),
             (.rivalRefund, isRefundUnmade && hasOwnRefund),
             (
@@ -127,7 +123,7 @@ struct PaymentComparison {
                     }
             ),
             (.unconfirmed, losesNotices && isWaitingForAdyen),
-            (.unprovenClose, payment.effects.contains(where: Self.isRefusedClose)),
+            (.unprovenClose, payment.effects.contains(where: isRefusedClose)),
             (.undeductedRefund, isRefundUndeducted),
             (.refusedSurplus, isSurplusObstructed),
         ]
@@ -146,31 +142,20 @@ struct PaymentComparison {
             && (payment.nextEffect != nil || !payment.refundsAtProcessor.isEmpty)
     }
 
-    private static func isRefusedClose(_ effect: Effect) -> Bool {
-        if case (.reversal, .refused) = (effect.kind, effect.state) { true } else { false }
-    }
-
-    private func isCapturedAgainstOrder(_ journaled: JournaledPayment) -> Bool {
-        guard journaled.isCapturedUnasked,
-            let attempt = payment.attempts.first(where: { $0.trace.reference == journaled.attempt })
-        else { return false }
-        // An adopted capture or cancel has the attempt's trace.
-        return payment.effects.filter { $0.trace != attempt.trace }.contains { effect in
-            if case .capture(attempt.number, _, let amount) = effect.kind {
-                if journaled.kind == .adyen, journaled.captured > 0, case .refused = effect.state {
-                    return true
-                }
-                return amount != journaled.sum(.capture)
-            }
-            return effect.kind == .reversal(.authorization(attempt: attempt.number))
+    /// The capture of its hold ends the break of a close.
+    private func isRefusedClose(_ effect: Effect) -> Bool {
+        guard case (.reversal(let request), .refused) = (effect.kind, effect.state) else {
+            return false
         }
+        let attempt = payment.attempts[request.attempt]
+        return attempt.isRegional || attempt.captured == 0
     }
 
     /// Whether an open break stands for a difference, or the gateway could not have heard of it.
     private var mayDiffer: Bool {
         let causes = causes
         if losesNotices, causes.contains(.elsewhere) { return true }
-        let rivals: [Cause] = [.rivalCapture, .rivalRefund, .disputedRefund, .unconfirmed]
+        let rivals: [Cause] = [.rivalRefund, .disputedRefund, .unconfirmed]
         return !breaks.isEmpty && causes.contains(where: rivals.contains)
     }
 
