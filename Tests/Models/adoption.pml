@@ -1,7 +1,8 @@
-/* One hold and its refunds at a processor that also acts on its own. `processor.pml` has the way to
- * the hold.
+/* One hold, its refunds and its dispute at a processor that also acts on its own. `processor.pml`
+ * has the way to the hold.
  *
  *   the processor   captures the hold or ends it; makes two refunds, and ours, all of one amount
+ *                   with DISPUTES, in place of refunds: a chargeback, its reversal, a second one
  *   it tells        by notices, which come twice or never, and by one line for each movement
  *   the gateway     captures, sends one refund, and takes each fact as `ProcessorActs.swift` does
  *
@@ -10,15 +11,22 @@
  * What is promised
  *   bookedTwice    no more refunds are booked than the processor has made
  *   capturedDead   no capture is committed after the hold's deadline
- *   leftOut        in the end every refund is booked, and the capture if there is one
+ *   takenTwice     the merchant never bears the disputed amount twice
+ *   leftOut        in the end every refund is booked, and the capture if there is one; the merchant
+ *                  bears the disputed amount just if the processor has it
+ *   leftBreak      in the end the breaks of a dispute's lines cancel out, unless the line of the
+ *                  second chargeback has overtaken that of the reversal
  *   leftHeld       in the end no hold is open with us
  *
- * What is assumed: the gateway's steps are commits, so a change of leader adds no order. A refund's
- * line comes after the capture's. Our refund acts once under its key, however late it arrives.
+ * What is assumed: the gateway's steps are commits, so a change of leader adds no order. The line
+ * of a refund or dispute comes after the capture's. Our refund acts once under its key, however
+ * late it arrives.
  *
- * Not in the model: amounts, refunds that fail, disputes. `ActsExplorer.swift` has the first two.
+ * Not in the model: amounts, refunds that fail, a second dispute with a case of its own. The
+ * explorers of `PaymentsTests` have these.
  *
- * What must fail: NO_IDS, KEEPS_MATCH, NO_DEADLINE. What must be found: WITNESS_BOTH.
+ * What must fail: NO_IDS, KEEPS_MATCH, NO_DEADLINE, NO_CASE, STAYS_WON. What must be found:
+ * WITNESS_BOTH, WITNESS_PAIR.
  */
 
 #define OURS 0  /* the id of our refund; 1 and 2 are the processor's own */
@@ -30,10 +38,19 @@ mtype:hold = { held, taken, ended };
 mtype:hold host = held;
 bool isLate;           /* the hold's deadline has passed */
 bool made[3];
-byte toldCount[3];     /* of its notice */
+byte toldCount[3];     /* of the notice of a refund, or of a dispute's step */
 bool lineRead[3];
 bool captureRead;
 bool flying;           /* our refund, or a repetition of it */
+
+/* The steps of the dispute. */
+#define CHARGEBACK 0
+#define REVERSAL 1
+#define SECOND 2
+byte stepCount;
+bool isOver;           /* no further step follows */
+bool stepRead[3];      /* its line */
+bool isOvertaken;      /* the reversal's line, by the second chargeback's */
 
 #define madeCount (made[0] + made[1] + made[2])
 
@@ -45,11 +62,16 @@ mtype:status status = authorized;
 mtype:refund ours = unordered;
 byte oursID = NONE;
 byte adopted[3];
+mtype:dispute = { undisputed, open, won, lost };
+mtype:dispute first = undisputed;
+bool hasSecond;        /* another dispute, which is lost at once */
+short unpaired;        /* the sum of the lines that are breaks, in disputed amounts */
 
 #define isOpen (status == authorized || status == capturing)
 #define bookedCount ((ours == paid) + adopted[0] + adopted[1] + adopted[2])
+#define borneCount ((first == open || first == lost) + hasSecond)
 
-bool bookedTwice, capturedDead, leftOut, leftHeld, witness;
+bool bookedTwice, takenTwice, capturedDead, leftOut, leftBreak, leftHeld, witness;
 
 inline promise(isBroken, condition) {
     isBroken = !(condition);
@@ -91,6 +113,47 @@ inline takeRefund(id) {
     promise(witness, !isWitness)
 }
 
+#if defined(NO_CASE)
+#define opensSecond (first != undisputed)
+#elif defined(STAYS_WON)
+#define opensSecond false
+#else
+#define opensSecond (first == won)
+#endif
+
+/* As `ProcessorClearing.swift` does. An earlier step than ours changes nothing. */
+inline takeStep(step, isLine) {
+    if
+    :: status != captured
+    :: status == captured && step == CHARGEBACK -> first = (first == undisputed -> open : first)
+    :: status == captured && step == REVERSAL ->
+        if
+        :: first == lost -> unpaired = unpaired + isLine
+        :: else -> first = won
+        fi
+    :: status == captured && step == SECOND ->
+        if
+        :: first == lost ->
+            unpaired = unpaired - isLine;
+#ifdef WITNESS_PAIR
+            promise(witness, !(isLine && unpaired == 0))
+#endif
+        :: first != lost && opensSecond -> hasSecond = true
+        :: else -> first = (first == won -> won : lost)
+        fi
+    fi;
+    promise(takenTwice, borneCount <= 1)
+}
+
+#define DISPUTE_STEPS(step) \
+    :: atomic { step < stepCount && toldCount[step] < 2 \
+         -> toldCount[step]++; takeStep(step, false) } \
+    :: atomic { step < stepCount && toldCount[step] < 2 -> toldCount[step] = 2 } \
+    :: atomic { step < stepCount && captureRead && !stepRead[step] \
+         -> stepRead[step] = true; \
+            isOvertaken = isOvertaken || (stepRead[SECOND] && !stepRead[REVERSAL]); \
+            takeStep(step, true) }
+
 #define REFUND_STEPS(id) \
     :: atomic { made[id] && toldCount[id] < 2 -> toldCount[id]++; takeRefund(id) } \
     :: atomic { made[id] && toldCount[id] < 2 -> toldCount[id] = 2 } \
@@ -104,9 +167,6 @@ endQuiet:
     :: atomic { host == held -> host = taken }
     :: atomic { host == held -> host = ended }
     :: atomic { !isLate -> isLate = true; host = (host == held -> ended : host) }
-    :: atomic { host == taken && !made[1] -> made[1] = true }
-    :: atomic { made[1] && !made[2] -> made[2] = true }
-    :: atomic { flying -> flying = false; made[OURS] = true }
     /* The gateway. */
     :: atomic { status == authorized && mayCapture
          -> status = capturing; promise(capturedDead, !isLate) }
@@ -116,11 +176,24 @@ endQuiet:
     /* After our cancel the capture's line is a break, as are those of its refunds. */
     :: atomic { host == taken && !captureRead && status != canceled
          -> captureRead = true; status = captured }
+#ifdef DISPUTES
+    /* The dispute may end after any step. */
+    :: atomic { host == taken && stepCount < 3 && !isOver -> stepCount++ }
+    :: atomic { !isOver -> isOver = true }
+    DISPUTE_STEPS(CHARGEBACK)
+    DISPUTE_STEPS(REVERSAL)
+    DISPUTE_STEPS(SECOND)
+#else
+    /* The refunds. */
+    :: atomic { host == taken && !made[1] -> made[1] = true }
+    :: atomic { made[1] && !made[2] -> made[2] = true }
+    :: atomic { flying -> flying = false; made[OURS] = true }
     :: atomic { status == captured && ours == unordered -> ours = requested }
     :: atomic { ours == requested && !flying && !made[OURS] -> flying = true }
     REFUND_STEPS(0)
     REFUND_STEPS(1)
     REFUND_STEPS(2)
+#endif
     od
 }
 
@@ -128,6 +201,8 @@ active proctype Audit() {
     atomic {
         timeout;
         promise(leftOut, status == canceled || (host == taken && bookedCount == madeCount));
+        promise(leftOut, status == canceled || borneCount == stepCount % 2);
+        promise(leftBreak, unpaired == 0 || isOvertaken);
         promise(leftHeld, !isOpen)
     }
 }
