@@ -28,6 +28,30 @@ import Testing
         #expect(explorer.witnesses == ["ours exists beside its match", "a match spares ours"])
     }
 
+    @Test(
+        "no order of notices and lines loses or doubles a chargeback",
+        arguments: DisputeExplorer.Naming.allCases)
+    func exploredDisputes(naming: DisputeExplorer.Naming) {
+        var explorer = DisputeExplorer(naming)
+        explorer.explore()
+        print("disputes of processors: \(explorer.stateCount) states")
+        #expect(explorer.violations == [])
+        let early = naming == .ownCase ? "a line waits for its case" : "two breaks cancel out"
+        #expect(explorer.witnesses == ["a second dispute", early])
+    }
+
+    @Test("in every order of captures, cancels and expiries a hold ends as at the processor")
+    func exploredHolds() {
+        var explorer = HoldExplorer()
+        explorer.explore()
+        print("holds at processors: \(explorer.stateCount) states")
+        #expect(explorer.violations == [])
+        #expect(
+            explorer.witnesses == [
+                "an untold end meets a capture", "a capture is told after our cancel or refusal",
+            ])
+    }
+
     @Test("a hold ends at the processor's deadline, and is not captured afterwards")
     func deadline() {
         let end = Fixture.start.advanced(byMilliseconds: 86_400_000)
