@@ -172,10 +172,9 @@ endQuiet:
          -> status = capturing; promise(capturedDead, !isLate) }
     :: atomic { status == authorized && isLate -> status = canceled }
     :: atomic { isOpen && host == ended -> status = canceled }
-    :: atomic { isOpen && host == taken -> status = captured }
-    /* After our cancel the capture's line is a break, as are those of its refunds. */
-    :: atomic { host == taken && !captureRead && status != canceled
-         -> captureRead = true; status = captured }
+    /* The capture is adopted also after our cancel, as `RivalCapture.swift` does. */
+    :: atomic { status != captured && host == taken -> status = captured }
+    :: atomic { host == taken && !captureRead -> captureRead = true; status = captured }
 #ifdef DISPUTES
     /* The dispute may end after any step. */
     :: atomic { host == taken && stepCount < 3 && !isOver -> stepCount++ }
@@ -200,8 +199,8 @@ endQuiet:
 active proctype Audit() {
     atomic {
         timeout;
-        promise(leftOut, status == canceled || (host == taken && bookedCount == madeCount));
-        promise(leftOut, status == canceled || borneCount == stepCount % 2);
+        promise(leftOut, (status == captured) == (host == taken) && bookedCount == madeCount);
+        promise(leftOut, borneCount == stepCount % 2);
         promise(leftBreak, unpaired == 0 || isOvertaken);
         promise(leftHeld, !isOpen)
     }
