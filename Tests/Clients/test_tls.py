@@ -63,6 +63,21 @@ def test_a_refused_body_ends_no_other_stream(demo: Demo) -> None:
     assert curl(demo, "--http2", *code) == "200"
 
 
+@pytest.mark.parametrize("version", ["1.1", "2"])
+def test_a_long_result_reaches_the_return_page(demo: Demo, version: str) -> None:
+    def status(page: str, length: int) -> str:
+        """Of the first request of a connection, and of a later one."""
+        query = "?redirectResult=" + ("Ab" * 9 + "%2B%2F") * (length // 20)
+        url = f"{demo.node['https']}/{page}/test/acct_0/pi_0_secret_0{query}"
+        authority = demo.folder / "authority" / "authority.crt"
+        words = ["curl", "-s", f"--http{version}", "--cacert", authority, "-w", "%{http_code} "]
+        words += ["-o", "/dev/null", url] * 2
+        return subprocess.check_output(words, text=True, timeout=60)
+
+    assert status("processor_return", 20_000) == status("processor_return", 20) == "404 404 "
+    assert status("processor_action", 20_000) == "431 431 "
+
+
 def test_older_versions_and_foreign_names_are_refused(demo: Demo) -> None:
     address = urlsplit(demo.node["https"])
     old = trusting(demo)

@@ -15,6 +15,8 @@ struct GatedChannel<Inner: ServerChildChannel>: ServerChildChannel {
     let listener: ListenerConnections
     /// Only for a responder that neither blocks nor computes for long.
     let staysOnThread: Bool
+    /// The bound on a head of HTTP/2, where the library's 16 KiB are too few.
+    var headByteCountMax: Int?
 
     func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
         let connection = ClientConnection(from: channel.remoteAddress?.ipAddress, to: listener)
@@ -23,8 +25,14 @@ struct GatedChannel<Inner: ServerChildChannel>: ServerChildChannel {
         } catch {
             return channel.eventLoop.makeFailedFuture(error)
         }
-        return inner.setup(channel: channel, logger: logger).map {
-            Value(inner: $0, connection: connection)
+        return inner.setup(channel: channel, logger: logger).flatMapThrowing {
+            [headByteCountMax] value in
+            // The handlers of HTTP come behind it, once TLS has chosen the version.
+            if let headByteCountMax {
+                try channel.pipeline.syncOperations.addHandler(
+                    HeadRoom(byteCountMax: headByteCountMax))
+            }
+            return Value(inner: value, connection: connection)
         }
     }
 

@@ -71,7 +71,8 @@ public struct IngressServer: Service {
                     plus: ProcessorReturn.resultByteCountMax))
             try await run(
                 MerchantResponder(backend: backend, options: options), configuration,
-                staysOnThread: true, onDrop: { backend.drops.add(1, $0.rawValue) })
+                staysOnThread: true, room: ProcessorReturn.resultByteCountMax,
+                onDrop: { backend.drops.add(1, $0.rawValue) })
         case .administration(let backend):
             try await run(AdminResponder(backend: backend), plainConfiguration)
         case .monitoring(let backend, let token):
@@ -93,6 +94,7 @@ public struct IngressServer: Service {
     private func run(
         _ responder: some Responder,
         _ configuration: HTTP1Channel.Configuration, staysOnThread: Bool = false,
+        room: Int? = nil,
         onDrop: @escaping @Sendable (ConnectionDrop) -> Void = { _ in }
     ) async throws {
         let (address, onListening) = (options.address, onListening)
@@ -109,7 +111,11 @@ public struct IngressServer: Service {
                 inner: try HTTP2UpgradeChannel(
                     tlsConfiguration: certificate.configuration, configuration: http2,
                     responder: responder),
-                listener: listener, staysOnThread: staysOnThread)
+                listener: listener, staysOnThread: staysOnThread,
+                // HTTP/2 counts 32 bytes more for each field.
+                headByteCountMax: room.map {
+                    $0 + options.headerListByteCountMax + 32 * options.headerFieldCountMax
+                })
         }
         let binding = ServerConfiguration(
             address: .hostname(address.host, port: Int(address.port)),
