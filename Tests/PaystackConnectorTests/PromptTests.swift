@@ -71,7 +71,7 @@ import WebWire
             ).map(\.fact)
         }
         let documented = [
-            "charge.dispute": "create remind resolve", "customeridentification": "failed success",
+            "customeridentification": "failed success",
             "dedicatedaccount.assign": "failed success", "invoice": "create payment_failed update",
             "paymentrequest": "pending success", "transfer": "failed reversed success",
             "refund": "failed needs-attention pending processed processing",
@@ -86,6 +86,32 @@ import WebWire
             try facts("charge.undone") == [
                 .unknown(type: "charge.undone", BookAmount(50_000, "kes"))
             ])
+    }
+
+    @Test("a dispute is reported once, and again unless it is declined") func disputes() throws {
+        try wallet.sell()
+        let paid = try #require(try wallet.notices(wallet.events[0]).first).reference
+        func notices(_ step: String, _ resolution: String, domain: String = "test") throws
+            -> [ProcessorNotice]
+        {
+            let event = """
+                {"event":"charge.dispute.\(step)","data":{"id":7,"domain":"\(domain)",
+                "refund_amount":5700,"currency":"KES","resolution":\(resolution),
+                "transaction_reference":null,"transaction":{"reference":"\(paid)"}}}
+                """
+            return try wallet.notices(Array(event.utf8))
+        }
+        let opened = ProcessorNotice(
+            paid, .unknown(type: "charge.dispute.create", nil), id: "dispute_7")
+        let lost = ProcessorNotice(
+            paid, .unknown(type: "charge.dispute.resolve", nil), id: "resolved_7")
+        #expect(try notices("create", "null") == [opened])
+        #expect(try notices("remind", "null") == [opened])
+        for resolution in [#""auto-accepted""#, #""merchant-accepted""#, "null"] {
+            #expect(try notices("resolve", resolution) == [lost])
+        }
+        #expect(try notices("resolve", #""declined""#) == [])
+        #expect(throws: NoticeFault.foreign) { try notices("create", "null", domain: "live") }
     }
 
     @Test("a refusal has Paystack's code, and a decline is none") func reasons() {

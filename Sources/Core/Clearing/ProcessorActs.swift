@@ -60,9 +60,9 @@ extension PaymentClearing {
                 try returnCapture(code: code)
             }
         case .unknown(let type, _):
-            let name = type.isToken ? " \(type)" : ""
+            let name = type.filter { $0 != "." }.isToken ? " \(type)" : ""
             throw .broken(
-                .missingWithUs, "an event of the unknown type\(name) may have moved money")
+                .missingWithUs, "an event\(name) that Sunny does not book may have moved money")
         case .approved, .declined, .changed, .received, .ended: break
         }
     }

@@ -26,7 +26,7 @@ public struct ProcessorNotice: Hashable, Sendable {
         case refunded(ProcessorMovement)
         /// The hold with this `ProcessorFacts.id` is over. For any other attempt it means `done`.
         case ended(attemptID: String?, isExpiry: Bool)
-        /// A type that the connector does not know, and that may have moved this amount.
+        /// A type that the connector cannot book, and that may have moved this amount.
         case unknown(type: String, BookAmount?)
     }
 

@@ -12,10 +12,12 @@ enum PaystackEvent {
         "refund.needs-attention",
     ]
 
+    private static let disputes: Set = [
+        "charge.dispute.create", "charge.dispute.remind", "charge.dispute.resolve",
+    ]
+
     /// The other events of Paystack's documentation, which move no money of a payment.
     private static let passedOver: Set = [
-        // The money of a dispute that is accepted leaves as a refund.
-        "charge.dispute.create", "charge.dispute.remind", "charge.dispute.resolve",
         // About customers and their accounts.
         "customeridentification.failed", "customeridentification.success",
         "dedicatedaccount.assign.failed", "dedicatedaccount.assign.success",
@@ -39,7 +41,7 @@ enum PaystackEvent {
         }
         guard !passedOver.contains(type) else { return nil }
         let data = event["data"]
-        guard type == "charge.success" || refunds.contains(type) else {
+        guard type == "charge.success" || refunds.contains(type) || disputes.contains(type) else {
             let reference =
                 data["reference"].reference ?? data["transaction_reference"].reference
                 ?? data["transaction"]["reference"].reference
@@ -49,11 +51,27 @@ enum PaystackEvent {
             }
         }
         guard data["domain"] == (isLive ? "live" : "test") else { throw .foreign }
+        if disputes.contains(type) { return notice(ofDispute: data, type) }
         // An event without the refund's note is covered by the list of refunds.
         guard type == "charge.success" else { return data.refundNotice }
         guard let reference = data["reference"].reference else { return nil }
         guard let credit = data.credit else { throw .unreadable }
         return ProcessorNotice(reference, .received(credit))
+    }
+
+    /// A break for a dispute, which Paystack accepts unless it is answered within hours, and
+    /// another once it is accepted. Neither has an amount to book: the settlement deducts the
+    /// money, as a refund or as a break of its own, and the merchant must not bear it twice.
+    private static func notice(ofDispute data: JSONValue, _ type: String) -> ProcessorNotice? {
+        let isResolved = type == "charge.dispute.resolve"
+        guard !isResolved || data["resolution"] != "declined",
+            let reference = data["transaction"]["reference"].reference
+                ?? data["transaction_reference"].reference
+        else { return nil }
+        let step = isResolved ? type : "charge.dispute.create"
+        return ProcessorNotice(
+            reference, .unknown(type: step, nil),
+            id: "\(isResolved ? "resolved" : "dispute")_\(data.id ?? 0)")
     }
 
     /// Without digits, so that no number of a card or a phone gets into a break.
