@@ -121,6 +121,24 @@ def test_a_refused_report_key_fails_the_check(shop: ProcessorDemo, tmp_path: Pat
     assert "HTTP 401" in cases["reports"]["detail"] and "report_key" in cases["reports"]["detail"]
 
 
+def test_the_check_tells_a_wrong_address_from_a_missing_report(shop: ProcessorDemo) -> None:
+    def reports() -> tuple[str, str]:
+        case = check(shop, ADYEN, "--wait", 0)[1]["reports"]
+        return case["result"], case["detail"]
+
+    result, detail = reports()
+    assert result == "skipped" and "report 1 is not there" in detail
+    wrong = f"kind: adyen\n    addresses: {{reports: '{shop.processor('adyen').base}/download'}}"
+    shop.kill_node()
+    try:
+        with node_with(shop, "kind: adyen", wrong):
+            shop.await_all_ready()
+            result, detail = reports()
+    finally:
+        shop.restart_node()
+    assert result == "failed" and "/reports/download/MerchantAccount" in detail
+
+
 @pytest.mark.parametrize("first", ["payment", "setup"])
 def test_the_first_request_after_an_outage_goes_on(shop: ProcessorDemo, first: str) -> None:
     assert shop.processor("stripe").lines(pay(shop.client).amount)

@@ -2,6 +2,8 @@ public import Connectors
 public import Primitives
 
 extension AdyenConnector: ProcessorBooks {
+    public var hasNumberedReports: Bool { true }
+
     /// Reports are fetched by their numbers. The address in REPORT_AVAILABLE is not signed, and is
     /// never used.
     public func batch(after last: String?, since: Timestamp, send: Send) async throws(BooksFault)

@@ -59,6 +59,9 @@ public struct BookAccount: Hashable, Sendable {
     /// The batches that operators have skipped: those behind `from`, up to `through`.
     private var skips: [Skip] = []
 
+    /// Whether an operator has named `last`, so that its report may never have existed.
+    public var isLastSkipped: Bool { skips.contains { $0.through == last } }
+
     public init(_ source: BookSource) {
         cursor = ClearingCursor(source: source.description)
     }

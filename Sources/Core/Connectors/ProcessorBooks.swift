@@ -14,6 +14,10 @@ public protocol ProcessorBooks: Sendable {
     func batch(after last: String?, since: Timestamp, send: Send) async throws(BooksFault)
         -> ProcessorBatch?
 
+    /// Whether batches are files with running numbers, so that a 404 may mean "not yet". False by
+    /// default.
+    var hasNumberedReports: Bool { get }
+
     /// A part of a period's captures and refunds, in a batch or not. Nil, the default, where the
     /// processor has no such list.
     func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
@@ -28,6 +32,8 @@ public protocol ProcessorBooks: Sendable {
 }
 
 extension ProcessorBooks {
+    public var hasNumberedReports: Bool { false }
+
     public func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
     {
         nil

@@ -124,11 +124,10 @@ struct SetupFlow {
         _ verification: Verification, of intent: SetupIntent, proof: CardholderAuthentication?
     ) async -> SetupCommand {
         let failure = SetupCommand.failed(number: verification.number)
-        func unsent(_ refusal: ProcessorRefusal? = nil) -> SetupCommand {
+        func unsent(isLasting: Bool = false) -> SetupCommand {
             guard shard.host.clusterVersion.supports(.refusalReasons) else { return failure }
             // A verification has no amount that the shop could mend.
-            let reason: Decline.Reason =
-                refusal?.isTemporary == false ? .processorRefused : .processingError
+            let reason: Decline.Reason = isLasting ? .processorRefused : .processingError
             return .notSent(number: verification.number, reason, tried: nil)
         }
         var operation = LinkOperation(
@@ -143,9 +142,11 @@ struct SetupFlow {
             operation.account = options.payee == .merchant ? intent.facts.merchant : nil
         }
         guard let links = shard.routing.links,
-            let method = await shard.replica.method(verification.method.id),
-            let message = links.connector(of: link).message(for: operation)
+            let method = await shard.replica.method(verification.method.id)
         else { return unsent() }
+        guard let message = links.connector(of: link).message(for: operation) else {
+            return unsent(isLasting: true)
+        }
         var code = await shard.codes.code(of: method.id)
         defer { code?.wipe() }
         // No payment has this id: a late answer finds nothing to reverse.
@@ -164,8 +165,11 @@ struct SetupFlow {
         guard case .answered(let answer, _) = reply else { return failure }
         let connector = links.connector(of: link)
         let reading = connector.read(answer, to: operation)
-        if reading == .rejected { return unsent(connector.refusal(in: answer)) }
-        guard let command = reading.command(for: verification) else { return failure }
+        guard let command = reading.command(for: verification) else {
+            // A verification holds no money, so an error that proves nothing counts too.
+            let isLasting = connector.refusal(in: answer)?.isTemporary == false
+            return reading == .rejected || isLasting ? unsent(isLasting: isLasting) : failure
+        }
         if code != nil { await shard.codes.drop(of: method.id) }
         return command
     }

@@ -59,12 +59,17 @@ struct CheckedAccount: Sendable {
         TraceAllocator(shard: ProcessorReference.checkShard, next: random.next() >> 25)
     }
 
-    /// Fails unless the processor takes the credential.
-    func probe() async throws(CheckFailure) {
-        var call = link.connector.probe
+    func answer(to given: WebCall) async throws(CheckFailure) -> WebAnswer {
+        var call = given
         call.merchant = merchant
         guard let answer = WebAnswer(try await send(call.message, .advice(undoes: nil, card: nil)))
         else { throw CheckFailure("the answer cannot be read") }
+        return answer
+    }
+
+    /// Fails unless the processor takes the credential.
+    func probe() async throws(CheckFailure) {
+        let answer = try await answer(to: link.connector.probe)
         guard !(200..<300).contains(answer.status) else { return }
         let reason =
             switch link.connector.health(of: answer) {
@@ -75,53 +80,13 @@ struct CheckedAccount: Sendable {
         throw CheckFailure("\(reason) \(facts(of: answer))")
     }
 
-    private func facts(of answer: WebAnswer) -> String {
+    func facts(of answer: WebAnswer) -> String {
         Self.facts(status: answer.status, link.connector.refusal(in: answer.message))
     }
 
     static func facts(status: Int, _ refusal: ProcessorRefusal?) -> String {
         guard let refusal, refusal.text != "http_\(status)" else { return "(HTTP \(status))" }
         return "(HTTP \(status), \(refusal.code)\(refusal.parameter.map { ", \($0)" } ?? ""))"
-    }
-
-    /// Asks for the next batch as the books do, up to the first answer that is a success.
-    func tryReports(of books: any ProcessorBooks) async -> CheckResult {
-        var (last, failure): (WebAnswer?, CheckFailure?) = (nil, nil)
-        func ask(_ given: WebCall) async throws(BooksFault) -> WebAnswer {
-            var call = given
-            call.merchant = merchant
-            do throws(CheckFailure) {
-                last = WebAnswer(try await send(call.message, .advice(undoes: nil, card: nil)))
-            } catch { failure = error }
-            guard failure == nil, let last, last.status == 404 else { throw .unavailable("") }
-            return last
-        }
-        var isAbsenceUsual = true
-        do { _ = try await books.batch(after: nil, since: loop.wallTime, send: ask) } catch {
-            isAbsenceUsual = false
-        }
-        func result(_ verdict: CheckResult.Verdict, _ detail: String) -> CheckResult {
-            CheckResult("reports", verdict, detail)
-        }
-        guard failure == nil, let answer = last else {
-            return result(.failed, failure?.reason ?? "the answer cannot be read")
-        }
-        let facts = facts(of: answer)
-        switch answer.status {
-        case 200..<300: return result(.passed, "the processor gives them to this credential")
-        case 401, 403:
-            return result(
-                .failed,
-                "the key may not read them \(facts): set report_key to one that may, at Adyen "
-                    + "that of a report user")
-        case 404 where isAbsenceUsual:
-            return result(
-                .skipped,
-                "the first report is not there \(facts): no batch is closed yet, or the report is "
-                    + "not switched on, or its name has more than the batch's number")
-        case 404: return result(.failed, "nothing is at addresses.reports \(facts)")
-        default: return result(.failed, "the processor has not taken the call \(facts)")
-        }
     }
 
     /// Sends an operation's message, and those that its answers ask for.

@@ -1,3 +1,4 @@
+import Clearing
 import Connectors
 import Environment
 import Links
@@ -53,12 +54,14 @@ actor LinkCheck: LoopActor {
         loop = account.loop
     }
 
-    func run() async -> [CheckResult] {
+    func run(from position: BookAccount?) async -> [CheckResult] {
         do { try await account.probe() } catch {
             return [CheckResult("credentials", .failed, error.reason)]
         }
         var reports: [CheckResult] = []
-        if let books { reports = [await account.tryReports(of: books)] }
+        if let books {
+            reports = [await ReportCheck(account: account, books: books, position: position).run()]
+        }
         guard !account.link.options.isLive else {
             return [CheckResult("credentials", .passed, "a live link gets no test payments")]
                 + reports

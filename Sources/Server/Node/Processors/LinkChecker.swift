@@ -1,9 +1,11 @@
+import Clearing
 import Cluster
 package import Environment
 import Links
 import MerchantAPI
 package import Payments
 import Primitives
+import Treasury
 
 /// The last check of a link at this node.
 package struct LinkCheckRun: Sendable {
@@ -54,7 +56,7 @@ package actor LinkChecker: LoopActor {
                         random: node.random,
                         onPrompt: { text in
                             self.onLoop { $0.runs[name]?.prompts.append(text) }
-                        }), node.credentials, node.cluster.version)
+                        }), node)
             } else {
                 results = await checkHost(name, in: region.region, node.links)
             }
@@ -63,11 +65,8 @@ package actor LinkChecker: LoopActor {
         return id
     }
 
-    private func check(
-        _ account: CheckedAccount, _ credentials: CredentialCopy, _ version: ClusterVersion
-    ) async
-        -> [CheckResult]
-    {
+    private func check(_ account: CheckedAccount, _ node: Node) async -> [CheckResult] {
+        let credentials = node.credentials
         let (options, merchant) = (account.link.options, account.merchant)
         await credentials.refresh()
         guard await credentials.book.entry(of: options.name, merchant: merchant) != nil else {
@@ -76,7 +75,13 @@ package actor LinkChecker: LoopActor {
                 ? "name an account by --merchant" : "sunny links credentials set"
             return [CheckResult("credentials", .failed, "none is set: \(remedy)")]
         }
-        return await LinkCheck(account, in: version).run()
+        let source = BookSource(link: options.name, merchant: merchant).description
+        let parts = (try? await MoneyOperations(node).accounts(.accounts)) ?? []
+        // Each shard has a part, and the one that is furthest knows the newest report.
+        let position = parts.filter { $0.cursor.source == source }.max {
+            $0.cursor.next < $1.cursor.next
+        }
+        return await LinkCheck(account, in: node.cluster.version).run(from: position)
     }
 
     /// An ISO 8583 host has no common test cards, and would settle the payments as breaks.

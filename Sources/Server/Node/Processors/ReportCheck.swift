@@ -1,0 +1,79 @@
+import Clearing
+import Connectors
+import Environment
+import Links
+import Primitives
+import WebWire
+
+/// The case `reports` of a link's check.
+struct ReportCheck: Sendable {
+    let account: CheckedAccount
+    let books: any ProcessorBooks
+    /// The account's place in its batches; nil before it has one.
+    let position: BookAccount?
+
+    /// The number of the last report that was read or skipped; 0 without one.
+    private var last: UInt32 {
+        books.hasNumberedReports ? position?.last.flatMap { UInt32($0) } ?? 0 : 0
+    }
+
+    /// Asks for batches as the books do, up to the first answer that is no 404. It begins with the
+    /// last numbered report, as the next one is seldom there.
+    func run() async -> CheckResult {
+        var (newest, failure): (WebAnswer?, CheckFailure?) = (nil, nil)
+        func ask(_ call: WebCall) async throws(BooksFault) -> WebAnswer {
+            do throws(CheckFailure) {
+                newest = try await account.answer(to: call)
+            } catch { failure = error }
+            guard failure == nil, let newest, newest.status == 404 else { throw .unavailable("") }
+            return newest
+        }
+        _ = try? await books.batch(
+            after: last == 0 ? nil : "\(last - 1)", since: account.loop.wallTime, send: ask)
+        guard failure == nil, let answer = newest else {
+            return result(.failed, failure?.reason ?? "the answer cannot be read")
+        }
+        let facts = account.facts(of: answer)
+        switch answer.status {
+        case 200..<300: return result(.passed, "the processor gives them to this credential")
+        case 401, 403:
+            return result(
+                .failed,
+                "the key may not read them \(facts): set report_key to one that may, at Adyen "
+                    + "that of a report user of this account")
+        case 404 where books.hasNumberedReports: return absence(facts)
+        case 300..<400, 404: return result(.failed, "nothing is at addresses.reports \(facts)")
+        default: return result(.failed, "the processor has not taken the call \(facts)")
+        }
+    }
+
+    /// A 404 does not say whether the file or the address is unknown.
+    private func absence(_ facts: String) -> CheckResult {
+        if last > 0, position?.isLastSkipped == false {
+            return result(
+                .failed,
+                "report \(last) was read before, and is not there now \(facts): check "
+                    + "addresses.reports and the credential's account")
+        }
+        let options = account.link.options
+        if let usual = account.link.connector.address(of: .reports, isLive: options.isLive),
+            let path = HTTPURL(usual)?.target,
+            options.web?.addresses[.reports]?.target.hasSuffix(path) == false
+        {
+            return result(
+                .failed, "nothing is at addresses.reports \(facts): its path should end in \(path)")
+        }
+        let causes =
+            last == 0
+            ? "no batch is closed yet, or it is older than the report (sunny settlement skip)"
+            : "no batch is closed since the report was switched on"
+        return result(
+            .skipped,
+            "the key is not refused, but report \(UInt64(last) + 1) is not there \(facts): "
+                + "\(causes), or the report is off, or its name has more than the batch's number")
+    }
+
+    private func result(_ verdict: CheckResult.Verdict, _ detail: String) -> CheckResult {
+        CheckResult("reports", verdict, detail)
+    }
+}
