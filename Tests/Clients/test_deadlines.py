@@ -1,5 +1,6 @@
 """Money that waits too long: overdue breaks, refused refunds, and repeated work."""
 
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -85,6 +86,40 @@ def test_a_refund_fails_only_if_every_sending_was_refused(adyen_demo: ProcessorD
     later = refund(second.id, 300)
     eventually(lambda: status(later) == "succeeded")
     assert run("reconcile", "--wait", 3600, "--dir", demo.folder).returncode == 1
+
+
+def test_refusals_of_a_refund_outlast_a_leader(adyen_demo: ProcessorDemo) -> None:
+    demo, adyen = adyen_demo, adyen_demo.processor("adyen")
+    shop = Merchant(demo, "manual")
+    first, second = (shop.pay(amount, currency="eur").id for amount in (4200, 4300))
+    eventually(lambda: shop.balance("eur") == (8440, 0))
+
+    def story(payment: str) -> str:
+        return demo.tell("payments", "explain", payment)
+
+    def status(refund: str) -> str:
+        return shop.v1.refunds.retrieve(refund).status
+
+    # The first is refused, and then has a sending with an unknown outcome.
+    adyen.control("401 advice")
+    unknown = shop.v1.refunds.create({"payment_intent": first}).id
+    eventually(lambda: "s of refusals" in story(first))
+    adyen.control("503 advice")
+    eventually(lambda: any(it.status == 503 for it in adyen.traffic("call")))
+    adyen.control("401 advice")
+    refused = shop.v1.refunds.create({"payment_intent": second}).id
+    eventually(lambda: "s of refusals" in story(second))
+    # The next pause takes a minute, so that no sending is under way at the kill.
+    skip_time(demo, "5m")
+    eventually(lambda: re.search(r"after \d{3} s of refusals", story(second)))
+    demo.kill_node()
+    demo.restart_node()
+    skip_time(demo, "6m")
+    eventually(lambda: status(refused) == "failed")
+
+    adyen.control("reset")
+    later = shop.v1.refunds.create({"payment_intent": second}).id
+    eventually(lambda: (status(unknown), status(later)) == ("succeeded", "succeeded"))
 
 
 def test_a_refund_that_a_host_leaves_pending_is_a_break(tmp_path: Path) -> None:

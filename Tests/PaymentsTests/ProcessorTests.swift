@@ -78,6 +78,28 @@ import Testing
         #expect(told.types == [.chargeSucceeded, .paymentSucceeded])
     }
 
+    @Test("the pause of a refused refund is stored, and that of a capture is not")
+    func pausedRefund() throws {
+        var told = Told(.automatic)
+        told.hear(Self.approval())
+        told.run(.refund(amount: 400, reason: nil, metadata: []))
+        let (since, types) = (told.payment.refunds[0].created, told.types)
+        for number in 0...2 { told.run(.processor(.onlyRefused(effect: number, since: since))) }
+        #expect(told.payment.effects.map(\.refusedSince) == [nil, nil])
+        #expect(told.types == types)
+        told.run(.effectAcknowledged(number: 0))
+        for time in [since, nil] {
+            let input = ProcessorInput.onlyRefused(effect: 1, since: time)
+            let event = ProcessorEvent.onlyRefused(effect: 1, since: time, at: since)
+            told.run(.processor(input))
+            let effect = told.payment.effects[1]
+            #expect(effect.refusedSince == time && effect.state == .open)
+            #expect(try Effect(encoded: effect.encoded) == effect)
+            #expect(try ProcessorInput(encoded: input.encoded) == input)
+            #expect(try ProcessorEvent(encoded: event.encoded) == event)
+        }
+    }
+
     @Test(
         "a refusal stays with its attempt, and only a temporary one asks for a retry",
         arguments: ProcessorRefusal.Cause.allCases)

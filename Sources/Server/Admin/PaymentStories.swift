@@ -216,6 +216,7 @@ extension PaymentEvent {
         case .created(let facts): facts.at
         case .attemptStarted(let start): start.at
         case .processor(.effectAccepted(_, let at)), .processor(.overtaken(_, let at)): at
+        case .processor(.onlyRefused(_, _, let at)): at
         case .processor(.reopened(_, _, let at)), .processor(.refused(_, _, _, let at)): at
         case .processor(.surplus(let event)): event.at
         case .deferral(.begun(let deferral)): deferral.stamp
@@ -354,6 +355,10 @@ extension ProcessorEvent {
         case .refused(let attempt, let number, let refusal, _):
             let call = number.map { "the \(effect($0))" } ?? "attempt \(attempt)"
             return "the processor refused \(call): \(refusal.text)"
+        case .onlyRefused(let number, let since, let at):
+            guard let since else { return "the \(effect(number)) is sent again" }
+            let seconds = (at.milliseconds - since.milliseconds) / 1000
+            return "the \(effect(number)) waits, after \(seconds) s of refusals"
         case .identified(let attempt, let facts):
             let party = payment.attempts[attempt].arrangement == nil ? "host" : "processor"
             return "the \(party) calls attempt \(attempt) \(facts.id)"

@@ -32,6 +32,9 @@ public struct Effect: Hashable, Sendable {
     public let kind: Kind
     public let trace: AcquirerTrace
     public package(set) var state: State
+    /// Set between two sendings of a refund, if the processor has refused all so far: the time of
+    /// its first lasting refusal. It is cleared before the next one. From version 20 on.
+    public internal(set) var refusedSince: Timestamp?
 
     /// True until its result is known.
     public var isOpen: Bool {

@@ -1,6 +1,9 @@
 public import Primitives
 
 extension Effect: BinaryCodable {
+    /// Stands before the state, with `refusedSince`.
+    private static let refusedTag: UInt8 = 0x80
+
     public func encode(to writer: inout ByteWriter) {
         writer.fields(number)
         switch kind {
@@ -11,6 +14,7 @@ extension Effect: BinaryCodable {
         case .refund(let number): writer.fields(3, number)
         }
         writer.fields(trace)
+        if let refusedSince { writer.fields(Self.refusedTag, refusedSince) }
         switch state {
         case .open: writer.fields(0)
         case .acknowledged(let at): writer.fields(1, at)
@@ -37,7 +41,10 @@ extension Effect: BinaryCodable {
         }
         trace = try reader.field()
         let stateStart = reader.offset
-        switch try reader.readByte() {
+        var tag = try reader.readByte()
+        refusedSince = tag == Self.refusedTag ? try reader.field(Timestamp.self) : nil
+        if refusedSince != nil { tag = try reader.readByte() }
+        switch tag {
         case 0: state = .open
         case 1: state = .acknowledged(at: try reader.field())
         case 2: state = .refused(responseCode: try reader.field(), at: try reader.field())

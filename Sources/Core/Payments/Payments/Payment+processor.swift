@@ -29,6 +29,8 @@ public enum ProcessorInput: Hashable, Sendable {
     indirect case payer(PayerInput)
     /// The reason in an error's answer to the message with this sequence. It decides nothing.
     indirect case refused(sequence: UInt64, ProcessorRefusal)
+    /// Sets or clears `Effect.refusedSince`.
+    case onlyRefused(effect: Int, since: Timestamp?)
     case refundIdentified(number: Int, RefundIdentity)
     indirect case unordered(UnorderedAct)
 }
@@ -51,6 +53,8 @@ public enum ProcessorEvent: Hashable, Sendable {
     case holdShortened(attempt: Int, expires: Timestamp)
     /// The processor has captured the hold against our order: see `RivalCapture.swift`.
     case overtaken(attempt: Int, at: Timestamp)
+    /// Sets or clears `Effect.refusedSince`.
+    case onlyRefused(effect: Int, since: Timestamp?, at: Timestamp)
 }
 
 extension Payment {
@@ -125,6 +129,9 @@ extension Payment {
                 effect != nil || last.trace.sequence == sequence
             else { return [] }
             event = .refused(attempt: last.number, effect: effect?.number, refusal, at: context.now)
+        case .onlyRefused(let number, let since):
+            guard context.clusterVersion.supports(.processorActs) else { return [] }
+            event = .onlyRefused(effect: number, since: since, at: context.now)
         case .returned:
             return []
         }
@@ -168,6 +175,10 @@ extension Payment {
                 return false
             }
             return if case .refund = effect.kind { false } else { true }
+        case .onlyRefused(let number, let since, _):
+            guard let effect = nextEffect, effect.number == number, case .refund = effect.kind
+            else { return false }
+            return effect.refusedSince != since
         case .reopened(let number, _, _): return isClosing(number)
         case .surplus(let event): return admits(event)
         case .refused(let number, let effect, _, _):
@@ -193,6 +204,7 @@ extension Payment {
                 acceptance.action != nil && attempts[number].arrangement?.usesPage == false
         case .effectAccepted(let number, let at):
             effects[number].state = .accepted(at: at)
+        case .onlyRefused(let number, let since, _): effects[number].refusedSince = since
         case .reopened(let number, let acceptance, let at): reopen(number, acceptance, at)
         case .surplus(let event): take(event)
         case .refused(let number, let effect, let refusal, _):
@@ -215,6 +227,7 @@ extension ProcessorInput: BinaryCodable {
         case .returned(let result): writer.fields(3, result)
         case .payer(let input): writer.fields(5, input)
         case .refused(let sequence, let refusal): writer.fields(20, sequence, refusal)
+        case .onlyRefused(let effect, let since): writer.fields(22, effect, since)
         case .refundIdentified(let number, let identity): writer.fields(30, number, identity)
         case .unordered(let act): writer.fields(31, act)
         }
@@ -235,6 +248,7 @@ extension ProcessorInput: BinaryCodable {
                 testPage: try reader.field(String.self))
         case 5: self = .payer(try reader.field())
         case 20: self = .refused(sequence: try reader.field(), try reader.field())
+        case 22: self = .onlyRefused(effect: try reader.readIndex(), since: try reader.field())
         case 30: self = .refundIdentified(number: try reader.readIndex(), try reader.field())
         case 31: self = .unordered(try reader.field())
         default: throw .invalid(what: "processor's input", offset: start)
@@ -254,6 +268,7 @@ extension ProcessorEvent: BinaryCodable {
         case .refused(let attempt, let effect, let refusal, let at):
             writer.fields(effect == nil ? 20 : 21, attempt, refusal, at)
             if let effect { writer.fields(effect) }
+        case .onlyRefused(let effect, let since, let at): writer.fields(22, effect, since, at)
         case .refundIdentified(let number, let identity): writer.fields(30, number, identity)
         case .holdShortened(let attempt, let expires): writer.fields(31, attempt, expires)
         case .overtaken(let attempt, let at): writer.fields(35, attempt, at)
@@ -276,6 +291,9 @@ extension ProcessorEvent: BinaryCodable {
             let at: Timestamp = try reader.field()
             let effect = tag == 21 ? try reader.readIndex() : nil
             self = .refused(attempt: attempt, effect: effect, refusal, at: at)
+        case 22:
+            self = .onlyRefused(
+                effect: try reader.readIndex(), since: try reader.field(), at: try reader.field())
         case 30: self = .refundIdentified(number: try reader.readIndex(), try reader.field())
         case 31: self = .holdShortened(attempt: try reader.readIndex(), expires: try reader.field())
         case 35: self = .overtaken(attempt: try reader.readIndex(), at: try reader.field())

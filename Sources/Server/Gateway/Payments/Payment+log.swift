@@ -92,6 +92,8 @@ extension PaymentEvent {
         case .processor(.overtaken): "order_overtaken"
         case .processor(.reopened): "close_withdrawn"
         case .processor(.refused): "call_refused"
+        case .processor(.onlyRefused(_, let since, _)):
+            since == nil ? "refund_resent" : "refund_paused"
         case .processor(.surplus(let event)): event.step.name
         case .cleared(.sold): "sale_in_file"
         case .cleared(.unsold): "sale_not_in_file"

@@ -11,32 +11,6 @@ import Telemetry
 // Sends a payment's messages through the owner of its link: the request that a command started, and
 // the outbox. Nothing is decided here: each result is an input of the payment.
 
-/// A request of this process that was written, or may have been.
-struct WrittenRequest {
-    /// The connection of the write; nil when it is unknown whether it was written.
-    let connection: LinkConnection?
-    /// The time from which it cannot be written any more.
-    let silentFrom: MonotonicInstant
-    /// The owner that got it.
-    let owner: (links: RegionLinks, term: Term)?
-
-    /// Nil until that owner has a successor.
-    var ownerEnd: MonotonicInstant? { owner.flatMap { $0.links.end(ofOwner: $0.term) } }
-}
-
-/// The time in which a request may be written.
-struct SendWindow {
-    /// Counts from the decision.
-    let sendBy: MonotonicInstant
-    /// The end of the caller's patience.
-    let deadline: MonotonicInstant
-
-    init(_ sendBy: MonotonicInstant, _ deadline: MonotonicInstant) {
-        self.sendBy = sendBy
-        self.deadline = deadline
-    }
-}
-
 extension TransactionActor {
     /// Starts the work that a commit of this process made due. Only the command that committed a
     /// request starts it: a request that is found pending may have been sent, and is never sent
@@ -63,7 +37,15 @@ extension TransactionActor {
         // one must stay new at a processor, or its key would expire unused.
         let isExact = found.attempts.last?.arrangement != nil && shard.onLoop { $0.openedAt } == nil
         for effect in found.effects.filter(\.isOpen).prefix(isExact ? 1 : .max) {
-            sentEffects.insert(effect.trace.sequence)
+            // The original may also have ended a pause that its backup has.
+            let lead = found.isLive ? 0 : shard.clock.testLead
+            if let since = effect.refusedSince,
+                !shard.wasRestored(after: since.advanced(byMilliseconds: -lead))
+            {
+                retries.resume(effect.trace.sequence, refusedSince: since)
+            } else {
+                sentEffects.insert(effect.trace.sequence)
+            }
         }
         for surplus in found.surpluses { sentEffects.formUnion(surplus.refunds.map(\.sequence)) }
     }
@@ -376,13 +358,24 @@ extension TransactionActor {
         if case .refund = effect.kind, let command = await refusedRefund(effect) {
             return PaymentInput(command)
         }
+        var now: Timestamp { shard.clock.now(isLive: payment.isLive) }
+        if effect.refusedSince != nil {
+            guard shard.routing.links?.isUp(effect.trace.link) == true else { return nil }
+            return retries.endPause(of: effect, at: now, loop.now)
+        }
         let isRepeat = sentEffects.contains(effect.trace.sequence)
         guard shard.traces.maySend(effect, of: payment),
             let operation = LinkOperation(effect, of: payment, isRepeat: isRepeat)
         else { return nil }
-        return await deliver(operation, reversing: effect.reversedRequest) {
+        let input = await deliver(operation, reversing: effect.reversedRequest) {
             $0.input(for: effect, $1)
         }
+        if input == nil, !sentEffects.contains(operation.trace.sequence),
+            let pause = retries.pause(effect, at: now)
+        {
+            await advance(pause)
+        }
+        return input
     }
 
     /// Sends a message that is repeated until its reading gives an input.
