@@ -18,8 +18,9 @@ import Testing
     }
 
     @Test("without a time of day count again where their payment awaits one") func doubt() throws {
-        let found = try marks("Fee;7;2026-12-01;;;-1.00", "Fee;7;2026-12-01 10:00;;;-1.00")
-        #expect(found.map { $0?.isExact } == [false, true])
+        let found = try marks(
+            "Fee;;2026-12-01;;;-1.00", "Fee;;2026-12-01 10:00;;;-1.00", "Fee;7;2026-12-01;;;-1.00")
+        #expect(found.map { $0?.isExact } == [false, true, true])
         let day = try #require(CivilDay("2026-12-01"))
         var tally = RowTally(on: day)
         // The second file has both refunds, of which the first file had one.

@@ -234,7 +234,43 @@ private struct Books {
         ahead.cursor.advance(in: file, to: 9, applied: 7, broken: 0)
         ahead.last = "\(prefix)7"
         (account, reading) = (ahead, ahead)
-        #expect(skip(5) == nil && account == reading)
+        #expect(skip(5) == nil)
+        // The reader takes it back where names tell no order.
+        #expect(account.lastBeforeSkip == (prefix.isEmpty ? nil : "po_7"))
+        #expect(skip(7) == nil && account == reading)
+
+        // Nothing holds it up, as behind a payout that is only unavailable.
+        #expect(skip(9) == nil && account.skipped(after: "\(prefix)7") == "\(prefix)9")
+        _ = account.skip(through: "\(prefix)7", at: Fixture.start, isCut: true)
+        #expect(account.last == "\(prefix)9")
+        #expect(skip(7) == nil && account == reading)
+    }
+
+    @Test("all shards read a batch in the way in which one has begun it") func changeover() throws {
+        let (source, day) = (BookSource(link: "east", merchant: nil), CivilDay(Fixture.start))
+        let lines = Array(repeating: BookLine(.fee, net: BookAmount(0, "usd")), count: 9)
+        let file = try ProcessorBatch(name: "1", day: day, lines: lines).summary(
+            of: source, number: 1)
+        let portion = BookPortion(file: file, name: "1", last: nil, start: 0, end: 9, entries: [])
+        var (idle, ahead) = (BookAccount(source), BookAccount(source))
+        #expect(idle.rest(of: portion) != nil && idle.rest(of: portion, isAgreed: true) == nil)
+        idle.changeover.advance(to: .halted)
+        #expect(idle.rest(of: portion) == nil && Changeover(among: [idle, ahead]) == nil)
+        ahead.changeover.advance(to: .halted)
+        for place in [2, 9] {
+            ahead.cursor.advance(in: file, to: place, applied: 0, broken: 0)
+            ahead.last = place == 9 ? "1" : nil
+            #expect(Changeover(among: [idle, ahead]) == .agreed(formerThrough: day))
+        }
+        #expect(Changeover(among: [ahead, ahead]) == .agreed(formerThrough: nil))
+
+        // A second reader finds the same agreement, however far the shards have read since.
+        idle.changeover.advance(to: .agreed(formerThrough: day))
+        idle.changeover.advance(to: .halted)
+        #expect(Changeover(among: [ahead, idle]) == .agreed(formerThrough: day))
+        #expect(idle.changeover.isFormer(day) && !idle.changeover.isFormer(day.advanced(by: 1)))
+        #expect(idle.rest(of: portion) == nil && idle.rest(of: portion, isAgreed: true) != nil)
+        #expect(try BookAccount(encoded: idle.encoded) == idle)
     }
 
     @Test("a dispute takes its money once, in any order of notices and lines") func disputes() {

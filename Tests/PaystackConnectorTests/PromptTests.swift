@@ -216,6 +216,10 @@ import WebWire
         #expect(first.lines.map(\.kind) == [.capture, .refund, .payout])
         #expect(first.lines.map(\.net.units) == [49_240, -1000, -48_240])
         #expect(first.lines.map(\.attemptID) == [credit.id, credit.id, nil])
+        let former = try await PaystackConnector().formerBatch(after: nil, since: Wallet.start) {
+            wallet.answer($0)
+        }
+        #expect(former?.lines.map(\.net.units) == [49_240, -1000, -48_240])
         let second = try #require(try await wallet.batch(after: first.name))
         #expect(second.lines.count == 102)
         #expect(try await wallet.batch(after: second.name) == nil)

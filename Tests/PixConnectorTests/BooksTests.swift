@@ -80,14 +80,14 @@ struct BooksTests {
         let middle = Sandbox.start.advanced(byMilliseconds: 3_600_000)
         var amounts: [[Int64]?] = []
         for period in [
-            BookPeriod(start: Sandbox.start, end: middle), BookPeriod(start: middle),
+            BookPeriod(start: middle),
             BookPeriod(start: Sandbox.start, cursor: "\(middle.seconds)"),
         ] {
             let listing = try await sandbox.connector.listing(of: period) { sandbox.send($0) }
             amounts.append(listing?.lines.map(\.net.units))
             #expect(listing?.rest == nil)
         }
-        #expect(amounts == [[2005], [2005, -500], [2005]])
+        #expect(amounts == [[2005, -500], [2005]])
     }
 
     @Test("times are read with any offset, and never without one")

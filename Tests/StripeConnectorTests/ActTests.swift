@@ -46,6 +46,12 @@ import WebWire
         let told = try sandbox.told()
         let line = try #require(try await batch().first { $0.kind == .refund })
         #expect(line.reference == reference && line.attemptID == intent)
+        // Version 19 gives the line to the first shard.
+        let former = try await connector.formerBatch(after: nil, since: Timestamp(milliseconds: 0))
+        {
+            sandbox.send($0)
+        }
+        #expect(former?.lines.filter { $0.kind == .refund }.map(\.reference) == [nil])
         func notice(_ state: ProcessorMovement.State) throws -> ProcessorNotice {
             let movement = ProcessorMovement(
                 id: line.id, amount: BookAmount(300, "usd"), state: state, attemptID: intent)

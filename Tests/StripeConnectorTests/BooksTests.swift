@@ -91,18 +91,21 @@ import WebWire
         #expect(units.joined().sorted() == Array(1...Int64(count)))
     }
 
-    @Test("a period has its start, and not its end")
+    @Test("a period begins at its start, and payouts have an order")
     func periods() async throws {
         try Purchase(at: sandbox, amount: 1000).charge()
         sandbox.pass(days: 1)
         try Purchase(at: sandbox, amount: 2000).charge()
-        let cases: [(BookPeriod, Int64)] = [
-            (BookPeriod(start: start, end: sandbox.now), 1000),
-            (BookPeriod(start: sandbox.now), 2000),
-        ]
-        for (period, units) in cases {
-            let listing = try await connector.listing(of: period) { sandbox.send($0) }
-            #expect(listing?.lines.map(\.gross.units) == [units])
+        let listing = try await connector.listing(of: BookPeriod(start: sandbox.now)) {
+            sandbox.send($0)
+        }
+        #expect(listing?.lines.map(\.gross.units) == [2000])
+        sandbox.order(.settle)
+        let first = try #require(try await batch()).name
+        let second = try #require(try await batch(after: first)).name
+        for (name, other) in [(first, second), (second, first)] {
+            let isOlder = try await connector.isBatch(name, before: other) { sandbox.send($0) }
+            #expect(isOlder == (name == first))
         }
     }
 

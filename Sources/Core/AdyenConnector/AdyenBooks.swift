@@ -4,9 +4,21 @@ public import Primitives
 extension AdyenConnector: ProcessorBooks {
     public var hasNumberedReports: Bool { true }
 
+    public func batch(after last: String?, since: Timestamp, send: Send) async throws(BooksFault)
+        -> ProcessorBatch?
+    {
+        try await read(after: last, isFormer: false, send)
+    }
+
+    public func formerBatch(after last: String?, since: Timestamp, send: Send)
+        async throws(BooksFault) -> ProcessorBatch?
+    {
+        try await read(after: last, isFormer: true, send)
+    }
+
     /// Reports are fetched by their numbers. The address in REPORT_AVAILABLE is not signed, and is
     /// never used.
-    public func batch(after last: String?, since: Timestamp, send: Send) async throws(BooksFault)
+    private func read(after last: String?, isFormer: Bool, _ send: Send) async throws(BooksFault)
         -> ProcessorBatch?
     {
         guard let last = UInt32(last ?? "0") else {
@@ -20,7 +32,7 @@ extension AdyenConnector: ProcessorBooks {
             guard text != nil else { throw .gap("\(number)") }
         }
         guard let text else { return nil }
-        return try AdyenReport.batch(number, in: text)
+        return try AdyenReport.batch(number, in: text, isFormer: isFormer)
     }
 
     public func submit(_ evidence: DisputeEvidence, send: Send) async throws(BooksFault) {

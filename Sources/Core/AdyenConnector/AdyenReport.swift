@@ -8,7 +8,9 @@ enum AdyenReport {
     /// The lines above the header that a title may take.
     private static let titleLineCountMax = 20
 
-    static func batch(_ number: Int, in bytes: [UInt8]) throws(BooksFault) -> ProcessorBatch {
+    static func batch(_ number: Int, in bytes: [UInt8], isFormer: Bool) throws(BooksFault)
+        -> ProcessorBatch
+    {
         var records = records(of: bytes)[...]
         let (places, delimiter) = try header(in: &records)
         var lines: [BookLine] = []
@@ -27,7 +29,7 @@ enum AdyenReport {
                 throw row.fault(.account, "one account in a report")
             }
             account = row[.account]
-            lines.append(try row.bookLine())
+            lines.append(try row.bookLine(isFormer: isFormer))
             let created = try row.day()
             day = max(day ?? created, created)
         }

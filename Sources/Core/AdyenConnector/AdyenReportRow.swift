@@ -50,6 +50,11 @@ struct AdyenReportRow {
         "balancetransfer": .carried, "authorisationschemefee": .fee, "settlecost": .fee,
     ]
 
+    /// The types that version 19 does not know.
+    private static let laterTypes: Set = [
+        "capturefailed", "refundfailed", "authorisationschemefee", "settlecost",
+    ]
+
     /// The zones whose abbreviations have one meaning, with their hours ahead of UTC.
     private static let zones: [String: Int64] = ["UTC": 0, "GMT": 0, "CET": 1, "CEST": 2]
 
@@ -71,7 +76,8 @@ struct AdyenReportRow {
         return day
     }
 
-    func bookLine() throws(BooksFault) -> BookLine {
+    /// - Parameter isFormer: see `ProcessorBooks.formerBatch`.
+    func bookLine(isFormer: Bool) throws(BooksFault) -> BookLine {
         let type = self[.type].lowercased()
         let net = try amount(.netCurrency, debit: .netDebit, credit: .netCredit)
         // That of a payout reads "TX123456789XT batch 4, Shop".
@@ -79,10 +85,14 @@ struct AdyenReportRow {
         let at = Self.zones[self[.zone]].flatMap {
             created?.clock == nil ? nil : created?.instant(minutesAhead: $0 * 60)
         }
+        if isFormer, Self.laterTypes.contains(type) {
+            return BookLine(.other, id: id, net: net, at: at)
+        }
         guard let kind = Self.kindsOfPayments[type] else {
             let kind = Self.kindsOfAccounts[type] ?? .other
             return BookLine(
-                kind, reference: kind == .other ? reference(of: kind) : nil, id: id, net: net,
+                kind, reference: kind == .other && !isFormer ? reference(of: kind) : nil, id: id,
+                net: net,
                 at: at)
         }
         let gross = try amount(.grossCurrency, debit: .grossDebit, credit: .grossCredit)

@@ -55,6 +55,7 @@ public struct BookAccount: Hashable, Sendable {
     public var cursor: ClearingCursor
     /// The processor's name of the last batch that was read to its end.
     public var last: String?
+    public var changeover = Changeover.pending
     public private(set) var books: [Currency: LedgerBalances] = [:]
     /// The batches that operators have skipped: those behind `from`, up to `through`.
     private var skips: [Skip] = []
@@ -181,38 +182,60 @@ public struct BookPortion: Hashable, Sendable {
 }
 
 extension BookAccount {
+    /// The batch that is half read.
+    public var begun: FileProgress? { cursor.progress.flatMap { $0.isDone ? nil : $0 } }
+
     /// The entries that were not passed yet; nil for a portion that is old, or leaves a gap.
-    public func rest(of portion: BookPortion) -> [BookPortion.Entry]? {
+    ///
+    /// - Parameter isAgreed: whether its reader knew the agreed changeover.
+    public func rest(of portion: BookPortion, isAgreed: Bool = false) -> [BookPortion.Entry]? {
         let place = cursor.next.place
-        guard hasRoom, portion.last == last, cursor.wants(portion.file), portion.start <= place,
+        guard isAgreed ? changeover.isAgreed : changeover == .pending, hasRoom,
+            portion.last == last, cursor.wants(portion.file), portion.start <= place,
             place <= portion.end
         else { return nil }
         return portion.entries.filter { $0.place >= place }
     }
 
+    /// The id of the break for the dropped rest of the batch that was begun last.
+    public var idOfCut: String {
+        "\(cursor.source):\(cursor.progress?.file.header.number ?? 0):skipped"
+    }
+
+    /// The last batch that was read, while no batch behind a later skip has been begun.
+    public var lastBeforeSkip: String? {
+        begun == nil && skips.last?.through == last ? skips.last?.from : nil
+    }
+
     /// Gives up all batches up to the one with this name, and returns a break for the rest of one
-    /// that was begun. A shard that may have gone on stays, as it would book batches twice.
-    public mutating func skip(through name: String, at now: Timestamp) -> ClearingBreak? {
-        let begun = cursor.progress.flatMap { $0.isDone ? nil : $0 }
+    /// that was begun. It never goes back before lines that it has booked. Where names tell no
+    /// order, the reader asks the processor about `lastBeforeSkip`, and takes such a skip back.
+    ///
+    /// - Parameter isCut: whether there is a break with `idOfCut`.
+    public mutating func skip(through name: String, at now: Timestamp, isCut: Bool = false)
+        -> ClearingBreak?
+    {
+        func rank(_ name: String?) -> Int64? { name.flatMap { Int64($0) ?? CivilDay($0)?.number } }
         // A second skip in a row replaces the first.
-        let isAgain = skips.last.map { $0.through == last } ?? false
-        let isAhead = Int(name).flatMap { next in last.flatMap { Int($0) }.map { $0 < next } }
-        let isStuck = cursor.obstacle != nil && (name == last || isAhead ?? !hasPassed(name))
-        let isIdle = begun == nil && (last == nil || isAgain)
-        guard isStuck || isIdle || isAhead == true else { return nil }
+        let isAgain = begun == nil && skips.last.map { $0.through == last } ?? false
+        let from = isAgain ? lastBeforeSkip : last
+        guard name != last, !isAgain || !isCut || name != from else { return nil }
+        if let next = rank(name), let least = rank(from ?? (isCut ? last : nil)) {
+            guard next >= least else { return nil }
+        } else if begun != nil, cursor.obstacle == nil {
+            return nil
+        }
         let found = begun.map { rest in
             ClearingBreak(
-                id: "\(cursor.source):\(rest.file.header.number):skipped", kind: .file,
-                source: cursor.source, subject: name,
+                id: idOfCut, kind: .file, source: cursor.source, subject: name,
                 detail: "lines \(rest.place + 1) to \(rest.file.lineCount) were skipped", since: now
             )
         }
         if let file = begun?.file {
             cursor.advance(in: file, to: file.lineCount, applied: 0, broken: 0)
         }
-        guard name != last else { return found }
-        let from = isAgain ? skips.removeLast().from : last
-        skips.append(Skip(from: from, through: name))
+        if isAgain { skips.removeLast() }
+        if name != from { skips.append(Skip(from: from, through: name)) }
         (last, cursor.obstacle) = (name, nil)
         return found
     }
@@ -223,7 +246,9 @@ extension BookAccount {
     }
 
     /// The last batch that was skipped behind this one; nil when none was.
-    public func skipped(after name: String?) -> String? { skips.first { $0.from == name }?.through }
+    public func skipped(after name: String?) -> String? {
+        skips.reduce(nil) { found, skip in skip.from == found ?? name ? skip.through : found }
+    }
 
     /// The reason not to read a batch as the next one; nil when it may be.
     public func objection(to file: ClearingSummary, _ batch: ProcessorBatch) -> String? {
@@ -270,12 +295,19 @@ extension BookSource: BinaryCodable {
 
 extension BookAccount: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
+        // No source's name is empty.
+        if changeover != .pending { writer.fields("", changeover) }
         writer.fields(cursor, last)
         writer.writeArray(books.sorted { $0.key < $1.key }) { $0.fields($1.key, $1.value) }
         writer.writeArray(skips) { $0.fields($1.from, $1.through) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
+        var ahead = reader
+        if try ahead.field(String.self).isEmpty {
+            reader = ahead
+            changeover = try reader.field()
+        }
         cursor = try reader.field()
         last = try reader.field()
         let pairs = try reader.readArray { (reader) throws(DecodingError) in

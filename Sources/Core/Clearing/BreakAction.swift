@@ -41,6 +41,9 @@ extension ClearingBreak {
         guard kind != .file else { return [.resolve] }
         // It is the payer's money, which neither a merchant nor the gateway may keep.
         guard !isOfSurplus else { return [.return, .repaid] }
+        if detail.hasPrefix(Self.equalRow) {
+            return (money?.difference == nil ? [] : [.charge, .writeOff]) + [.resolve]
+        }
         var found: [BreakCommand] = []
         if case .awaited(let amount, _)? = money {
             found = [.elsewhere] + (amount.minorUnits > 0 ? [.charge] : []) + [.writeOff]

@@ -18,6 +18,14 @@ public protocol ProcessorBooks: Sendable {
     /// default.
     var hasNumberedReports: Bool { get }
 
+    /// The same batch with the lines that version 19 of the cluster makes of it, for one that a
+    /// shard may have begun so. These must never change. By default they are those of `batch`.
+    func formerBatch(after last: String?, since: Timestamp, send: Send) async throws(BooksFault)
+        -> ProcessorBatch?
+
+    /// Whether a batch is older than another. Only needed where names are neither numbers nor days.
+    func isBatch(_ name: String, before other: String, send: Send) async throws(BooksFault) -> Bool
+
     /// A part of a period's captures and refunds, in a batch or not. Nil, the default, where the
     /// processor has no such list.
     func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
@@ -34,6 +42,18 @@ public protocol ProcessorBooks: Sendable {
 extension ProcessorBooks {
     public var hasNumberedReports: Bool { false }
 
+    public func formerBatch(after last: String?, since: Timestamp, send: Send)
+        async throws(BooksFault) -> ProcessorBatch?
+    {
+        try await batch(after: last, since: since, send: send)
+    }
+
+    public func isBatch(_ name: String, before other: String, send: Send) async throws(BooksFault)
+        -> Bool
+    {
+        false
+    }
+
     public func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
     {
         nil
@@ -45,17 +65,14 @@ extension ProcessorBooks {
     }
 }
 
-/// A stretch of an account's time, and a position in its list.
+/// An account's time from a start up to the present, and a position in its list.
 public struct BookPeriod: Hashable, Sendable {
     public var start: Timestamp
-    /// The first moment behind it; nil for the present.
-    public var end: Timestamp?
     /// The connector's own position within it: up to 64 letters, digits, `-` and `_`.
     public var cursor: String?
 
-    public init(start: Timestamp, end: Timestamp? = nil, cursor: String? = nil) {
+    public init(start: Timestamp, cursor: String? = nil) {
         self.start = start
-        self.end = end
         self.cursor = cursor
     }
 }

@@ -16,9 +16,21 @@ extension PaystackConnector: ProcessorBooks {
     /// The first settlements may deduct refunds from before the credential was set.
     private static let leadDayCount: Int64 = 30
 
-    public func batch(
-        after last: String?, since: Timestamp, send: Send
-    ) async throws(BooksFault) -> ProcessorBatch? {
+    public func batch(after last: String?, since: Timestamp, send: Send) async throws(BooksFault)
+        -> ProcessorBatch?
+    {
+        try await read(after: last, since: since, isFormer: false, send)
+    }
+
+    public func formerBatch(after last: String?, since: Timestamp, send: Send)
+        async throws(BooksFault) -> ProcessorBatch?
+    {
+        try await read(after: last, since: since, isFormer: true, send)
+    }
+
+    private func read(after last: String?, since: Timestamp, isFormer: Bool, _ send: Send)
+        async throws(BooksFault) -> ProcessorBatch?
+    {
         let lastID = last.flatMap { UInt64($0) }
         guard last == nil || lastID != nil else {
             throw .unreadable("a settlement's id is a number")
@@ -41,7 +53,12 @@ extension PaystackConnector: ProcessorBooks {
         else { throw .unreadable("settlement \(id) lacks its amounts or its date") }
         var lines = try await list("/settlement/\(id)/transactions", send: send).map(Self.capture)
         let deducted = total.units - paid.units
-        let refunds = deducted > 0 ? try await refunds(in: settlement, since: since, send) : []
+        var refunds: [BookLine] = []
+        if deducted > 0, isFormer {
+            refunds = try await formerRefunds(in: id, upTo: deducted, send)
+        } else if deducted > 0 {
+            refunds = try await self.refunds(in: settlement, since: since, send)
+        }
         let rest = refunds.reduce(deducted) { $0 + $1.net.units }
         lines += refunds
         if rest != 0 {
@@ -61,7 +78,6 @@ extension PaystackConnector: ProcessorBooks {
         // Lists go by the time of the prompt, which may be paid later.
         let query =
             Self.from(period.start.advanced(byMilliseconds: -CivilDay.milliseconds))
-            + [("to", period.end.map { WebTime.rfc3339($0) })]
         let first = Int(Int32(clamping: numbers.first ?? 1))
         var pageCount = 0
         let listed = try await list(
@@ -91,10 +107,8 @@ extension PaystackConnector: ProcessorBooks {
             rest.cursor = "\(isOfRefunds ? "r" : "t")-\(first + pageCount)-\(lowest)"
         }
         return BookListing(
-            lines.filter {
-                let second = ($0.at ?? period.start).seconds
-                return second >= period.start.seconds && second < period.end?.seconds ?? .max
-            }, rest: rest.cursor == nil ? nil : rest)
+            lines.filter { ($0.at ?? period.start).seconds >= period.start.seconds },
+            rest: rest.cursor == nil ? nil : rest)
     }
 
     /// Gives the results of refunds, also of those from the dashboard: webhooks need not say which
@@ -135,6 +149,24 @@ extension PaystackConnector: ProcessorBooks {
         guard before != deductions.advance else { return lines }
         let carried = BookAmount(before - deductions.advance, settlement["currency"].text ?? "")
         return lines + [BookLine(.carried, net: carried)]
+    }
+
+    /// Version 19 finds only the refunds that name their settlement, and only our own references.
+    private func formerRefunds(in settlement: UInt64, upTo deducted: Int64, _ send: Send)
+        async throws(BooksFault) -> [BookLine]
+    {
+        func isOwn(_ refund: JSONValue) -> Bool { refund["settlement"].id == settlement }
+        var (rest, lines) = (deducted, [BookLine]())
+        let listed = try await list("/refund", send: send) { page in
+            rest = page.filter(isOwn).reduce(rest) { $0 - ($1["amount"].whole ?? 0) }
+            return rest <= 0
+        }
+        for refund in listed where isOwn(refund) {
+            var line = try await Self.refund(refund, send)
+            line.reference = refund["merchant_note"].reference
+            lines.append(line)
+        }
+        return lines
     }
 
     /// The objects of a list, the oldest first. Its pages begin with the newest.

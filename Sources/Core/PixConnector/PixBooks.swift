@@ -42,8 +42,7 @@ extension PixConnector: ProcessorBooks {
         let first = Timestamp(milliseconds: period.start.seconds * 1000)
         let resumed = period.cursor.flatMap { UInt32($0) }
         let start = resumed.map { Timestamp(milliseconds: Int64($0) * 1000) } ?? first
-        let present = try await completeUntil(askingAbout: start, send).pastThePresent
-        let end = min(period.end ?? present, present)
+        let end = try await completeUntil(askingAbout: start, send).pastThePresent
         var stop = end
         while stop.seconds - start.seconds > 60,
             try await isCrowded(from: start, through: stop, send)
@@ -60,11 +59,9 @@ extension PixConnector: ProcessorBooks {
         }
         // A restore has to adopt a refund that is under way, too.
         let lines = Self.lines(of: all, withPending: true).filter {
-            let second = ($0.at ?? first).seconds
-            return $0.kind != .chargeback && second >= first.seconds
-                && second < period.end?.seconds ?? .max
+            $0.kind != .chargeback && ($0.at ?? first).seconds >= first.seconds
         }
-        let rest = BookPeriod(start: period.start, end: period.end, cursor: "\(stop.seconds)")
+        let rest = BookPeriod(start: period.start, cursor: "\(stop.seconds)")
         return BookListing(lines, rest: stop < end ? rest : nil)
     }
 

@@ -10,9 +10,30 @@ import WebWire
 // status of its charge tells that money has come.
 
 extension StripeConnector: ProcessorBooks {
-    public func batch(
-        after last: String?, since: Timestamp, send: Send
-    ) async throws(BooksFault) -> ProcessorBatch? {
+    public func batch(after last: String?, since: Timestamp, send: Send) async throws(BooksFault)
+        -> ProcessorBatch?
+    {
+        try await read(after: last, since: since, isFormer: false, send)
+    }
+
+    public func formerBatch(after last: String?, since: Timestamp, send: Send)
+        async throws(BooksFault) -> ProcessorBatch?
+    {
+        try await read(after: last, since: since, isFormer: true, send)
+    }
+
+    public func isBatch(_ name: String, before other: String, send: Send) async throws(BooksFault)
+        -> Bool
+    {
+        let later: [String] = try await StripeLists.all("/payouts", [], newerThan: name, send) {
+            $0.objectID
+        }
+        return later.contains(other)
+    }
+
+    private func read(after last: String?, since: Timestamp, isFormer: Bool, _ send: Send)
+        async throws(BooksFault) -> ProcessorBatch?
+    {
         let query: Form = last == nil ? [Self.created(since)] : []
         let payouts = try await StripeLists.all("/payouts", query, newerThan: last, send) {
             $0["automatic"] == true && $0["reconciliation_status"] != "not_applicable" ? $0 : nil
@@ -27,7 +48,7 @@ extension StripeConnector: ProcessorBooks {
         var all = try await StripeLists.all(
             "/balance_transactions", [("payout", name), Self.sources], send
         ) { transaction throws(BooksFault) -> StripeTransaction? in
-            try StripeTransaction(transaction)
+            try StripeTransaction(transaction, isFormer: isFormer)
         }
         guard !all.contains(where: { $0.line.reference != nil && $0.chargeStatus == "pending" })
         else { throw .unavailable("payout \(name) has a debit that is still under way") }
@@ -42,10 +63,7 @@ extension StripeConnector: ProcessorBooks {
     public func listing(
         of period: BookPeriod, send: Send
     ) async throws(BooksFault) -> BookListing? {
-        let query: Form = [
-            Self.created(period.start),
-            ("created[lt]", period.end.map { "\(max(0, $0.seconds))" }), Self.sources,
-        ]
+        let query: Form = [Self.created(period.start), Self.sources]
         var (rest, all, callCount) = (period, [StripeTransaction](), 0)
         repeat {
             let page = try await StripeLists.page(

@@ -10,18 +10,35 @@ struct StripeTransaction {
     let chargeStatus: String?
     private let captured: BookAmount?
     private let releasesRest: Bool
+    /// See `ProcessorBooks.formerBatch`.
+    private let isFormer: Bool
 
     /// Before the version of March 2025, a partial capture is a charge of the whole hold, and a
     /// refund of the rest with this category. Other software at the account may still capture so.
     static let restCategory = "partial_capture_reversal"
 
-    init(_ transaction: JSONValue) throws(BooksFault) {
+    /// The types that version 19 knows, beside the adjustments of disputes.
+    private static let formerTypes: Set<String?> = [
+        "charge", "payment", "refund", "payment_refund", "refund_failure", "payment_failure_refund",
+        "stripe_fee", "stripe_fx_fee", "tax_fee", "payout", "payout_cancel", "payout_failure",
+        "reserved_funds", "reserve_hold", "reserve_release", "reserve_transaction",
+        "payment_network_reserve_hold", "payment_network_reserve_release",
+        "payout_minimum_balance_hold", "payout_minimum_balance_release",
+    ]
+
+    init(_ transaction: JSONValue, isFormer: Bool = false) throws(BooksFault) {
+        self.isFormer = isFormer
         guard let net = transaction.amount("net"), let fee = transaction.amount("fee"),
             var gross = transaction.amount("amount"), gross.units - fee.units == net.units
         else { throw .unreadable("the amounts of a balance transaction do not add up") }
         let source = transaction["source"]
-        releasesRest = transaction["reporting_category"].text == Self.restCategory
-        let kind = releasesRest ? .other : Self.kind(of: transaction, amount: gross.units)
+        releasesRest = !isFormer && transaction["reporting_category"].text == Self.restCategory
+        let type = transaction["type"].text
+        let isKnown =
+            !isFormer || Self.formerTypes.contains(type)
+            || type == "adjustment" && source["object"] == "dispute"
+        let kind =
+            releasesRest || !isKnown ? .other : Self.kind(of: transaction, amount: gross.units)
         let original = source.amount(kind == .capture ? "amount_captured" : "amount")
         if let original, original.currency != gross.currency {
             gross = BookAmount(original.units * gross.units.signum(), original.currency)
@@ -48,7 +65,12 @@ struct StripeTransaction {
     /// The intent that has to be read for our reference. A charge has a copy of the intent's
     /// metadata, and our own refunds have theirs.
     var unnamedIntent: String? {
-        line.reference == nil && line.kind != .capture && line.kind != .fee ? line.attemptID : nil
+        if isFormer {
+            return line.kind == .chargeback || line.kind == .chargebackReversed
+                ? line.attemptID : nil
+        }
+        return line.reference == nil && line.kind != .capture && line.kind != .fee
+            ? line.attemptID : nil
     }
 
     /// The lines of a list, in which movements that undo each other are joined.

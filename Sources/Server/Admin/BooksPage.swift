@@ -54,11 +54,10 @@ package struct BooksPage: Codable, Sendable {
             if let since = time("since"), parameters["part"] != nil {
                 let cursor = parameters["cursor"].flatMap { $0.isToken ? $0 : nil }
                 let part = try await client.listing(
-                    of: BookPeriod(start: since, end: time("until"), cursor: cursor))
+                    of: BookPeriod(start: since, cursor: cursor))
                 lines = part?.lines
                 if let next = part?.rest {
                     rest = ["since": "\(next.start.milliseconds)"]
-                    rest?["until"] = next.end.map { "\($0.milliseconds)" }
                     rest?["cursor"] = next.cursor
                 }
             } else if let since = time("since") {

@@ -237,7 +237,7 @@ package struct SkipInput: AdminInput {
         }
         guard !accounts.isEmpty else { throw unknown }
         guard accounts.contains(where: { $0.hasPassed(through) }) else {
-            throw .invalid("nothing was skipped: \(source) is not held up, and may be past it")
+            throw .invalid("nothing was skipped: \(source) is past it, or is reading a batch")
         }
         return ChangeAnswer("\(source) is read from behind batch \(through)")
     }

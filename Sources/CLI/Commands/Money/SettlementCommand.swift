@@ -169,9 +169,8 @@ struct SettlementSkipCommand: ParsableCommand {
               sunny settlement skip adyen --through 411 --dir /tmp/shop
 
             For an account whose earlier batches are not this cluster's, or a batch that is gone \
-            for good. The payments of skipped batches stay pending. Naming a batch before the last \
-            one that was read books the later ones' fees again. Of a folder, only a file that is \
-            missing or refused can be skipped.
+            for good. The payments of skipped batches stay pending. It never leads back before a \
+            batch that was read. Of a folder, only a file that is missing or refused can be skipped.
             """)
 
     @Argument(help: "The link, or LINK/acct_… for a merchant's own account.")

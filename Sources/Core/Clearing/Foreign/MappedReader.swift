@@ -154,7 +154,7 @@ public struct MappedReader: ForeignReader {
         let mark = row.key(of: line).map {
             RowMark(
                 key: $0, transfer: number, share: BookAmount(share, net.currency),
-                isExact: row.isExact)
+                isExact: row.isExact(line))
         }
         return ForeignLine(row: table.line, .acquirer(line), mark: mark)
     }

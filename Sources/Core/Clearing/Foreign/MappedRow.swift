@@ -73,9 +73,11 @@ struct MappedRow {
             .filter { !$0.isEmpty }.joined(separator: " ")
     }
 
-    /// Whether a batch or a time of day tells it from an equal row of the next file.
-    var isExact: Bool {
-        !batch.isEmpty || (try? WrittenTime(self[.date], order: mapping.dateOrder))?.clock != nil
+    /// Whether a batch, a time of day or a reference of its own tells it from an equal row of the
+    /// next file. A payment's reference does not, as all its refunds have that.
+    func isExact(_ line: AcquirerLine) -> Bool {
+        !batch.isEmpty || !line.kind.isOfPayment && !self[.reference].isEmpty
+            || (try? WrittenTime(self[.date], order: mapping.dateOrder))?.clock != nil
     }
 
     /// The digest of a line with the row's other mapped values. Nil without a date and a batch: the

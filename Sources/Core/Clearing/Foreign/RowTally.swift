@@ -9,7 +9,7 @@ public struct RowMark: Hashable, Sendable {
     public var transfer: Int
     /// Its part of that transfer; zero where it has none.
     public let share: BookAmount
-    /// False without a batch and a time of day: the next file may have another row with this key.
+    /// False where the next file may have another row with this key.
     public var isExact = true
 
     /// The same part of a transfer under another key.
@@ -39,6 +39,9 @@ public struct RowTally: Hashable, Sendable {
 
     public init(on day: CivilDay) { self.day = day }
 
+    /// The latest file with it, apart from this one.
+    public func file(besides label: String) -> String? { parts.last { $0.label != label }?.label }
+
     /// Takes a file's next row with this identity; false where it repeats another file's.
     ///
     /// - Parameter isAwaited: whether its payment shows that it is a further movement.
@@ -51,6 +54,23 @@ public struct RowTally: Hashable, Sendable {
         guard count > bookedCount || isAwaited else { return false }
         bookedCount += 1
         return true
+    }
+}
+
+extension ClearingBreak {
+    /// Begins the detail of the break of a row that was not counted, and may be a second movement.
+    public static let equalRow = "an earlier file has an equal row"
+}
+
+extension AcquirerLine {
+    /// The money of such a break. Reserves, balances and payouts stay the gateway's either way.
+    ///
+    /// - Parameter isConfirmed: whether it is a part of a transfer that the bank books. A second
+    ///   movement is then in the breaks of that transfer.
+    public func moneyInDoubt(isConfirmed: Bool) -> BreakMoney? {
+        let money = BreakMoney(moved: net)
+        let isNoted = isConfirmed || [.reserve, .carried, .payout].contains(kind)
+        return isNoted ? money.map { .noted($0.amount) } : money
     }
 }
 

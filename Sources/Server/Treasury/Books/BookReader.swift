@@ -127,7 +127,7 @@ actor BookReader: LoopActor {
         told[client.source] = known
     }
 
-    /// False when no shard has finished a batch.
+    /// False when no shard has finished a batch, or the changeover.
     private func readNext(of client: BooksClient, for places: [Int]) async -> Bool {
         var waiting: [(place: Int, account: BookAccount)] = []
         for place in places {
@@ -135,12 +135,29 @@ actor BookReader: LoopActor {
                 waiting.append((place, account))
             }
         }
+        if directory.clusterVersion.supports(.processorActs),
+            waiting.contains(where: { !$0.account.changeover.isAgreed })
+        {
+            return await changeOver(client.source)
+        }
         var hasRead = false
         while let first = waiting.first?.account {
-            let alike = waiting.filter { $0.account.last == first.last }
-            waiting.removeAll { $0.account.last == first.last }
+            func isAlike(_ other: BookAccount) -> Bool {
+                other.last == first.last && other.changeover == first.changeover
+                    && other.lastBeforeSkip == first.lastBeforeSkip
+            }
+            let alike = waiting.filter { isAlike($0.account) }
+            waiting.removeAll { isAlike($0.account) }
             var (batch, fault): (ProcessorBatch?, BooksFault?)
-            do { batch = try await client.batch(after: first.last) } catch { fault = error }
+            do throws(BooksFault) {
+                if let read = try await client.rewound(first) {
+                    for (place, _) in alike {
+                        _ = await ask(.skip(client.source, through: read), of: place)
+                    }
+                    throw BooksFault.refused("a skip leads back before \(read), which was read")
+                }
+                batch = try await client.batch(for: first)
+            } catch { fault = error }
             hasFailed = hasFailed || fault != nil
             if case .unavailable? = fault {
                 log("\(fault!)", client.source, number: first.cursor.next.file)
@@ -166,6 +183,24 @@ actor BookReader: LoopActor {
             }
         }
         return hasRead
+    }
+
+    /// Halts all shards of an account, also those that other nodes feed, and gives them the
+    /// agreement. False when one does not answer: any reader can repeat it.
+    private func changeOver(_ source: BookSource) async -> Bool {
+        let places = source.merchant.map { [view.place(of: $0.stem.slot)] } ?? Array(view.places)
+        var accounts: [BookAccount] = []
+        for place in places {
+            guard let account = await ask(.changeOver(source, .halted), of: place) else {
+                return false
+            }
+            accounts.append(account)
+        }
+        guard let agreed = Changeover(among: accounts) else { return false }
+        for place in places {
+            guard await ask(.changeOver(source, agreed), of: place) != nil else { return false }
+        }
+        return true
     }
 
     /// The lines by shard. The first shard has those of a link's account that name none.
@@ -198,7 +233,8 @@ actor BookReader: LoopActor {
                 file: file, name: batch.name, last: first.last, start: start,
                 end: rest.dropFirst(next.count).first?.place ?? file.lineCount, entries: next)
             guard loop.now - movedAt < Self.patience,
-                let after = await ask(.portion(portion), of: place)
+                let after = await ask(
+                    .portion(portion, isAgreed: first.changeover.isAgreed), of: place)
             else { return false }
             // The shard is busy, or waits for the answer to a refund.
             let isHeldUp = after.cursor.next == account.cursor.next

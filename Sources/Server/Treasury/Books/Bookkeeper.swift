@@ -31,7 +31,7 @@ struct Bookkeeper {
             await treasury.deadlines.readerSaw(found)
             return .accounts([found])
         case .accounts: return .accounts(await accounts())
-        case .portion(let portion):
+        case .portion(let portion, let isAgreed):
             guard let source = BookSource(portion.file.header.source),
                 let link = shard.routing.links?.options(of: source.link)
             else { return nil }
@@ -39,9 +39,15 @@ struct Bookkeeper {
                 await treasury.prefetch(
                     portion.entries.compactMap { $0.line.reference?.attempt }, at: link.name)
                 if link.methods != [.card] { await payCustomers(in: portion, of: source) }
-                await commit(portion, of: source, link)
+                await commit(portion, of: source, link, isAgreed: isAgreed)
             }
             return .accounts([await account(source)])
+        case .changeOver(let source, let step):
+            shard.host.noteInUse(.processorActs)
+            return await change(source) { account in
+                account.changeover.advance(to: step)
+                return nil
+            }
         case .obstruct(let source, let last, let reason):
             let isLive = shard.routing.links?.options(of: source.link)?.isLive ?? true
             return await change(source) { account in
@@ -55,8 +61,9 @@ struct Bookkeeper {
                 return .accounts([])
             }
             let isLive = shard.routing.links?.options(of: source.link)?.isLive ?? true
+            let isCut = await replica.clearingBreak(account(source).idOfCut) != nil
             return await change(source) {
-                $0.skip(through: name, at: shard.clock.now(isLive: isLive))
+                $0.skip(through: name, at: shard.clock.now(isLive: isLive), isCut: isCut)
             }
         case .submissions: return .submissions(await submissions())
         case .submitted(var submission, let refusal):
@@ -76,7 +83,10 @@ struct Bookkeeper {
             group: replica.group, kind: .cursor, owner: MoneyRow.accountList,
             limit: AggregateQuery.limitMax)
         return await replica.list(query).compactMap {
-            if case .money(.account(let account)) = $0 { account } else { nil }
+            guard case .money(.account(let account)) = $0 else { return nil }
+            // The changeover alone also stores a row.
+            let isUnread = account.last == nil && account.cursor.progress == nil
+            return isUnread && account.cursor.obstacle == nil ? nil : account
         }
     }
 
@@ -122,11 +132,13 @@ struct Bookkeeper {
         }
     }
 
-    private func commit(_ portion: BookPortion, of source: BookSource, _ link: LinkOptions) async {
+    private func commit(
+        _ portion: BookPortion, of source: BookSource, _ link: LinkOptions, isAgreed: Bool
+    ) async {
         await treasury.enterLane()
         defer { treasury.leaveLane() }
         var account = await account(source)
-        guard let entries = account.rest(of: portion) else { return }
+        guard let entries = account.rest(of: portion, isAgreed: isAgreed) else { return }
         let (before, now) = (account, shard.clock.now(isLive: link.isLive))
         var (end, appliedCount, held, breaks) = (portion.end, 0, Held(), [MoneyRow]())
         var (closed, returned) = ([MoneyRow](), Set<String>())

@@ -44,6 +44,22 @@ package struct BooksClient: Sendable {
         try await books.batch(after: last, since: start ?? since, send: send)
     }
 
+    /// The next batch of a shard, with the same lines as every other shard has of it.
+    func batch(for account: BookAccount) async throws(BooksFault) -> ProcessorBatch? {
+        let way = account.changeover
+        if way.isAgreed, account.begun.map({ way.isFormer($0.file.header.day) }) != true {
+            guard let found = try await batch(after: account.last) else { return nil }
+            guard way.isFormer(found.day) else { return found }
+        }
+        return try await books.formerBatch(after: account.last, since: since, send: send)
+    }
+
+    /// The last batch that a shard has read, if a skip has led it back before that one.
+    func rewound(_ account: BookAccount) async throws(BooksFault) -> String? {
+        guard let read = account.lastBeforeSkip, let named = account.last else { return nil }
+        return try await books.isBatch(named, before: read, send: send) ? read : nil
+    }
+
     package func listing(of period: BookPeriod) async throws(BooksFault) -> BookListing? {
         guard let part = try await books.listing(of: period, send: send) else { return nil }
         guard part.rest != period else { throw .unreadable("its list does not end") }

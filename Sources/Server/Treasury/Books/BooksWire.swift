@@ -9,7 +9,10 @@ package enum BooksAsk: Hashable, Sendable {
     case account(BookSource)
     /// Those that have a batch, or an obstacle.
     case accounts
-    case portion(BookPortion)
+    /// From version 20 on, its reader may know the agreed changeover.
+    case portion(BookPortion, isAgreed: Bool = false)
+    /// From version 20 on.
+    case changeOver(BookSource, Changeover)
     /// Sets the reason why the batch behind `last` is not read, or clears it.
     case obstruct(BookSource, last: String?, reason: String?)
     /// Goes on behind the batch with this name.
@@ -31,7 +34,9 @@ extension BooksAsk: BinaryCodable {
         switch self {
         case .account(let source): writer.fields(0, source)
         case .accounts: writer.fields(1)
-        case .portion(let portion): writer.fields(2, portion)
+        case .portion(let portion, false): writer.fields(2, portion)
+        case .portion(let portion, true): writer.fields(7, portion)
+        case .changeOver(let source, let step): writer.fields(8, source, step)
         case .obstruct(let source, let last, let reason): writer.fields(3, source, last, reason)
         case .skip(let source, let name): writer.fields(4, source, name)
         case .submissions: writer.fields(5)
@@ -51,6 +56,8 @@ extension BooksAsk: BinaryCodable {
         case 4: self = .skip(try reader.field(), through: try reader.field())
         case 5: self = .submissions
         case 6: self = .submitted(try reader.field(), refusal: try reader.field())
+        case 7: self = .portion(try reader.field(), isAgreed: true)
+        case 8: self = .changeOver(try reader.field(), try reader.field())
         default: throw .invalid(what: "ask about books", offset: start)
         }
     }

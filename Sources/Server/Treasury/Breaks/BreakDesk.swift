@@ -93,7 +93,8 @@ struct BreakDesk {
         }
         let source = treasury.sources.first { $0.name == found.source }
         let hasBooks = source.map { !$0.isBank && $0.makeReader != nil } ?? true
-        return hasBooks && found.isOfLine ? .suspense : .bank
+        let isCounted = !found.detail.hasPrefix(ClearingBreak.equalRow)
+        return hasBooks && found.isOfLine && isCounted ? .suspense : .bank
     }
 
     // MARK: Bookings

@@ -172,7 +172,12 @@ struct Inbox {
         for entry in entries {
             let mark = entry.line.mark
             let isAwaited = counter.isDoubtful(mark) ? await awaits(entry.line, &intake) : false
-            guard counter.isNew(mark, at: entry.place, isAwaited: isAwaited) else { continue }
+            guard counter.isNew(mark, at: entry.place, isAwaited: isAwaited) else {
+                if await counter.staysInDoubt(entry.line) {
+                    rows += doubt(about: entry.line, at: entry.place, in: file)
+                }
+                continue
+            }
             do throws(LineFault) {
                 try await take(entry.line.content, &intake, &books)
                 appliedCount += 1
@@ -207,6 +212,19 @@ struct Inbox {
             if await treasury.propose(intake, with: rows), file.isDone { await treasury.wake() }
         }
         for (actor, _) in intake.payments { await actor.release() }
+    }
+
+    private func doubt(about row: ForeignLine, at place: Int, in file: Arrival) -> [MoneyRow] {
+        let isConfirmed = row.mark?.share.units != 0 && source.isConfirmed(among: treasury.sources)
+        guard case .acquirer(let line) = row.content,
+            let money = line.moneyInDoubt(isConfirmed: isConfirmed)
+        else { return [] }
+        let found = ClearingBreak(
+            id: "\(file.id):\(place + 1)", kind: .duplicate, source: source.name, subject: "-",
+            detail: "\(ClearingBreak.equalRow), so the \(line.kind.rawValue) of \(line.net.units) "
+                + "\(line.net.currency) in line \(row.row) of \(file.name) was not counted",
+            since: now)
+        return [.break(found.with(money, in: shard.host.clusterVersion))]
     }
 
     private func awaits(_ row: ForeignLine, _ intake: inout Intake) async -> Bool {

@@ -18,6 +18,10 @@ struct RowCounter {
     /// The rows that were passed, in their order. A repeated one is named by its place in the file.
     private var passed: [(mark: RowMark, repeated: RowMark?, after: RowTally)] = []
 
+    /// By an earlier file's label: the first day of a row that this file certainly repeats.
+    private var overlaps: [String: CivilDay] = [:]
+    private var changedOverlaps: Set<String> = []
+
     /// Payments of the portion are held meanwhile, and the reader asks again.
     private static let patience = Duration.seconds(1)
 
@@ -54,6 +58,30 @@ struct RowCounter {
         return isNew
     }
 
+    /// Takes a row that is not new; true where it may still be a second movement. It is none if
+    /// the two files have a row of an earlier day in common, as they then overlap for all its day.
+    mutating func staysInDoubt(_ row: ForeignLine) async -> Bool {
+        guard let mark = row.mark, case .acquirer(let line) = row.content, let day = line.day,
+            let other = tallies[mark.key]?.file(besides: label)
+        else { return false }
+        if overlaps[other] == nil,
+            case .mark(_, _, let text)? = await treasury.replica.inboxRow(overlap(other, day).id)
+        {
+            overlaps[other] = CivilDay(text)
+        }
+        let first = overlaps[other]
+        guard mark.isExact || line.lookup != nil else { return day <= first ?? day }
+        if first.map({ day < $0 }) ?? true {
+            overlaps[other] = day
+            changedOverlaps.insert(other)
+        }
+        return false
+    }
+
+    private func overlap(_ other: String, _ day: CivilDay) -> InboxRow {
+        .mark(source: source.name, key: "overlap:\(label):\(other)", label: "\(day)")
+    }
+
     /// Takes back the last row, which has to wait and so ends the portion.
     mutating func putBack(_ mark: RowMark?) { if mark != nil { passed.removeLast() } }
 
@@ -61,7 +89,10 @@ struct RowCounter {
     /// repeated rows before; nil when it does not answer.
     func rows() async -> [MoneyRow]? {
         let last = Dictionary(passed.map { ($0.mark.key, $0.after) }) { $1 }
-        let rows = last.sorted { $0.key < $1.key }.map { row($0.key, $0.value) }
+        var rows = last.sorted { $0.key < $1.key }.map { row($0.key, $0.value) }
+        for other in changedOverlaps.sorted() {
+            if let day = overlaps[other] { rows.append(.inbox(overlap(other, day))) }
+        }
         let repeats = passed.compactMap(\.repeated).filter { $0.share.units != 0 }
         guard !repeats.isEmpty, source.isConfirmed(among: treasury.sources) else { return rows }
         guard treasury.group.rawValue != 0 else {
