@@ -90,6 +90,8 @@ def test_stripes_refusal_tells_the_capture_that_has_overtaken_an_order(
     held = merchant.pay(amount, currency="usd", capture_method="manual")
     processor.control("notices never")
     act(processor, "capture 7000", held)
+    # The look-up before the order would find the capture.
+    processor.control("503 all count 1")
     answer = getattr(merchant.v1.payment_intents, order)(held.id)
     if order == "capture":
         assert (answer.status, answer.amount_received) == ("succeeded", 7000)
