@@ -311,7 +311,9 @@ $(RELEASES)/%/sunny:
 upgrade: $(RELEASES)/$(RELEASE)/sunny build setup ## Upgrade from RELEASE under payments, and go back.
 	cd Tests/Clients && SUNNY_BIN="$(BINARY)" SUNNY_RELEASED="$<" \
 	  "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q test_upgrade.py test_rolling_upgrade.py \
-	  $(if $(filter $(LAST_RELEASE),$(RELEASE)),test_releases.py)
+	  $(if $(filter $(LAST_RELEASE),$(RELEASE)),test_releases.py) \
+	  $(if $(filter 1c29f23a,$(RELEASE)), \
+	    test_processor_books.py::test_a_batch_that_the_release_has_begun_is_booked_once)
 
 .PHONY: growth
 growth: $(RELEASES)/$(LAST_RELEASE)/sunny build setup ## Grow the last release's cluster; run 24 nodes.

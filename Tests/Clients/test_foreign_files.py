@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 from support.demo import Demo, binary, run
 from support.money import Merchant, advance, breaks, operate
+from support.site import Site, SiteCluster, must
 from support.waiting import eventually
 
 SAMPLES = Path(__file__).parent / "settlement"
@@ -246,3 +247,39 @@ def test_a_row_that_two_files_have_counts_once(
     # A shard's chores see more breaks than it lists.
     deliver("f.csv", {905: [f"1,0,1,EUR,Sale,{number:012}" for number in range(1, 1101)]})
     eventually(lambda: demo.metric("sunny_settlement_breaks") == 1100)
+
+
+@pytest.mark.long
+def test_an_equal_fee_that_may_be_a_second_one_is_a_break(site: Site, tmp_path: Path) -> None:
+    folder = tmp_path / "exports"
+    (folder / "in").mkdir(parents=True)
+    columns = {"kind": "Type", "reference": "Reference", "date": "Date", "gross": "Amount"}
+    mapping = {"currency": "eur", "kinds": {"sale": "Sale", "fee": "Fee"}, "columns": columns}
+    link = {"name": "host", "mode": "test", "address": f"127.0.0.1:{site.port}"}
+    cluster = SiteCluster(
+        site, links=[link | {"folder": str(folder), "settlement": mapping}], banks=None
+    ).start()
+
+    def settlement(*words: object) -> Any:
+        return must("settlement", *words, *cluster.asked)
+
+    def deliver(name: str, *rows: str) -> list[dict[str, Any]]:
+        (folder / "in" / name).write_text("\n".join(["Date,Type,Reference,Amount", *rows, ""]))
+        eventually(
+            lambda: any(
+                it.get("name") == name and it["is_read"] for it in settlement("list")["files"]
+            )
+        )
+        return settlement("breaks")
+
+    named, fee, other = "2026-01-01,Fee,F1,-1.00", "2026-01-02,Fee,,-0.20", "2026-01-02,Fee,,-0.30"
+    assert deliver("a.csv", named, fee, other) == []
+    # These two overlap from the day before on.
+    assert deliver("b.csv", named, other, fee, "2026-01-03,Fee,,-4.00") == []
+    first, second = sorted(deliver("c.csv", fee, other), key=lambda it: it["detail"])
+    assert "fee of -20 eur" in first["detail"] and "fee of -30 eur" in second["detail"]
+    assert (first["kind"], first["actions"]) == ("duplicate", ["charge", "write-off", "resolve"])
+    settlement("resolve", first["id"], "--note", "a repeat")
+    assert "loses 30 eur" in str(settlement("write-off", second["id"], "--note", "a second fee"))
+    assert settlement("breaks") == []
+    assert settlement("list")["accounts"][0]["sums"][0]["fees"] == 550

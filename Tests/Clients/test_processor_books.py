@@ -2,6 +2,7 @@
 
 import io
 import json
+import os
 import re
 import threading
 from collections.abc import Iterator
@@ -13,7 +14,7 @@ from typing import Any
 import pytest
 import stripe
 from support.cluster import pay
-from support.demo import run
+from support.demo import binary, run
 from support.money import DISPUTE_FEE, PDF, Merchant, advance, breaks, operate
 from support.processors import (
     ACCOUNTS,
@@ -27,6 +28,8 @@ from support.processors import (
 )
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
+
+RELEASED = os.environ.get("SUNNY_RELEASED")
 
 POLICY = """
 routing:
@@ -357,6 +360,80 @@ COLUMNS = (
     "Modification Reference,Modification Merchant Reference,Gross Currency,Gross Debit (GC),"
     "Gross Credit (GC),Net Currency,Net Debit (NC),Net Credit (NC),Commission (NC)"
 )
+
+
+@pytest.mark.long
+@pytest.mark.skipif(RELEASED is None, reason="make upgrade RELEASE=1c29f23a builds the release")
+@pytest.mark.parametrize("version", [17, 20])
+def test_a_batch_that_the_release_has_begun_is_booked_once(
+    site: Site, tmp_path: Path, reports: tuple[str, Path], version: int
+) -> None:
+    def put(number: int, fee_count: int) -> None:
+        rows = ["Fee,,,,,,,EUR,0.01,,"] * fee_count + ["SettleCost,,S1,,,,,EUR,0.05,,"]
+        rows.append(f"Balancetransfer,,,,,,,EUR,,{(fee_count + 5) / 100:.2f},")
+        lines = [f"Shop,P1,2026-12-2{number} 18:00:00,{number},{row}" for row in rows]
+        (folder / "draft").write_text("\n".join([COLUMNS, *lines]))
+        (folder / "draft").rename(folder / f"settlement_detail_report_batch_{number}.csv")
+
+    def sums() -> tuple[int, int]:
+        [found] = must("settlement", "list", *cluster.asked)["accounts"][0]["sums"]
+        return found["fees"], found["unexplained"]
+
+    def await_batch(number: int) -> None:
+        def listed() -> Any:
+            return must("settlement", "list", *cluster.asked)["accounts"][0]
+
+        eventually(lambda: listed()["read_through"] == number, within=90)
+
+    address, folder = reports
+    with running_processor("adyen", tmp_path / "adyen") as processor:
+        link = {"name": "adyen", "kind": "adyen", "mode": "test", "address": processor.base}
+        link |= {"card_numbers": "true", "addresses": {"reports": address}}
+        cluster = SiteCluster(site, links=[link], banks=None, backup=None)
+        [name], [file] = cluster.ports, cluster.files
+        cluster.program = str(RELEASED)
+        cluster.start_node(name)
+        eventually(lambda: "\nsunny_cluster_version 17\n" in cluster.read("/metrics"))
+        keys = ACCOUNTS["adyen"]
+        secrets = tmp_path / "adyen.env"
+        secrets.write_text(
+            f"api_key={keys['api_key']}\nnotice_secret={keys['notice_secret']}\n"
+            f"account={keys['name']}"
+        )
+        must("links", "credentials", "set", "adyen", "--file", secrets, *cluster.asked)
+        put(1, 9000)
+        eventually(lambda: '"fees"' in cluster.read("/admin/settlement"))
+        assert sums()[0] < 9000
+        cluster.kill(name)
+
+        if version == 17:
+            file.write_text(file.read_text().replace("cluster:\n", "cluster:\n  upgrade: manual\n"))
+        cluster.program = binary()
+        cluster.start_node(name)
+        await_batch(1)
+        # The release does not know SettleCost.
+        assert sums() == (9000, -5)
+        assert f"\nsunny_cluster_version {version}\n" in cluster.read("/metrics")
+        put(2, 10)
+        await_batch(2)
+        assert sums() == ((9010, -10) if version == 17 else (9015, -5))
+        assert {it["kind"] for it in must("settlement", "breaks", *cluster.asked)} == {
+            "missing_with_us"
+        }
+
+
+def test_a_skip_before_a_payout_that_was_read_is_taken_back(demo: ProcessorDemo) -> None:
+    shop, processor = Merchant(demo, "manual"), demo.processor("stripe")
+    read = []
+    for amount in (9400, 9500):
+        shop.pay(amount)
+        read.append(settle(demo, processor))
+    operate(demo, "settlement", "skip", processor.id, "--through", read[0]["last_batch"])
+    eventually(lambda: account(demo, processor.id) == read[1])
+    shop.pay(9600)
+    found = settle(demo, processor)
+    assert found["sums"][0]["payments"] == read[1]["sums"][0]["payments"] + 9600
+    assert found["sums"][0]["unexplained"] == read[1]["sums"][0]["unexplained"]
 
 
 @pytest.mark.long
