@@ -148,6 +148,7 @@ def test_a_capture_goes_on_without_the_answer_of_its_look_up(tmp_path: Path) -> 
         # The narrower fault lets the capture pass. All reads outlast the request's deadline.
         processor.control("stall advice 1\nstall all 60000")
         assert merchant.v1.payment_intents.capture(held.id).status == "succeeded"
+        processor.control("reset")
         eventually(lambda: processor.story(10_015) == [("hold", 10_015), ("capture", 10_015)])
 
 
