@@ -39,8 +39,9 @@ struct InterruptedDecision {
         _ = try desk.operate {
             [.break(try await MoneyOperations($0).end(id, action, note: "again"))]
         }
+        // Disputes have that type too, but with a source.
         let entered = try shop.list("/v1/balance_transactions", "type=adjustment")
-            .map { $0["net"]?.integer }
+            .filter { $0["source"]?.text == nil }.map { $0["net"]?.integer }
         guard entered != [found.difference?.minorUnits] else { return [] }
         return ["P6 the decision on \(found.summary) was entered as \(entered)"]
     }
