@@ -104,9 +104,8 @@ def test_refusals_of_a_refund_outlast_a_leader(adyen_demo: ProcessorDemo) -> Non
     adyen.control("401 advice")
     unknown = shop.v1.refunds.create({"payment_intent": first}).id
     eventually(lambda: "s of refusals" in story(first))
-    adyen.control("503 advice")
-    eventually(lambda: any(it.status == 503 for it in adyen.traffic("call")))
-    adyen.control("401 advice")
+    adyen.control("503 advice count 1")
+    eventually(lambda: not any("503" in it for it in adyen.status("fault")))
     refused = shop.v1.refunds.create({"payment_intent": second}).id
     eventually(lambda: "s of refusals" in story(second))
     # The next pause takes a minute, so that no sending is under way at the kill.
@@ -116,6 +115,9 @@ def test_refusals_of_a_refund_outlast_a_leader(adyen_demo: ProcessorDemo) -> Non
     demo.restart_node()
     skip_time(demo, "6m")
     eventually(lambda: status(refused) == "failed")
+    count = len(adyen.traffic("call"))
+    eventually(lambda: any("/refunds" in it.target for it in adyen.traffic("call")[count:]))
+    assert status(unknown) == "pending"
 
     adyen.control("reset")
     later = shop.v1.refunds.create({"payment_intent": second}).id

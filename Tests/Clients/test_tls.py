@@ -65,16 +65,20 @@ def test_a_refused_body_ends_no_other_stream(demo: Demo) -> None:
 
 @pytest.mark.parametrize("version", ["1.1", "2"])
 def test_a_long_result_reaches_the_return_page(demo: Demo, version: str) -> None:
+    order = ["-d", f"amount={next_amount()}&currency=usd"]
+    secret = json.loads(curl(demo, *order))["client_secret"]
+    account = demo.client.v1.accounts.retrieve_current().id
+
     def status(page: str, length: int) -> str:
         """Of the first request of a connection, and of a later one."""
         query = "?redirectResult=" + ("Ab" * 9 + "%2B%2F") * (length // 20)
-        url = f"{demo.node['https']}/{page}/test/acct_0/pi_0_secret_0{query}"
+        url = f"{demo.node['https']}/{page}/test/{account}/{secret}{query}"
         authority = demo.folder / "authority" / "authority.crt"
         words = ["curl", "-s", f"--http{version}", "--cacert", authority, "-w", "%{http_code} "]
         words += ["-o", "/dev/null", url] * 2
         return subprocess.check_output(words, text=True, timeout=60)
 
-    assert status("processor_return", 20_000) == status("processor_return", 20) == "404 404 "
+    assert status("processor_return", 20_000) == "200 200 "
     assert status("processor_action", 20_000) == "431 431 "
 
 
