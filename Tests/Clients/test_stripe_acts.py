@@ -90,9 +90,11 @@ def test_stripes_refusal_tells_the_capture_that_has_overtaken_an_order(
     held = merchant.pay(amount, currency="usd", capture_method="manual")
     processor.control("notices never")
     act(processor, "capture 7000", held)
-    # The look-up before the order would find the capture.
-    processor.control("503 all count 1")
+    # The look-up before the order would find the capture. A counted fault could meet a fetch of the
+    # books instead, so all reads are stalled, and the narrower faults let the order pass.
+    processor.control("stall advice 1\nstall reversal 1\nstall all 6000")
     answer = getattr(merchant.v1.payment_intents, order)(held.id)
+    processor.control("reset")
     if order == "capture":
         assert (answer.status, answer.amount_received) == ("succeeded", 7000)
     eventually(lambda: merchant.v1.payment_intents.retrieve(held.id).amount_received == 7000)
