@@ -188,6 +188,15 @@ public enum ClusterFeature: Hashable, Sendable {
     /// A processor's reason for a refusal, and fallbacks of unsent attempts without a policy.
     case refusalReasons
 
+    /// The money of an archive's later log, adopted under its own ids and keys.
+    case laterMoney
+    /// A restored shard's window of doubt, and the money that counterparts tell of it.
+    case windowOfDoubt
+    /// References that name the merchant, and processors' keys that follow from the shop's.
+    case derivedKeys
+    /// Snapshots of any size, in pieces that resume.
+    case largeSnapshots
+
     /// The first version that has it.
     public var version: ClusterVersion {
         switch self {
@@ -220,6 +229,7 @@ public enum ClusterFeature: Hashable, Sendable {
             .eighteenth
         case .dueRows, .auditFields, .guardedSecrets, .kindPolicies: .nineteenth
         case .processorActs, .breakActions, .refusalReasons: .twentieth
+        case .laterMoney, .windowOfDoubt, .derivedKeys, .largeSnapshots: .twentyFirst
         }
     }
 }

@@ -32,7 +32,8 @@ public struct ClusterVersion: RawRepresentable, Hashable, Comparable, Sendable {
     public static let eighteenth = ClusterVersion(rawValue: 18)
     public static let nineteenth = ClusterVersion(rawValue: 19)
     public static let twentieth = ClusterVersion(rawValue: 20)
-    public static let newest = twentieth
+    public static let twentyFirst = ClusterVersion(rawValue: 21)
+    public static let newest = twentyFirst
 
     /// The one after it.
     public var next: ClusterVersion { ClusterVersion(rawValue: rawValue + 1) }
