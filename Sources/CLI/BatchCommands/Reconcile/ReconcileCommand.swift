@@ -64,6 +64,8 @@ struct ReconcileCommand: ParsableCommand {
     var adopt = false
     @Flag(help: "Open it even though some of that does not fit.")
     var acceptConflicts = false
+    @Flag(help: "Give your word that the original cannot send, where its silence cannot be shown.")
+    var originalIsOff = false
     @Option(
         name: .customLong("operator"),
         help: "The folder with your operator's certificate. [default: $SUNNY_OPERATOR]",
@@ -91,6 +93,9 @@ struct ReconcileCommand: ParsableCommand {
         }
         guard adopt || !acceptConflicts else {
             throw ValidationError("--accept-conflicts goes with --adopt")
+        }
+        guard adopt || !originalIsOff else {
+            throw ValidationError("--original-is-off goes with --adopt")
         }
         if dir == nil, admin.isEmpty,
             let usual = environmentValue("SUNNY_ADMIN").flatMap(AddressArgument.init)
