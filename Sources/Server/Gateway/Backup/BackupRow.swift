@@ -1,4 +1,5 @@
 public import Archive
+public import Clearing
 package import Cluster
 package import Environment
 public import Payments
@@ -12,6 +13,8 @@ public enum BackupRow: Hashable, Sendable {
     /// A movement of money whose idempotency key was lost, by what a retry would ask for.
     /// `AdoptedCharges` keeps its lists and claims in such rows too.
     case adopted(request: String, PaymentID)
+    /// From version 21 on.
+    case doubt(Doubt)
 }
 
 /// The backups of a shard's present history.
@@ -78,6 +81,7 @@ extension BackupRow {
         case .catalog: .backup("catalog", in: group)
         case .restoration: .backup("restoration", in: group)
         case .adopted(let request, _): .backup(request, in: group)
+        case .doubt(let doubt): .backup("doubt \(doubt.source)", in: group)
         }
     }
 }
@@ -109,6 +113,13 @@ extension Replica where Machine == GatewayMachine {
         }
     }
 
+    package func windowOfDoubt() async -> WindowOfDoubt {
+        WindowOfDoubt(
+            await openAggregates(.backup).compactMap {
+                if case .backup(.doubt(let doubt)) = $0 { doubt } else { nil }
+            })
+    }
+
     package func restoration() async -> Restoration? {
         if case .backup(.restoration(let found))? = await fetch(.backup("restoration", in: group)) {
             found
@@ -124,6 +135,7 @@ extension BackupRow: BinaryCodable {
         case .catalog(let catalog): writer.fields(0, catalog)
         case .restoration(let restoration): writer.fields(1, restoration)
         case .adopted(let request, let payment): writer.fields(2, request, payment)
+        case .doubt(let doubt): writer.fields(10, doubt)
         }
     }
 
@@ -133,6 +145,7 @@ extension BackupRow: BinaryCodable {
         case 0: self = .catalog(try reader.field())
         case 1: self = .restoration(try reader.field())
         case 2: self = .adopted(request: try reader.field(), try reader.field())
+        case 10: self = .doubt(try reader.field())
         default: throw .invalid(what: "row about backups", offset: start)
         }
     }

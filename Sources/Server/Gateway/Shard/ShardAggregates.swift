@@ -273,6 +273,8 @@ extension GatewayAggregate: ShardAggregate {
         case .backup(let row):
             writer.fields(row)
             owner = ""
+            // Also a closed one: the index lists them without the many rows of adopted requests.
+            if case .doubt = row { isOpen = true }
         }
         return AggregateRow(
             key: key, owner: owner, created: created, version: version, isOpen: isOpen,

@@ -1,4 +1,4 @@
-import Clearing
+package import Clearing
 package import Cluster
 import Connectors
 package import Environment
@@ -73,6 +73,8 @@ package actor ShardGateway: LoopActor {
     package private(set) var isClosed = false
     /// The end of the last restore.
     package private(set) var openedAt: Timestamp?
+    private var doubts = WindowOfDoubt()
+    package nonisolated var window: WindowOfDoubt { onLoop { $0.doubts } }
     /// Whether entries add to the log of changes, which the first export to the lake begins.
     private var keepsChanges = false
 
@@ -156,6 +158,7 @@ package actor ShardGateway: LoopActor {
         if let restoration = await replica.restoration() {
             host.noteInUse(.backups)
             (isClosed, openedAt) = (true, restoration.openedAt)
+            doubts = await replica.windowOfDoubt()
             guard openedAt != nil else { return }
         }
         await takeUpWork()
@@ -334,6 +337,7 @@ package actor ShardGateway: LoopActor {
         clock.onLoop { $0.committed(entry) }
         traces.onLoop { $0.committed(entry) }
         metrics.committed(events)
+        if openedAt != nil { for case .backup(.doubt(let doubt)) in events { doubts.note(doubt) } }
         if case .split(.purged(_, isLast: true))? = events.first { held?.handover = nil }
         screener.onLoop { $0.committed(events) }
         for service in services.all { service.committed(events) }

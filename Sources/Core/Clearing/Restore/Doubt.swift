@@ -1,0 +1,178 @@
+public import Connectors
+public import Payments
+public import Primitives
+
+/// A restored shard's doubt about one link, account at a processor, or bank: the original may have
+/// moved money there that the archive lacks.
+///
+///     open ─▶ closed by a journal, by the counterpart's records, or by an operator
+public struct Doubt: Hashable, Sendable {
+    public enum Kind: String, Hashable, Sendable, BinaryCodable {
+        /// Sends numbered files in Sunny's format, whose headers state their cut-over.
+        case numberedFiles = "numbered_files"
+        /// Sends files of its own format, which state only a day.
+        case foreignFiles = "foreign_files"
+        /// An account whose list or reports are fetched.
+        case books
+        /// A link without a folder.
+        case silent
+    }
+
+    public enum Closer: String, Hashable, Sendable, BinaryCodable {
+        /// A journal, list or folder that was read before the opening.
+        case adoption
+        case records
+        case `operator`
+    }
+
+    /// The name of a link or a bank, or `BookSource.description`.
+    public let source: String
+    public let kind: Kind
+    public let isBank: Bool
+    public let isLive: Bool
+    /// The stamp of the last entry that was replayed whole. Real time, as is `until`.
+    public private(set) var from: Timestamp
+    /// The opening, as the end of the original is not known exactly.
+    public let until: Timestamp
+    /// `until` by the clock of the mode, which payments and the days of files follow.
+    public let end: Timestamp
+    /// The earliest `end` of the restores that this doubt adds up.
+    public private(set) var firstEnd: Timestamp
+    /// Whether the original archived each attempt before it sent it.
+    public private(set) var hasAllAttempts: Bool
+    /// Nil while it is open.
+    public var closer: Closer?
+
+    /// A request's time in an acquirer's queues, and the difference of clocks.
+    public static let marginMilliseconds: Int64 = 600_000
+
+    /// - Parameter lead: of the test clock; 0 in live mode.
+    public init(
+        about source: String, _ kind: Kind, isBank: Bool = false, isLive: Bool,
+        from: Timestamp, until: Timestamp, lead: Int64 = 0, hasAllAttempts: Bool = false
+    ) {
+        (self.source, self.kind, self.isBank, self.isLive) = (source, kind, isBank, isLive)
+        (self.from, self.until, self.hasAllAttempts) = (min(from, until), until, hasAllAttempts)
+        end = until.advanced(byMilliseconds: lead)
+        firstEnd = end
+    }
+
+    public var isOpen: Bool { closer == nil }
+
+    /// The merchant of an account that is not the gateway's.
+    public var merchant: MerchantID? { BookSource(source)?.merchant }
+
+    /// Adds the window of an earlier restore, unless that is closed.
+    public func including(_ earlier: Doubt?) -> Doubt {
+        guard let earlier, earlier.isOpen else { return self }
+        var sum = self
+        (sum.from, sum.firstEnd) = (min(from, earlier.from), min(firstEnd, earlier.firstEnd))
+        sum.hasAllAttempts = hasAllAttempts && earlier.hasAllAttempts
+        return sum
+    }
+
+    /// The day of the file or batch that closes it at the latest.
+    public var lastDay: CivilDay {
+        let day = CivilDay(end.advanced(byMilliseconds: Self.marginMilliseconds))
+        return switch kind {
+        case .numberedFiles, .silent: day
+        // The business day of an evening may be the next one.
+        case .foreignFiles: day.advanced(by: 1)
+        case .books: day.advanced(by: Wait.silentDayCount)
+        }
+    }
+
+    /// Whether the files that a shard has read pass the window's end.
+    public func isCovered(by cursor: ClearingCursor) -> Bool {
+        guard let closing = cursor.closing, let cutOver = closing.cutOver else { return false }
+        return closing.day >= lastDay && cutOver.seconds >= until.seconds
+            && cursor.next.place == 0
+    }
+
+    /// The same for a processor's batch. It settles with a delay of days, so its own day proves
+    /// little; a capture from after the opening shows that the earlier ones were settled.
+    public func isCovered(by batch: ProcessorBatch) -> Bool {
+        batch.day >= lastDay
+            || batch.lines.contains { $0.kind == .capture && $0.at?.seconds ?? 0 > end.seconds }
+    }
+}
+
+/// All doubts of a shard, open and closed. It is empty unless the shard was restored.
+public struct WindowOfDoubt: Hashable, Sendable {
+    private var doubts: [String: Doubt] = [:]
+    public private(set) var openCount = 0
+
+    public init(_ doubts: [Doubt] = []) { for doubt in doubts { note(doubt) } }
+
+    public mutating func note(_ doubt: Doubt) {
+        let old = doubts.updateValue(doubt, forKey: doubt.source)
+        openCount += (doubt.isOpen ? 1 : 0) - (old?.isOpen == true ? 1 : 0)
+    }
+
+    public subscript(source: String) -> Doubt? { doubts[source] }
+
+    /// Sorted by source.
+    public var all: [Doubt] { doubts.values.sorted { $0.source < $1.source } }
+    public var open: [Doubt] { openCount == 0 ? [] : all.filter(\.isOpen) }
+
+    /// Whether balances of this mode may lack a refund or a payout.
+    public func holdsPayouts(isLive: Bool) -> Bool {
+        openCount > 0
+            && doubts.values.contains { $0.isOpen && $0.isLive == isLive && $0.merchant == nil }
+    }
+
+    /// Whether the original may have sent an attempt of this merchant that the archive lacks.
+    public func mayLackAttempts(of owner: MerchantMode) -> Bool {
+        openCount > 0
+            && doubts.values.contains {
+                $0.isOpen && !$0.isBank && !$0.hasAllAttempts && $0.isLive == owner.isLive
+                    && $0.merchant ?? owner.merchant == owner.merchant
+            }
+    }
+
+    /// Whether an open effect must not be sent yet. Those from before the opening go: the
+    /// counterpart recognizes their traces.
+    ///
+    /// - Parameter now: by the clock of the payment's mode.
+    public func holds(_ effect: Effect, of payment: Payment, at now: Timestamp) -> Bool {
+        guard openCount > 0, let attempt = payment.attempts.last,
+            case let merchant = payment.isPaidToMerchant ? payment.merchant : nil,
+            let doubt = doubts["\(BookSource(link: effect.trace.link, merchant: merchant))"],
+            doubt.isOpen, attempt.created < doubt.end, effect.trace.transmittedAt >= doubt.firstEnd
+        else { return false }
+        switch effect.kind {
+        case .refund: return true
+        case .capture:
+            guard attempt.capture != .automatic else { return false }
+            // A processor never pays more than the hold, and nothing once that has ended.
+            let lastDay = attempt.hold?.expires.advanced(byMilliseconds: -CivilDay.milliseconds)
+            return attempt.arrangement == nil || now < lastDay ?? now
+        case .reversal(let request):
+            // The original may have told the shop an approval.
+            return request == .authorization(attempt: attempt.number)
+                && attempt.state == .reversing(.connectionLost)
+        case .partialReversal: return false
+        }
+    }
+}
+
+extension Doubt: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(source, kind, isBank, isLive)
+        writer.fields(from, until, end, firstEnd)
+        writer.fields(hasAllAttempts, closer)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        source = try reader.field()
+        kind = try reader.field()
+        isBank = try reader.field()
+        isLive = try reader.field()
+        from = try reader.field()
+        until = try reader.field()
+        end = try reader.field()
+        firstEnd = try reader.field()
+        hasAllAttempts = try reader.field()
+        closer = try reader.field()
+    }
+}
