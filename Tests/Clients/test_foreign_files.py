@@ -206,6 +206,7 @@ def test_a_row_that_two_files_have_counts_once(
     sales = [it.pay(1030, currency="eur", expand=["latest_charge"]) for it in shops]
     for shop, sale in [*zip(shops, sales, strict=True)] * 2:
         shop.v1.refunds.create({"payment_intent": sale.id, "amount": 10})
+    plain = shops[0].pay(500, currency="eur", expand=["latest_charge"]).latest_charge
     demo.kill_acquirer()
     day = time.strftime("%F", time.gmtime())
     cards = [it.latest_charge.payment_method_details.card for it in sales]
@@ -243,6 +244,15 @@ def test_a_row_that_two_files_have_counts_once(
     assert deliver("e.csv", {0: [z, x]}) == 0
     assert sum(it["amount"] for it in listing(demo)["transfers"]) == 2965 - 60
     assert breaks(demo) == []
+
+    # A fee with a payment's reference may be a second one only if that has several movements.
+    several = f"-5,5,0,EUR,Sale,{cards[1].acquirer_reference}"
+    single = f"-6,6,0,EUR,Sale,{plain.payment_method_details.card.acquirer_reference}"
+    assert deliver("g.csv", {0: [several, single]}) == 2
+    assert deliver("h.csv", {0: [single, several, fee]}) == 1
+    [doubt] = breaks(demo)
+    assert doubt["kind"] == "duplicate" and "fee of -5 eur" in doubt["detail"]
+    operate(demo, "settlement", "resolve", doubt["id"], "--note", "a repeat")
 
     # A shard's chores see more breaks than it lists.
     deliver("f.csv", {905: [f"1,0,1,EUR,Sale,{number:012}" for number in range(1, 1101)]})

@@ -30,6 +30,15 @@ import Testing
         #expect(counted == [true, true, false, false])
     }
 
+    @Test("name the payment of a fee that only its reference tells apart") func owners() throws {
+        var reader = MappedReader(.plain)
+        let rows = ["7;2026-12-01", ";2026-12-01", "7;2026-12-01 10:00"].map { "Fee;\($0);;;-1\n" }
+        let text = "Type;Ref;Date;Gross;Fee;Net\n" + rows.joined()
+        let lines = try reader.feed(Array(text.utf8)) + reader.feed([])
+        #expect(lines.map { $0.namedSale?.reference } == ["000000000007", nil, nil])
+        #expect(lines.first?.namedSale?.day == CivilDay("2026-12-01"))
+    }
+
     @Test("count as often as the file with the most of them has them") func counts() throws {
         let day = try #require(CivilDay("2026-12-01"))
         var tally = RowTally(on: day)

@@ -246,6 +246,33 @@ private struct Books {
         #expect(skip(7) == nil && account == reading)
     }
 
+    @Test("a skip does not end before a half-read batch", arguments: ["", "po_"], [false, true])
+    func skipsWithinBatch(prefix: String, isFirst: Bool) throws {
+        let source = BookSource(link: "east", merchant: nil)
+        let lines = Array(repeating: BookLine(.fee, net: BookAmount(0, "usd")), count: 9)
+        let batch = try ProcessorBatch(name: "5", day: CivilDay(Fixture.start), lines: lines)
+        let (begun, older) = ("\(prefix)5", "\(prefix)3")
+        var account = BookAccount(source)
+        account.changeover.advance(to: .agreed(formerThrough: nil))
+        account.last = isFirst ? nil : "\(prefix)4"
+        account.begunName = begun
+        let file = batch.summary(of: source, number: 1)
+        account.cursor.advance(in: file, to: 2, applied: 2, broken: 0)
+        account.cursor.obstacle = .init(text: "changed", since: Fixture.start)
+        #expect(try BookAccount(encoded: account.encoded) == account)
+
+        let before = account
+        let cut = account.skip(through: older, at: Fixture.start)
+        if prefix.isEmpty {
+            #expect(cut == nil && account == before)
+        } else {
+            #expect(cut != nil && account.lastBeforeSkip == begun)
+        }
+        _ = account.skip(through: begun, at: Fixture.start, isCut: cut != nil)
+        #expect(account.last == begun && account.skipped(after: before.last) == begun)
+        #expect(account.cursor.next.file == 2 && account.cursor.obstacle == nil)
+    }
+
     @Test("all shards read a batch in the way in which one has begun it") func changeover() throws {
         let (source, day) = (BookSource(link: "east", merchant: nil), CivilDay(Fixture.start))
         let lines = Array(repeating: BookLine(.fee, net: BookAmount(0, "usd")), count: 9)
@@ -262,7 +289,8 @@ private struct Books {
             ahead.last = place == 9 ? "1" : nil
             #expect(Changeover(among: [idle, ahead]) == .agreed(formerThrough: day))
         }
-        #expect(Changeover(among: [ahead, ahead]) == .agreed(formerThrough: nil))
+        #expect(Changeover(among: [ahead, ahead]) == .agreed(formerThrough: day))
+        #expect(Changeover(among: [idle, idle]) == .agreed(formerThrough: nil))
 
         // A second reader finds the same agreement, however far the shards have read since.
         idle.changeover.advance(to: .agreed(formerThrough: day))

@@ -69,6 +69,23 @@ struct BooksTests {
         #expect(try purchase.notices() == [ProcessorNotice(purchase.reference, .refunded(refund))])
     }
 
+    @Test("version 19 gives only a refund from the bank's app no reference")
+    func formerLines() async throws {
+        let purchase = try Purchase().paid()
+        let (sandbox, credit) = (purchase.sandbox, try #require(purchase.lookUp().credits.first))
+        #expect(sandbox.act(.refund(500), on: credit.id))
+        _ = try sandbox.perform(purchase.refund(300))
+        sandbox.pass(hours: 1)
+        sandbox.pass(hours: 24)
+        let present = try #require(try await sandbox.batch(after: nil)).lines
+        let former = try await sandbox.connector.formerBatch(after: nil, since: Sandbox.start) {
+            sandbox.send($0)
+        }
+        #expect(present.count == 4 && former?.lines.map(\.id) == present.map(\.id))
+        let changed = zip(present, former?.lines ?? []).filter { $0.0 != $0.1 }.map { $0.1 }
+        #expect(changed.map(\.net.units) == [-500] && changed.first?.reference == nil)
+    }
+
     @Test("a period has the refunds of earlier Pix, and a later part only those of its own")
     func periods() async throws {
         let purchase = try Purchase().paid()

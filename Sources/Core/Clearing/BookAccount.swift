@@ -56,6 +56,9 @@ public struct BookAccount: Hashable, Sendable {
     /// The processor's name of the last batch that was read to its end.
     public var last: String?
     public var changeover = Changeover.pending
+    /// The name of the latest batch that was begun, whether read to its end or not. It is stored
+    /// only behind the changeover.
+    public var begunName: String?
     public private(set) var books: [Currency: LedgerBalances] = [:]
     /// The batches that operators have skipped: those behind `from`, up to `through`.
     private var skips: [Skip] = []
@@ -202,10 +205,11 @@ extension BookAccount {
         "\(cursor.source):\(cursor.progress?.file.header.number ?? 0):skipped"
     }
 
-    /// The last batch that was read, while no batch behind a later skip has been begun.
-    public var lastBeforeSkip: String? {
-        begun == nil && skips.last?.through == last ? skips.last?.from : nil
-    }
+    /// The last skip, while no batch behind it has been begun.
+    private var openSkip: Skip? { begun == nil && skips.last?.through == last ? skips.last : nil }
+
+    /// The last batch with booked lines, while no batch behind a later skip has been begun.
+    public var lastBeforeSkip: String? { openSkip.flatMap { begunName ?? $0.from } }
 
     /// Gives up all batches up to the one with this name, and returns a break for the rest of one
     /// that was begun. It never goes back before lines that it has booked. Where names tell no
@@ -217,10 +221,11 @@ extension BookAccount {
     {
         func rank(_ name: String?) -> Int64? { name.flatMap { Int64($0) ?? CivilDay($0)?.number } }
         // A second skip in a row replaces the first.
-        let isAgain = begun == nil && skips.last.map { $0.through == last } ?? false
-        let from = isAgain ? lastBeforeSkip : last
+        let isAgain = openSkip != nil
+        let from = isAgain ? openSkip?.from : last
         guard name != last, !isAgain || !isCut || name != from else { return nil }
-        if let next = rank(name), let least = rank(from ?? (isCut ? last : nil)) {
+        let booked: String? = begunName ?? from
+        if let next = rank(name), let least = rank(booked ?? (isCut ? last : nil)) {
             guard next >= least else { return nil }
         } else if begun != nil, cursor.obstacle == nil {
             return nil
@@ -296,7 +301,7 @@ extension BookSource: BinaryCodable {
 extension BookAccount: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         // No source's name is empty.
-        if changeover != .pending { writer.fields("", changeover) }
+        if changeover != .pending { writer.fields("", changeover, begunName) }
         writer.fields(cursor, last)
         writer.writeArray(books.sorted { $0.key < $1.key }) { $0.fields($1.key, $1.value) }
         writer.writeArray(skips) { $0.fields($1.from, $1.through) }
@@ -307,6 +312,7 @@ extension BookAccount: BinaryCodable {
         if try ahead.field(String.self).isEmpty {
             reader = ahead
             changeover = try reader.field()
+            begunName = try reader.field()
         }
         cursor = try reader.field()
         last = try reader.field()

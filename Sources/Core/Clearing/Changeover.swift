@@ -10,7 +10,7 @@ public enum Changeover: Hashable, Sendable {
     case pending
     /// The shard takes no lines, so that every reader finds the same agreement.
     case halted
-    /// The batches up to this day are read in the former way; nil where none is left to read so.
+    /// The batches up to this day are read in the former way; nil where no shard has begun one.
     case agreed(formerThrough: CivilDay?)
 
     /// The agreement of all shards that read an account; nil unless each of them has halted.
@@ -19,12 +19,12 @@ public enum Changeover: Hashable, Sendable {
             self = known.changeover
             return
         }
-        guard let first = accounts.first, accounts.allSatisfy({ $0.changeover == .halted }) else {
+        guard !accounts.isEmpty, accounts.allSatisfy({ $0.changeover == .halted }) else {
             return nil
         }
-        let isLevel = accounts.allSatisfy { $0.last == first.last && $0.begun == nil }
+        // Also where all are level: an undone skip or a recovery may lead back to those days.
         let days = accounts.compactMap { $0.cursor.progress?.file.header.day }
-        self = .agreed(formerThrough: isLevel ? nil : days.max())
+        self = .agreed(formerThrough: days.max())
     }
 
     public var isAgreed: Bool { if case .agreed = self { true } else { false } }

@@ -20,6 +20,18 @@ extension PixConnector: ProcessorBooks {
     public func batch(after last: String?, since: Timestamp, send: Send) async throws(BooksFault)
         -> ProcessorBatch?
     {
+        try await read(after: last, since: since, isFormer: false, send)
+    }
+
+    public func formerBatch(after last: String?, since: Timestamp, send: Send)
+        async throws(BooksFault) -> ProcessorBatch?
+    {
+        try await read(after: last, since: since, isFormer: true, send)
+    }
+
+    private func read(after last: String?, since: Timestamp, isFormer: Bool, _ send: Send)
+        async throws(BooksFault) -> ProcessorBatch?
+    {
         guard let day = last.map({ CivilDay($0)?.advanced(by: 1) }) ?? CivilDay(since) else {
             throw .unreadable("the name of a batch is its day, such as 2026-12-24")
         }
@@ -29,7 +41,9 @@ extension PixConnector: ProcessorBooks {
         let oldest = max(since, day.advanced(by: -Self.returnDayCount).start)
         let earlier = try await list(from: oldest, through: start, onlyReturned: true, send)
         let all = earlier + (try await list(from: start, through: end, send))
-        let lines = Self.lines(of: all).filter { $0.at.map(CivilDay.init) == day }
+        let lines = Self.lines(of: all, isFormer: isFormer).filter {
+            $0.at.map(CivilDay.init) == day
+        }
         let sum = lines.reduce(0) { $0 &+ $1.net.units }
         let payout = BookLine(.payout, id: "\(day)", net: BookAmount(0 &- sum, PixAmount.currency))
         return try ProcessorBatch(name: "\(day)", day: day, lines: lines + [payout])
@@ -79,10 +93,14 @@ extension PixConnector: ProcessorBooks {
     }
 
     /// Each once, the oldest first: periods include both of their ends.
-    private static func lines(of all: [ReceivedPix], withPending: Bool = false) -> [BookLine] {
+    private static func lines(
+        of all: [ReceivedPix], withPending: Bool = false, isFormer: Bool = false
+    )
+        -> [BookLine]
+    {
         var seen: Set<String> = []
         return all.filter { seen.insert($0.credit.id).inserted }.flatMap {
-            $0.lines(withPending: withPending)
+            $0.lines(withPending: withPending, isFormer: isFormer)
         }.sorted {
             ($0.at?.seconds ?? 0, $0.kind == .capture ? 0 : 1, $0.id)
                 < ($1.at?.seconds ?? 0, $1.kind == .capture ? 0 : 1, $1.id)

@@ -55,7 +55,9 @@ struct ReceivedPix {
     }
 
     /// Its own line, and one for each return that is done. The API tells no fees.
-    func lines(withPending: Bool) -> [BookLine] {
+    ///
+    /// - Parameter isFormer: version 19 gives no reference to a refund that was made elsewhere.
+    func lines(withPending: Bool, isFormer: Bool) -> [BookLine] {
         let own = BookLine(
             .capture, reference: attempt, id: credit.id,
             net: BookAmount(credit.amount, PixAmount.currency), attemptID: credit.id, at: at)
@@ -64,10 +66,11 @@ struct ReceivedPix {
                 || withPending && $0.status == .processing && reference(of: $0) != attempt
         }
         return [own]
-            + listed.map {
-                one in
-                BookLine(
-                    one.disputeReason == nil ? .refund : .chargeback, reference: reference(of: one),
+            + listed.map { one -> BookLine in
+                let (isRefund, named) = (one.disputeReason == nil, reference(of: one))
+                return BookLine(
+                    isRefund ? .refund : .chargeback,
+                    reference: isFormer && isRefund && named == attempt ? nil : named,
                     id: one.transferID, net: BookAmount(-one.amount, PixAmount.currency),
                     attemptID: credit.id, at: one.at ?? at)
             }

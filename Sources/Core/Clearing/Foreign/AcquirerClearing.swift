@@ -166,6 +166,26 @@ extension AcquirerLine {
     public var account: LedgerAccount? { BookLine.Kind(rawValue: kind.rawValue)?.account }
 }
 
+extension Payment {
+    /// Whether two equal rows of fees of this day may both be its own: each capture, refund and
+    /// dispute may have one.
+    public func mayHaveEqualFees(on day: CivilDay) -> Bool {
+        var times: [Timestamp] = []
+        for attempt in attempts where attempt.capture == .automatic && attempt.captured > 0 {
+            times.append(attempt.trace.transmittedAt)
+        }
+        for effect in effects {
+            switch effect.kind {
+            case .capture, .refund: times.append(effect.trace.transmittedAt)
+            default: break
+            }
+        }
+        // A row's day may lag by a weekend with holidays, and be that of any time zone.
+        let (start, end) = (day.advanced(by: -7).start, day.advanced(by: 2).start)
+        return disputes.count > 1 || times.filter { start <= $0 && $0 < end }.count > 1
+    }
+}
+
 extension BookAccount {
     private static let apiUnits = AcquirerCurrencies(
         exponents: Dictionary(uniqueKeysWithValues: Currency.all.map { ($0, $0.apiExponent) }))!

@@ -53,6 +53,9 @@ public struct ForeignLine: Hashable, Sendable {
     public let content: Content
     /// Nil unless it is an acquirer's row with a date or a batch.
     public var mark: RowMark?
+    /// For a fee that is exact only by its reference, which may be a payment's: a sale with that
+    /// reference and day, to look the payment up. Known only to the node that has read the file.
+    public var namedSale: AcquirerLine?
 
     public init(row: Int, _ content: Content, mark: RowMark? = nil) {
         self.mark = mark

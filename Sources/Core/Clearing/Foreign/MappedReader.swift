@@ -156,7 +156,9 @@ public struct MappedReader: ForeignReader {
                 key: $0, transfer: number, share: BookAmount(share, net.currency),
                 isExact: row.isExact(line))
         }
-        return ForeignLine(row: table.line, .acquirer(line), mark: mark)
+        var found = ForeignLine(row: table.line, .acquirer(line), mark: mark)
+        found.namedSale = row.namedSale(of: line)
+        return found
     }
 
     /// A total has the sum of its section or of the file, with either sign.

@@ -73,11 +73,22 @@ struct MappedRow {
             .filter { !$0.isEmpty }.joined(separator: " ")
     }
 
+    private var hasBatchOrTime: Bool {
+        !batch.isEmpty || (try? WrittenTime(self[.date], order: mapping.dateOrder))?.clock != nil
+    }
+
     /// Whether a batch, a time of day or a reference of its own tells it from an equal row of the
-    /// next file. A payment's reference does not, as all its refunds have that.
+    /// next file. A payment's reference does not, as all its refunds have that: see `namedSale`.
     func isExact(_ line: AcquirerLine) -> Bool {
-        !batch.isEmpty || !line.kind.isOfPayment && !self[.reference].isEmpty
-            || (try? WrittenTime(self[.date], order: mapping.dateOrder))?.clock != nil
+        hasBatchOrTime || !line.kind.isOfPayment && !self[.reference].isEmpty
+    }
+
+    /// See `ForeignLine.namedSale`.
+    func namedSale(of line: AcquirerLine) -> AcquirerLine? {
+        guard !line.kind.isOfPayment, line.day != nil, !hasBatchOrTime else { return nil }
+        var sale = AcquirerLine(.sale, gross: line.gross, net: line.net, fee: line.fee)
+        (sale.reference, sale.day) = (Self.number(self[.reference], width: 12), line.day)
+        return (1...128).contains(sale.reference.utf8.count) ? sale : nil
     }
 
     /// The digest of a line with the row's other mapped values. Nil without a date and a batch: the

@@ -151,10 +151,15 @@ actor BookReader: LoopActor {
             var (batch, fault): (ProcessorBatch?, BooksFault?)
             do throws(BooksFault) {
                 if let read = try await client.rewound(first) {
+                    var reason = "a skip leads back before \(read), which was read"
+                    var isHeld = false
                     for (place, _) in alike {
-                        _ = await ask(.skip(client.source, through: read), of: place)
+                        let after = await ask(.skip(client.source, through: read), of: place)
+                        isHeld = isHeld || after?.last == first.last
                     }
-                    throw BooksFault.refused("a skip leads back before \(read), which was read")
+                    // It has cut a batch that was begun before version 20, whose name is unknown.
+                    if isHeld { reason += ", and has cut the next payout: skip through that one" }
+                    throw BooksFault.refused(reason)
                 }
                 batch = try await client.batch(for: first)
             } catch { fault = error }
@@ -192,15 +197,25 @@ actor BookReader: LoopActor {
         var accounts: [BookAccount] = []
         for place in places {
             guard let account = await ask(.changeOver(source, .halted), of: place) else {
-                return false
+                return stall(source, at: place)
             }
             accounts.append(account)
         }
         guard let agreed = Changeover(among: accounts) else { return false }
         for place in places {
-            guard await ask(.changeOver(source, agreed), of: place) != nil else { return false }
+            guard await ask(.changeOver(source, agreed), of: place) != nil else {
+                return stall(source, at: place)
+            }
         }
         return true
+    }
+
+    /// Always false. The other shards may be halted, so this must not pass in silence.
+    private func stall(_ source: BookSource, at place: Int) -> Bool {
+        guard !isStopped else { return false }
+        hasFailed = true
+        log("its batches wait for shard \(place), which does not answer", source, number: 1)
+        return false
     }
 
     /// The lines by shard. The first shard has those of a link's account that name none.

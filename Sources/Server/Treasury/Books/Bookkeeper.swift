@@ -182,6 +182,7 @@ struct Bookkeeper {
             in: portion.file, to: end, applied: appliedCount, broken: breaks.count)
         if account != before, let progress = account.cursor.progress {
             if progress.isDone { account.last = portion.name }
+            if isAgreed { account.begunName = portion.name }
             breaks = await BreakDesk(treasury: treasury).admitting(breaks)
             // A pair within one portion is never seen open. `LateLines` ends the others.
             let found: [ClearingBreak] = breaks.compactMap {

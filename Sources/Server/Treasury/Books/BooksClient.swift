@@ -54,9 +54,11 @@ package struct BooksClient: Sendable {
         return try await books.formerBatch(after: account.last, since: since, send: send)
     }
 
-    /// The last batch that a shard has read, if a skip has led it back before that one.
+    /// The last batch that a shard has begun, if a skip has led it back before that one.
     func rewound(_ account: BookAccount) async throws(BooksFault) -> String? {
-        guard let read = account.lastBeforeSkip, let named = account.last else { return nil }
+        guard let read = account.lastBeforeSkip, let named = account.last, named != read else {
+            return nil
+        }
         return try await books.isBatch(named, before: read, send: send) ? read : nil
     }
 

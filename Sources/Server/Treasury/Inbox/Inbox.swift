@@ -32,7 +32,8 @@ struct Inbox {
             for (place, row) in rows.enumerated() where await replica.inboxRow(row.id) != row {
                 unseen.append(place)
             }
-            return .unseen(unseen)
+            return .places(unseen)
+        case .equalFees(let sales): return .places(await withEqualFees(among: sales))
         case .offer(let file): return await inLane { await admit(file).map { .verdict($0) } }
         case .portion(let portion): return await take(portion).map { .verdict($0) }
         case .refusals(let refusals): return await inLane { await note(refusals) ? .done : nil }
@@ -225,6 +226,19 @@ struct Inbox {
                 + "\(line.net.currency) in line \(row.row) of \(file.name) was not counted",
             since: now)
         return [.break(found.with(money, in: shard.host.clusterVersion))]
+    }
+
+    private func withEqualFees(among sales: [AcquirerLine]) async -> [Int] {
+        await treasury.prefetch(sales.compactMap(\.lookup), at: source.name)
+        var found: [Int] = []
+        for (index, sale) in sales.enumerated() {
+            guard let lookup = sale.lookup, let day = sale.day,
+                let place = await treasury.attempt(of: lookup, at: source.name),
+                let payment = await replica.payment(place.payment)
+            else { continue }
+            if payment.mayHaveEqualFees(on: day) { found.append(index) }
+        }
+        return found
     }
 
     private func awaits(_ row: ForeignLine, _ intake: inout Intake) async -> Bool {

@@ -51,7 +51,7 @@ actor InboxReader: LoopActor {
     private static let patience = Duration.seconds(3)
     /// Refusals are retried: a disk may recover, and a future date may come.
     private static let retryInterval = Duration.seconds(30)
-    /// The names of one ask: some kilobytes.
+    /// The names or sales of one ask: some kilobytes.
     private static let nameCountMax = 256
 
     /// Nil for a source in Sunny's own format.
@@ -170,7 +170,7 @@ actor InboxReader: LoopActor {
         while !rest.isEmpty {
             let names = Array(rest.prefix(Self.nameCountMax))
             let versions = names.map { folder.files[$0]!.version }
-            guard case .unseen(let unseen)? = await ask(.unseen(versions), of: place) else {
+            guard case .places(let unseen)? = await ask(.unseen(versions), of: place) else {
                 return
             }
             rest = rest.dropFirst(names.count)
@@ -263,10 +263,20 @@ actor InboxReader: LoopActor {
         while !pass.hasEnded, !feeds.isEmpty {
             guard let lines = try? await pass.next(exchange) else { return scans[name] = nil }
             guard let places = await places(of: lines) else { return }
+            var ambiguous: Set<Int> = []
+            if countsRows, feeds[0] != nil {
+                // Only the first shard has fees, so the others go on.
+                if let found = await ambiguousFees(in: lines) {
+                    ambiguous = found
+                } else {
+                    feeds[0] = nil
+                }
+            }
             for (read, place) in zip(lines, places) {
                 count += 1
                 guard let start = feeds[place]?.start, start < count else { continue }
-                let mark = countsRows ? read.mark.map(file.renumbered) : nil
+                var mark = countsRows ? read.mark.map(file.renumbered) : nil
+                if ambiguous.contains(read.row) { mark?.isExact = false }
                 let line = ForeignLine(row: read.row, read.content, mark: mark)
                 feeds[place]?.entries.append(InboxPortion.Entry(place: count - 1, line: line))
                 guard let feed = feeds[place], feed.entries.count >= pace.batchSize else {
@@ -299,6 +309,29 @@ actor InboxReader: LoopActor {
             return nil
         }
         return named.map { $0 == nil ? 0 : found.removeFirst() }
+    }
+
+    /// The rows of fees whose reference is that of a payment that may have two equal ones. Nil when
+    /// a shard is silent.
+    private func ambiguousFees(in lines: [ForeignLine]) async -> Set<Int>? {
+        let fees = lines.filter { $0.namedSale?.lookup != nil }
+        guard !fees.isEmpty else { return [] }
+        let sales = fees.compactMap(\.namedSale)
+        let locator = LineLocator(source: source.name, isBank: false, view: view)
+        guard let places = await locator.places(of: sales.compactMap(\.lookup)) else { return nil }
+        var rows: Set<Int> = []
+        for place in view.places {
+            let own: [Int] = sales.indices.filter { places[$0] == place }
+            for start in stride(from: 0, to: own.count, by: Self.nameCountMax) {
+                let asked = Array(own.dropFirst(start).prefix(Self.nameCountMax))
+                let answer = await ask(.equalFees(asked.map { sales[$0] }), of: place)
+                guard case .places(let found)? = answer else { return nil }
+                for index in found where asked.indices.contains(index) {
+                    rows.insert(fees[asked[index]].row)
+                }
+            }
+        }
+        return rows
     }
 
     /// Nil once the shard takes no more of the file.

@@ -17,11 +17,13 @@ package enum InboxAsk: Hashable, Sendable {
     case rows(count: Int)
     /// To the first shard, from version 20 on: rows of a file that earlier files had.
     case repeats(label: String, [RowMark])
+    /// From version 20 on: asks which of these sales' payments may have equal fees on their day.
+    case equalFees([AcquirerLine])
 }
 
 package enum InboxAnswer: Hashable, Sendable {
     /// Places in the list that was asked about.
-    case unseen([Int])
+    case places([Int])
     case verdict(FileVerdict)
     case rows([InboxRow])
     case done
@@ -67,6 +69,7 @@ extension InboxAsk: BinaryCodable {
         case .announce(let file, let amounts): writer.fields(4, file, amounts)
         case .rows(let count): writer.fields(5, count)
         case .repeats(let label, let marks): writer.fields(7, label, marks)
+        case .equalFees(let sales): writer.fields(8, sales)
         }
     }
 
@@ -86,6 +89,7 @@ extension InboxAsk: BinaryCodable {
             }
             self = .portion(portion)
         case 7: self = .repeats(label: try reader.field(), try reader.field())
+        case 8: self = .equalFees(try reader.field())
         default: throw .invalid(what: "ask about foreign files", offset: start)
         }
     }
@@ -94,7 +98,7 @@ extension InboxAsk: BinaryCodable {
 extension InboxAnswer: BinaryCodable {
     package func encode(to writer: inout ByteWriter) {
         switch self {
-        case .unseen(let places): writer.fields(0, places)
+        case .places(let places): writer.fields(0, places)
         case .verdict(let verdict): writer.fields(1, verdict)
         case .rows(let rows): writer.fields(2, rows)
         case .done: writer.fields(3)
@@ -104,7 +108,7 @@ extension InboxAnswer: BinaryCodable {
     package init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         switch try reader.readByte() {
-        case 0: self = .unseen(try reader.field())
+        case 0: self = .places(try reader.field())
         case 1: self = .verdict(try reader.field())
         case 2: self = .rows(try reader.field())
         case 3: self = .done
