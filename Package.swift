@@ -638,7 +638,8 @@ let package = Package(
             ]),
         tests(of: "Chaos", ["ConfigText", "Primitives"]),
         tests(
-            of: "Reconciliation", ["Acquirer", "Admin", "ISO8583", "Payments", "Primitives"]),
+            of: "Reconciliation",
+            ["Acquirer", "Admin", "Connectors", "ISO8583", "Payments", "Primitives"]),
         tests(of: "Admin", ["AdminWire", "Payments", "Primitives", "Vault"]),
         tests(of: "MerchantConsole", ["Payments", "Primitives", "Requests"]),
         tests(

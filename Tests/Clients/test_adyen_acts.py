@@ -11,7 +11,7 @@ import requests
 import stripe
 from support.adyen_spec import AdyenSpec
 from support.customer import RETURN
-from support.money import DISPUTE_FEE, Merchant, breaks
+from support.money import DISPUTE_FEE, Merchant, breaks, operate
 from support.processors import ProcessorDemo, running_demo
 from support.waiting import eventually
 from test_processor_books import settle
@@ -19,6 +19,7 @@ from test_processor_books import settle
 EVENTS = {
     "refund": "REFUND",
     "capture": "CAPTURE",
+    "fail-captures": "CAPTURE_FAILED",
     "cancel": "CANCELLATION",
     "expire": "EXPIRE",
     "dispute": "CHARGEBACK",
@@ -121,6 +122,25 @@ def test_a_payment_whose_capture_is_refused_for_one_in_the_customer_area_succeed
         "payment_intent.succeeded",
     ]
     assert breaks(own_demo) == []
+
+
+def test_a_capture_whose_failure_is_told_first_does_not_revive_a_canceled_payment(
+    own_demo: ProcessorDemo, shop: Merchant
+) -> None:
+    adyen, intents = own_demo.processors[0], shop.v1.payment_intents
+    hold = shop.pay(2000, capture_method="manual")
+    adyen.control("notices never count 1")
+    act(own_demo, "capture 1500", is_notified=False)
+    intents.cancel(hold.id)
+    eventually(lambda: breaks(own_demo), what="the refusal of the cancel")
+    [close] = breaks(own_demo)
+    operate(own_demo, "settlement", "resolve", close["id"], "--note", "it was captured")
+    act(own_demo, "fail-captures")
+    settle(own_demo, adyen)
+    assert intents.retrieve(hold.id).status == "canceled"
+    assert shop.events("payment_intent.succeeded") == []
+    assert shop.balance() == (0, 0)
+    eventually(lambda: breaks(own_demo) == [], what="the two lines cancel out")
 
 
 def test_a_dispute_that_overtakes_its_capture_leaves_no_break(

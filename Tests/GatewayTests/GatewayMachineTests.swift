@@ -156,6 +156,37 @@ import Testing
         return sums.merchantBalance
     }
 
+    @Test("an entry names the rows that booking back an overtaken capture reads")
+    mutating func overtakenCapture() throws {
+        let id = Samples.payment(13)
+        let creation = Samples.creation(id, capture: .manual)
+        var (payment, traces) = (Payment(creation), TraceAllocator(shard: 0, next: 0))
+        _ = try apply([.payment(PaymentScope(payment), base: 0, events: [.created(creation)])])
+        var context = DecisionContext(
+            now: Samples.now, link: "adyen", fees: FeeSchedule(basisPoints: 0, fixedMinorUnits: 0))
+        context.arrangement = Arrangement()
+        let facts = try #require(ProcessorFacts(id: "psp"))
+        let commands: [PaymentCommand] = [
+            .confirm(method: nil), .processor(.identified(attempt: 0, facts)),
+            .answered(.authorization(attempt: 0), .approved(code: "", .absent)),
+            .capture(amount: nil), .effectAcknowledged(number: 0),
+            .processor(.unordered(.refund(amount: 100, id: "r", hasFailed: false))),
+            .processor(.unordered(.capture(amount: 600, sequence: 0))),
+        ]
+        for command in commands {
+            let base = payment.version
+            let events = try payment.decide(command, in: context, traces: &traces).get()
+            for event in events { try payment.evolve(event) }
+            let verdict = try apply([
+                .eventsKept, .testClock(lead: 0), .countsInTotals,
+                .payment(PaymentScope(payment), base: base, events: events),
+            ])
+            #expect(verdict == .applied)
+        }
+        #expect(self.payment(id)?.amountReceived == 600)
+        #expect(balance == 500)
+    }
+
     @Test("the balance follows every entry: charges, refunds before their word, disputes")
     mutating func balances() throws {
         let ids = [Samples.payment(40), Samples.payment(41)]

@@ -11,6 +11,8 @@ struct HeldPayment: Hashable {
     var version = SupportedVersions.current.newest
     var link = "east"
     private var arrangement = Arrangement()
+    /// The ids of the captures that have failed before they were adopted.
+    private var failedCaptures: Set<String> = []
 
     /// Before any answer.
     init(asking arrangement: Arrangement, version: ClusterVersion? = nil) {
@@ -75,7 +77,15 @@ struct HeldPayment: Hashable {
             run(notice.input(for: payment.attempts[0], of: payment))
             return nil
         }
-        return clear { try $0.take(notice, attempt: 0) }
+        guard case .captured(let capture) = notice.fact else {
+            return clear { try $0.take(notice, attempt: 0) }
+        }
+        if failedCaptures.contains(capture.id) { return nil }
+        if let kind = clear({ try $0.take(notice, attempt: 0) }) { return kind }
+        if PaymentClearing(payment, in: context).isUnadoptedFailure(capture, attempt: 0) {
+            failedCaptures.insert(capture.id)
+        }
+        return nil
     }
 
     @discardableResult
@@ -85,7 +95,10 @@ struct HeldPayment: Hashable {
         let line = BookLine(
             kind, reference: reference(refund: refund), id: id, net: BookAmount(amount, "usd"),
             attemptID: "psp")
-        return clear { _ = try $0.take(line, attempt: 0) }
+        let hasFailed =
+            failedCaptures.contains(id)
+            && PaymentClearing(payment, in: context).mayBeOfUnadoptedFailure(line, attempt: 0)
+        return clear { _ = try $0.take(line, attempt: 0, hasFailed: hasFailed) }
     }
 
     private mutating func clear(_ step: (inout PaymentClearing) throws -> Void)

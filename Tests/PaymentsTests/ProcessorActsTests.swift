@@ -102,7 +102,7 @@ import Testing
 
         var ours = HeldPayment.captured
         #expect(ours.hear(.captured(.init("c", 1000, .failed))) == nil)
-        #expect(ours.hear(.captured(.init("c", 600))) == .amount)
+        #expect(ours.hear(.captured(.init("d", 600))) == .amount)
         #expect(ours.payment == HeldPayment.captured.payment)
     }
 

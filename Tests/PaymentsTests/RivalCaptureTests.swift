@@ -103,6 +103,36 @@ import Testing
         }
     }
 
+    @Test("one whose failure is told first is never adopted", arguments: Order.allCases)
+    func failureFirst(order: Order) {
+        var held = ordered(order)
+        let before = held.payment
+        for state in [ProcessorMovement.State.failed, .done] {
+            #expect(held.hear(.captured(.init("c", 600, state))) == nil)
+        }
+        // Two breaks, which cancel out.
+        #expect(held.read(.capture, "c", 600) == .state)
+        #expect(held.read(.captureReturned, "c", -600) == .state)
+        #expect(held.payment == before)
+
+        #expect(held.hear(.captured(.init("d", 600))) == nil)
+        #expect(held.hear(.captured(.init("c", 600, .failed))) == nil)
+        #expect(held.read(.captureReturned, "c", -600) == .state)
+        #expect(held.read(.capture, "d", 600) == nil)
+        #expect(held.credit(.merchantAvailable) == 600 - fee(600))
+    }
+
+    @Test("the lines of a failed one take back our capture that its notice has confirmed")
+    func failureOfOurAmount() {
+        var held = ordered(.captureAll)
+        for state in [ProcessorMovement.State.failed, .done] {
+            #expect(held.hear(.captured(.init("c", 1000, state))) == nil)
+        }
+        #expect(held.read(.capture, "c", 1000) == nil)
+        #expect(held.read(.captureReturned, "c", -1000) == nil)
+        #expect(held.payment.statusName == .canceled && held.credit(.merchantAvailable) == 0)
+    }
+
     @Test("a state that cannot safely be left stays, with a break") func breaks() {
         var again = ordered(.close)
         again.run(.effectRefused(number: 0, responseCode: Reading.unproven))

@@ -7,6 +7,8 @@ struct ListedLines {
     private(set) var all: [BookLine] = []
     /// The sum that the batches which the gateway has read settle.
     private(set) var settled: Int64 = 0
+    /// The sum of the captures that these batches take back; negative.
+    private(set) var returned: Int64 = 0
     private(set) var isUnread = false
     /// Whether the processor lists all that it has, so that absence is a proof.
     let isComplete: Bool
@@ -22,6 +24,7 @@ struct ListedLines {
         if isRead == true, [.capture, .refund, .refundReturned].contains(line.kind) {
             settled += line.gross.units
         }
+        if isRead == true, line.kind == .captureReturned { returned += line.gross.units }
     }
 
     func sum(_ kind: BookLine.Kind) -> Int64 {
@@ -49,10 +52,13 @@ extension ReconciliationReport {
             return check(payment, hasMoved: hasMoved, ListedLines(isComplete: theirs.isComplete))
         }
         let (unit, settled) = (payment.unit(of: attempt), payment.settledAmount ?? 0)
+        // The ledger has neither line of a capture that has failed before it was adopted.
+        let hasOtherCapture = ![0, attempt.capturedAmount].contains(theirs.sum(.capture))
+        let theirSettled = theirs.settled + (hasOtherCapture ? theirs.returned : 0)
         // A debit that has come back is a dispute with us.
         let captured =
             theirs.sum(.capture)
-            + (payment.cases == nil || attempt.capturedAmount == 0
+            + (payment.cases == nil || attempt.capturedAmount == 0 || hasOtherCapture
                 ? theirs.sum(.captureReturned) : 0)
         let (refunded, ourRefunded) = (-theirs.sum(.refund), payment.refundedAmount(of: attempt))
         var total = Totals(currency: payment.currency, ours: Sums(), theirs: Sums())
@@ -68,11 +74,11 @@ extension ReconciliationReport {
                 inFlight: [], totals: [total]))
         add(unit.amount(settled), payment.currency, to: \.settledInLedger)
         // The nodes have the break of a failed capture, whose return may be in no batch yet.
-        let hasFailed = payment.effects.contains {
-            $0.kind == .capture && $0.attempt == attempt.number && $0.state == .refused
-        }
+        // Only the last capture counts: the processor's own may follow our refused one.
+        let last = payment.effects.last { $0.kind == .capture && $0.attempt == attempt.number }
+        let hasFailed = last?.state == .refused
         add(
-            unit.amount(hasFailed ? settled : theirs.settled), payment.currency,
+            unit.amount(hasFailed ? settled : theirSettled), payment.currency,
             to: \.settledByAcquirers)
         if let reason = payment.openWork(on: attempt, hasMoved: hasMoved) {
             return note(payment.id, "attempt \(attempt.number): \(reason)")
@@ -101,8 +107,8 @@ extension ReconciliationReport {
         guard !payment.refunds.contains(where: { $0.state == .returned }) else { return }
         if refunded < ourRefunded, theirs.isComplete {
             differ(.missingWithThem, "refunded", ourRefunded, refunded)
-        } else if settled != theirs.settled {
-            differ(.amount, "settled", settled, theirs.settled)
+        } else if settled != theirSettled {
+            differ(.amount, "settled", settled, theirSettled)
         }
     }
 

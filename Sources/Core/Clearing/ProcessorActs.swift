@@ -98,18 +98,14 @@ extension PaymentClearing {
         guard before.state != .pending else { throw .tooEarly }
         let amount = try money(capture.amount, of: before).minorUnits
         try adoptCapture(of: amount, before, called: capture.attemptID)
-        // A failed one is recorded where ours is over, so that its late notice revives nothing.
-        if capture.state == .done || payment.statusName == .canceled {
-            try adoptRival(of: amount, before, called: capture.attemptID)
-        }
-        let attempt = payment.attempts[before.number]
-        let captured = attempt.captured
-        let isAdopted = payment.captureEffect?.trace.sequence == attempt.trace.sequence
         if capture.state == .failed {
             // It may have failed because ours has taken the hold.
-            guard isAdopted, captured == amount, attempt.isCalled(capture.attemptID) else { return }
+            if isUnadoptedFailure(capture, attempt: before.number) { return }
             return try returnCapture(code: Capture.undoneCode)
         }
+        try adoptRival(of: amount, before, called: capture.attemptID)
+        let attempt = payment.attempts[before.number]
+        let (captured, isAdopted) = (attempt.captured, hasAdoptedCapture(attempt))
         guard captured > 0, attempt.isCalled(capture.attemptID) else {
             throw .broken(.state, "they have captured \(amount) of a hold that is not open with us")
         }
@@ -121,6 +117,31 @@ extension PaymentClearing {
             throw .broken(.state, "they have captured \(amount), and refused our capture")
         }
         try confirmCharge()
+    }
+
+    private func hasAdoptedCapture(_ attempt: Attempt) -> Bool {
+        payment.captureEffect?.trace.sequence == attempt.trace.sequence
+    }
+
+    /// Whether it is the failure of a capture that the payment does not have. The caller keeps its
+    /// id, so that neither its late notice nor its line makes the payment succeed.
+    public func isUnadoptedFailure(_ capture: ProcessorMovement, attempt number: Int) -> Bool {
+        let attempt = payment.attempts[number]
+        guard capture.state == .failed, !attempt.isRegional else { return false }
+        let amount = try? money(capture.amount, of: attempt)
+        return !hasAdoptedCapture(attempt) || amount?.minorUnits != attempt.captured
+            || !attempt.isCalled(capture.attemptID)
+    }
+
+    /// Whether the caller has to look for the line's id among those failures. A line that fits the
+    /// capture which we have ordered is taken for that, as its notice may have confirmed ours.
+    public func mayBeOfUnadoptedFailure(_ line: BookLine, attempt number: Int) -> Bool {
+        let attempt = payment.attempts[number]
+        guard adopts, line.kind == .capture || line.kind == .captureReturned,
+            !attempt.isRegional, let amount = try? money(line.gross, of: attempt)
+        else { return false }
+        return hasAdoptedCapture(attempt) || abs(amount.minorUnits) != attempt.captured
+            || payment.amountReceived == 0 && !payment.hasReturned(attempt)
     }
 
     /// Has no consequence unless the attempt's hold is open.

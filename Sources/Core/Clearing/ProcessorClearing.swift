@@ -36,9 +36,12 @@ extension PaymentClearing {
     }
 
     /// Returns the account that the line's gross amount is booked against.
-    public mutating func take(_ line: BookLine, attempt number: Int) throws(LineFault)
-        -> LedgerAccount
+    ///
+    /// - Parameter hasFailed: for a line of a capture that `isUnadoptedFailure`.
+    public mutating func take(_ line: BookLine, attempt number: Int, hasFailed: Bool = false)
+        throws(LineFault) -> LedgerAccount
     {
+        if hasFailed { return try unpaired("the capture has failed before it was adopted") }
         var next = self
         try next.countCredit(of: line, payment.attempts[number])
         let account = try next.apply(line, to: next.payment.attempts[number])

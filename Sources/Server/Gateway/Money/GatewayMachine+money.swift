@@ -182,7 +182,7 @@ extension PaymentEvent {
     var mayChangeAvailable: Bool {
         switch self {
         case .settled, .disputeOpened, .disputeEscalated, .disputeClosed, .disputeCovered,
-            .cleared(.captureReturned):
+            .cleared(.captureReturned), .processor(.overtaken):
             true
         default: false
         }

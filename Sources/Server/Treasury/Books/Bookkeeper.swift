@@ -219,7 +219,9 @@ struct Bookkeeper {
         subject = payment.id.description
         let index = held.firstIndex { $0.actor.id == payment.id } ?? held.count
         if index == held.count { held.append(await treasury.hold(payment.id)) }
-        return try held[index].clearing.take(line, attempt: place.number)
+        let hasFailed = await NoticeKeeper(treasury: treasury).hasFailed(
+            line, in: held[index].clearing, attempt: place.number)
+        return try held[index].clearing.take(line, attempt: place.number, hasFailed: hasFailed)
     }
 
     func facts(of held: Held, besides rows: [MoneyRow] = []) async -> [ShardEvent] {

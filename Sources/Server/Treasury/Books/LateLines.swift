@@ -87,8 +87,10 @@ struct LateLines {
         var account = await keeper.account(source)
         var (actor, clearing) = await treasury.hold(place.payment)
         let now = shard.clock.now(isLive: link.isLive)
+        let hasFailed = await NoticeKeeper(treasury: treasury).hasFailed(
+            line, in: clearing, attempt: number)
         if source.made(clearing.payment.attempts[number], of: clearing.payment, named: reference),
-            let against = try? clearing.take(line, attempt: number),
+            let against = try? clearing.take(line, attempt: number, hasFailed: hasFailed),
             (try? account.move(line, to: against, link.currencies, at: now)) != nil
         {
             found.explain("its payment has taken it")

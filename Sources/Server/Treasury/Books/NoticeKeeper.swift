@@ -24,6 +24,10 @@ struct NoticeKeeper {
         let payment = clearing.payment
         let id = isOwn ? notice.breakID(in: payment) : "\(payment.id):other-account"
         let known = await replica.clearingBreak(id)
+        var isVoid = false
+        if case .captured(let capture) = notice.fact {
+            isVoid = await hasFailed(capture: capture.id, of: payment.id)
+        }
         var (rows, isTaken) = ([MoneyRow](), true)
         do throws(LineFault) {
             guard isOwn else {
@@ -31,8 +35,13 @@ struct NoticeKeeper {
                     .otherAcquirer, "an account that it did not go through tells of money")
             }
             // An operator, or the break of its line, has dealt with this money.
-            if known?.resolution == nil || !notice.mayAdopt(into: payment) {
+            if !isVoid, known?.resolution == nil || !notice.mayAdopt(into: payment) {
                 try clearing.take(notice, attempt: place.number)
+            }
+            if !isVoid, case .captured(let capture) = notice.fact,
+                clearing.isUnadoptedFailure(capture, attempt: place.number)
+            {
+                rows = [.break(failure(of: capture, in: payment, attempt: place.number))]
             }
         } catch {
             // A refund that has come back must not be adopted from its earlier break.
@@ -63,6 +72,29 @@ struct NoticeKeeper {
         }
         await actor.release()
         return isTaken && !shard.hasEnded
+    }
+
+    /// Whether a line is of a capture that has failed before its payment adopted it.
+    func hasFailed(_ line: BookLine, in clearing: PaymentClearing, attempt: Int) async -> Bool {
+        guard clearing.mayBeOfUnadoptedFailure(line, attempt: attempt) else { return false }
+        return await hasFailed(capture: line.id, of: clearing.payment.id)
+    }
+
+    private func hasFailed(capture id: String, of payment: PaymentID) async -> Bool {
+        await replica.clearingBreak(ClearingBreak.id(ofFailedCapture: id, in: payment)) != nil
+    }
+
+    /// The record of such a failure: a break that has ended, as no money is at stake.
+    private func failure(of capture: ProcessorMovement, in payment: Payment, attempt: Int)
+        -> ClearingBreak
+    {
+        var found = ClearingBreak(
+            id: ClearingBreak.id(ofFailedCapture: capture.id, in: payment.id), kind: .state,
+            source: payment.attempts[attempt].trace.link, subject: "\(payment.id)",
+            detail: "a capture that we did not order has failed",
+            since: shard.clock.now(isLive: payment.isLive))
+        found.resolution = "it is not adopted"
+        return found
     }
 
     /// The break of a settled capture's failure, until its line comes; nil if it has had one.
@@ -120,7 +152,10 @@ struct NoticeKeeper {
         let id = ClearingBreak.id(ofRefund: line.kind == .refund ? line.id : nil, in: payment)
         let known = await replica.clearingBreak(id)
         let captured = await replica.payment(payment)?.amountCaptured
-        let mayBeAdopted = line.kind == .refund || captured != found.difference?.minorUnits
+        // The notice of a failed capture is barred by its id, and that of another must not be.
+        let isVoid = await hasFailed(capture: line.id, of: payment)
+        let mayBeAdopted =
+            line.kind == .refund || !isVoid && captured != found.difference?.minorUnits
         guard known?.resolution == nil, known != nil || mayBeAdopted else { return [] }
         var ended =
             known
@@ -136,6 +171,10 @@ extension ClearingBreak {
     /// The id for the notice of a refund that we did not order; with nil, of such a capture.
     static func id(ofRefund id: String?, in payment: PaymentID) -> String {
         id.map { prefix(ofRefundsOf: payment) + part($0) } ?? "\(payment):captured"
+    }
+
+    fileprivate static func id(ofFailedCapture id: String, in payment: PaymentID) -> String {
+        "\(payment):failed-capture-\(part(id))"
     }
 
     fileprivate static func prefix(ofRefundsOf payment: PaymentID) -> String {
