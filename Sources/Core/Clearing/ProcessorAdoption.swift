@@ -47,7 +47,7 @@ public struct ProcessorRecord: Hashable, Sendable {
     ) throws(ClearingError) -> PaymentCreated {
         let fresh = IdentifierStem(slot: owner.merchant.stem.slot, random: random).text
         guard let capture, let currency = Currency(code: capture.gross.currency),
-            let stem = IdentifierStem(fresh.dropLast(5) + reference.description.suffix(5))
+            let stem = IdentifierStem(fresh.dropLast(5) + reference.salt)
         else { throw ClearingError("it has no capture in a known currency") }
         let sale = AcquirerRecord.Movement(
             kind: .sale, sequence: sequence, amount: capture.gross.units)
@@ -65,6 +65,9 @@ public struct ProcessorRecord: Hashable, Sendable {
     {
         var context = given
         context.arrangement = Arrangement(payee: source.merchant == nil ? .gateway : .merchant)
+        if given.clusterVersion.supports(.derivedKeys) {
+            context.arrangement?.naming = reference.naming(in: restored.id)
+        }
         var clearing = PaymentClearing(restored, in: context)
         var payment: Payment { clearing.payment }
         guard lines.allSatisfy({ $0.reference?.sequence ?? 0 < Self.sequenceMax }),
@@ -148,7 +151,7 @@ public struct ProcessorRecord: Hashable, Sendable {
 
 extension ProcessorReference {
     /// The same for all messages of one attempt, of one cluster.
-    public var attemptKey: String { attempt + description.suffix(5) }
+    public var attemptKey: String { attempt + salt }
 }
 
 extension ProcessorRecord: BinaryCodable {

@@ -110,13 +110,15 @@ public struct LinkOperation: Sendable {
     public var merchantCategory: String? { authorization.assigned?.category }
 
     /// Our name of this message.
-    public var reference: ProcessorReference {
-        ProcessorReference(trace, of: authorization, stem: stem)
-    }
+    public var reference: ProcessorReference { reference(of: trace) }
 
     /// Our name of the attempt.
-    public var attemptReference: ProcessorReference {
-        ProcessorReference(authorization, of: authorization, stem: stem)
+    public var attemptReference: ProcessorReference { reference(of: authorization) }
+
+    private func reference(of message: AcquirerTrace) -> ProcessorReference {
+        var reference = ProcessorReference(message, of: authorization, stem: stem)
+        reference.name(merchant, stem, by: arrangement)
+        return reference
     }
 
     /// The page to which a processor sends the browser back; nil when the caller gave no origin.

@@ -7,13 +7,23 @@ public import Primitives
 ///     12   the attempt's `AcquirerTrace.reference`, which begins with its shard
 ///      9   the message's own sequence
 ///      5   chance of the payment's id: another cluster at the same account has other references
+///
+/// Where the field has room, a tail follows for the adoption after a restore. Two references that
+/// differ only there are equal.
+///
+///      9   the slot and the end of the merchant's id: 35 is the limit of Pix
+///     29   or the rest of the payment's id, and the merchant's id: Adyen's limit is 80
 public struct ProcessorReference: Hashable, Sendable, CustomStringConvertible {
     public let attempt: String
     public let shard: UInt32
     public let sequence: UInt64
-    private let salt: String
+    /// The end of the payment's id.
+    public let salt: String
+    private var tail = ""
 
+    /// Without a tail.
     public static let characterCount = 26
+    private static let tailCounts = [0, 9, 29]
     /// Stands for the shard in the payments of `sunny links check`.
     public static let checkShard: UInt32 = 1295
 
@@ -33,9 +43,24 @@ public struct ProcessorReference: Hashable, Sendable, CustomStringConvertible {
         salt = String(stem.text.suffix(5))
     }
 
+    /// That of an attempt's request.
+    public init(_ attempt: Attempt, of payment: Payment) {
+        self.init(attempt.trace, of: attempt.trace, stem: payment.id.stem)
+        name(payment.merchant, payment.id.stem, by: attempt.arrangement)
+    }
+
+    mutating func name(_ merchant: MerchantID, _ stem: IdentifierStem, by way: Arrangement?) {
+        switch way?.naming {
+        case .unnamed, nil: tail = ""
+        case .merchant: tail = Self.shortName(of: merchant)
+        case .payment(let lost):
+            tail = String((lost?.stem ?? stem).text.prefix(12)) + merchant.stem.text
+        }
+    }
+
     /// Nil for a text that is not one of ours.
     public init?(_ text: String) {
-        guard text.utf8.count == Self.characterCount,
+        guard Self.tailCounts.contains(text.utf8.count - Self.characterCount),
             text.utf8.allSatisfy({ Base62.value(of: $0) != nil }),
             let shard = AcquirerTrace.shard(ofReference: String(text.prefix(12))),
             let sequence = Base36.value(text.dropFirst(12).prefix(9))
@@ -43,7 +68,51 @@ public struct ProcessorReference: Hashable, Sendable, CustomStringConvertible {
         attempt = String(text.prefix(12))
         self.shard = shard
         self.sequence = sequence
-        salt = String(text.suffix(5))
+        salt = String(text.dropFirst(21).prefix(5))
+        tail = String(text.dropFirst(Self.characterCount))
+    }
+
+    /// The merchant of a long tail. A merchant can write any into its own account.
+    public var merchant: MerchantID? {
+        IdentifierStem(tail.dropFirst(12)).map { MerchantID(stem: $0) }
+    }
+
+    /// The payment of a long tail. The retry of a request that a restore has lost has the same id.
+    public var payment: PaymentID? {
+        guard let merchant, let stem = IdentifierStem(tail.prefix(12) + salt),
+            stem.slot == merchant.stem.slot
+        else { return nil }
+        return PaymentID(stem: stem)
+    }
+
+    /// The merchant's slot; nil without a tail.
+    public var slot: Slot? {
+        tail.isEmpty ? nil : IdentifierStem(tail.prefix(3) + attempt + "00")?.slot
+    }
+
+    /// Whether either tail fits the merchant.
+    public func names(_ merchant: MerchantID) -> Bool {
+        self.merchant == merchant || tail == Self.shortName(of: merchant)
+    }
+
+    /// The naming with which an attempt that is adopted into this payment has the same text.
+    public func naming(in adopter: PaymentID) -> ReferenceNaming {
+        guard let payment else { return tail.isEmpty ? .unnamed : .merchant }
+        return .payment(payment == adopter ? nil : payment)
+    }
+
+    private static func shortName(of merchant: MerchantID) -> String {
+        let text = merchant.stem.text
+        return String(text.prefix(3)) + text.suffix(6)
+    }
+
+    public static func == (left: ProcessorReference, right: ProcessorReference) -> Bool {
+        left.isOfAttempt(of: right) && left.sequence == right.sequence
+    }
+
+    public func hash(into hasher: inout Hasher) {
+        hasher.combine(attempt)
+        hasher.combine(sequence)
     }
 
     /// Whether both name messages of one attempt, of one cluster.
@@ -51,7 +120,7 @@ public struct ProcessorReference: Hashable, Sendable, CustomStringConvertible {
         attempt == other.attempt && salt == other.salt
     }
 
-    public var description: String { attempt + Base36.text(sequence, width: 9) + salt }
+    public var description: String { attempt + Base36.text(sequence, width: 9) + salt + tail }
 }
 
 extension ProcessorReference: BinaryCodable {

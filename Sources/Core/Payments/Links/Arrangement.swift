@@ -15,6 +15,17 @@ public enum Payee: UInt8, Sendable, CaseIterable {
     }
 }
 
+/// The part of an attempt's references that tells a restored cluster whose money it is.
+public enum ReferenceNaming: Hashable, Sendable {
+    /// None: before version 21 of the cluster, and where a reference has no room.
+    case unnamed
+    /// Enough of the merchant's id to tell it from the others.
+    case merchant
+    /// The ids of merchant and payment. An attempt that was adopted into another payment has the
+    /// id of the lost one here.
+    case payment(PaymentID?)
+}
+
 /// The way of an attempt at a processor that is reached over HTTPS, fixed at its start. With a
 /// card it is always a hold. From version 9 of the cluster on.
 public struct Arrangement: Hashable, Sendable {
@@ -28,6 +39,10 @@ public struct Arrangement: Hashable, Sendable {
     /// Only for a regional attempt, whose money may come after the payment's currency has changed.
     /// From version 12 on.
     public var currency: Currency?
+    public var naming = ReferenceNaming.unnamed
+    /// The number of keys that the payment has used up at this link. Nil where the key of the call
+    /// that asks for money follows from its trace. From version 21 on.
+    public var keyTurn: Int?
 
     public init(
         payee: Payee = .gateway, prepares: Bool = false, usesPage: Bool = false,
@@ -121,18 +136,51 @@ public struct Acceptance: Hashable, Sendable {
     }
 }
 
-extension Arrangement: BinaryCodable {
+extension ReferenceNaming: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
+        switch self {
+        case .unnamed: writer.fields(0)
+        case .merchant: writer.fields(1)
+        case .payment(let lost): writer.fields(2, lost)
+        }
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.offset
+        switch try reader.readByte() {
+        case 0: self = .unnamed
+        case 1: self = .merchant
+        case 2: self = .payment(try reader.field())
+        default: throw .invalid(what: "naming of references", offset: start)
+        }
+    }
+}
+
+extension Arrangement: BinaryCodable {
+    /// Stands first, with the naming and the key's turn.
+    private static let namingTag: UInt8 = 21
+
+    public func encode(to writer: inout ByteWriter) {
+        if naming != .unnamed || keyTurn != nil {
+            writer.fields(Self.namingTag, naming, keyTurn != nil)
+            if let keyTurn { writer.fields(keyTurn) }
+        }
         writer.writeRegionalPrefix(currency)
         writer.fields(payee.rawValue, prepares, usesPage, asksForChallenge)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
+        var (ahead, naming, turn) = (reader, ReferenceNaming.unnamed, Int?.none)
+        if try ahead.readByte() == Self.namingTag {
+            reader = ahead
+            naming = try reader.field()
+            if try reader.field(Bool.self) { turn = try reader.readIndex() }
+        }
         let currency = try reader.readRegionalPrefix(Currency.self)
         self.init(
             payee: try reader.readEnum(), prepares: try reader.field(),
             usesPage: try reader.field(), asksForChallenge: try reader.field())
-        self.currency = currency
+        (self.currency, self.naming, keyTurn) = (currency, naming, turn)
     }
 }
 

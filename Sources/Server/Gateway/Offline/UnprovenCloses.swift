@@ -13,7 +13,7 @@ struct UnprovenCloses {
     static func report(on attempt: Attempt, of payment: Payment, at: Timestamp) -> ClearingBreak? {
         guard payment.isCloseUnproven(of: attempt.number) else { return nil }
         let id = ClearingBreak.id(ofClose: attempt.number, in: payment.id)
-        let reference = ProcessorReference(attempt.trace, of: attempt.trace, stem: payment.id.stem)
+        let reference = ProcessorReference(attempt, of: payment)
         let consequence =
             payment.isAtRisk
             ? "the offline payment waits; if they neither hold nor have charged it, run "

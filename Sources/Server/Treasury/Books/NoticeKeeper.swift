@@ -138,7 +138,7 @@ struct NoticeKeeper {
                 amount: BookAmount(units, money.currency.code), state: .pending),
             let place = await treasury.attempt(attempt.trace.reference, at: found.source)
         else { return }
-        let reference = ProcessorReference(attempt.trace, of: attempt.trace, stem: payment.id.stem)
+        let reference = ProcessorReference(attempt, of: payment)
         _ = await take(ProcessorNotice(reference, .refunded(refund)), at: place, isOwn: true)
     }
 
