@@ -236,6 +236,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The books and a partner disagree. Run sunny settlement breaks."
+      - alert: SunnyWindowOfDoubt
+        expr: sunny_restore_doubts > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Payouts and refunds wait after a restore. Run sunny backup window."
       - alert: SunnySanctionsHit
         expr: sunny_sanctions_hits > 0
         labels: {severity: warning}

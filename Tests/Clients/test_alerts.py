@@ -52,6 +52,7 @@ SERIES_ALERTS = {
     "Breaks": ("sunny_reconcile_breaks", "0+0", "1+0"),
     "WorkRepeated": ('sunny_retry_seconds{work="effect"}', "900+0", "0+15"),
     "PaymentsDeferred": ("sunny_deferred_payments", "0+0", "1+0"),
+    "WindowOfDoubt": ("sunny_restore_doubts", "0+0", "1+0"),
     "SanctionsHit": ("sunny_sanctions_hits", "0+0", "1+0"),
     "CanaryRolledBack": ("sunny_canary_rolled_back", "0+0", "1+0"),
     "RetentionOverdue": ("sunny_retention_overdue", "0+0", "1+0"),

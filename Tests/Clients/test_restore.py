@@ -99,7 +99,6 @@ def test_a_restore_undoes_no_money_no_revocation_and_no_erasure(site):
         original.kill("eu-1")
         copy = SiteCluster(site, like=original).restore("--backup", backup)
         assert "closed" in refused(75, "clock", "advance", "9d", *copy.asked)
-        assert "--bank bank=FILE" in refused(64, *copy.reconcile[:-2], "--adopt")
         # An archive that is not mounted hides the revocations.
         volume = (site.backups / "sunny").rename(site.folder / "volume")
         assert "has vanished" in refused(75, *copy.reconcile, "--adopt")

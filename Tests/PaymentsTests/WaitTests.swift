@@ -54,6 +54,7 @@ struct WaitTests {
         case .pendingRefunds: .refund
         case .openDisputes: .dispute
         case .review: .review
+        case .restore: .restore
         case .noBankAccount: .bankAccount
         // A fraction goes with later sales, and a cluster without a bank makes no payouts.
         case .fraction, .noBank: nil

@@ -166,6 +166,7 @@ struct ConsoleSite: Sendable {
         case ("GET", "/api/compliance"): return .json(bytes: try compliance(request.parameters))
         case ("GET", "/api/features"): return .json(bytes: try features(request.parameters))
         case ("GET", "/api/breaks"): return .json(bytes: try adminPage("settlement?breaks=open"))
+        case ("GET", "/api/restore"): return .json(bytes: try adminPage("restore"))
         case ("GET", "/api/release"): return .json(bytes: try adminPage("release"))
         case ("GET", "/api/edges"): return .json(bytes: try adminPage("edges"))
         case ("GET", "/api/chart"): return .json(bytes: try chart(request.parameters))

@@ -95,6 +95,8 @@ package struct RestorePage: Codable, Sendable {
     package let linksWithTerminals: [String]?
     /// The longest silence of a link that is signed on.
     package let echoMilliseconds: Int64
+    /// Left out before version 21 of the cluster, which opens only with all journals.
+    package private(set) var doubts: [DoubtEntry]?
 
     /// Nil while a shard does not answer.
     package init?(_ node: Node, _ configuration: NodeConfiguration) async {
@@ -109,10 +111,14 @@ package struct RestorePage: Codable, Sendable {
             else {
                 return nil
             }
-            guard let found else { continue }
+            // A restore fills all shards, and their children inherit that.
+            guard let found else { break }
             restoredTo = min(restoredTo ?? .max, found.stamp.milliseconds)
             if found.openedAt == nil { closedShards.append(shard) }
         }
+        guard await MoneyOperations(node).keepsDoubts else { return }
+        doubts = restoredTo == nil ? [] : await DoubtEntry.all(of: node)
+        if doubts == nil { return nil }
     }
 }
 

@@ -144,6 +144,8 @@ package struct ClusterPage: Codable, Sendable {
     package let splits: [SplitEntry]?
     /// Left out while every link has the credential that it needs.
     package var linksWithoutCredential: [String]?
+    /// The open ones of a restore. `sunny cluster status` adds them, as only leaders know them.
+    package var doubts: [DoubtEntry]?
 
     package init(_ served: ServedNode) async {
         let status = await served.node.clusterStatus()

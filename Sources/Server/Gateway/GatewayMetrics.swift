@@ -132,6 +132,7 @@ package struct GatewayBacklog: Sendable {
     package var deferredCount = 0
     package var webhookCount = 0
     package var sanctionsHitCount = 0
+    package var doubtCount = 0
     package var overdueRetentionCount = 0
     package var archiveLag = Duration.zero
     /// By link: how much of the fullest pool of terminals is used.

@@ -117,6 +117,9 @@ package actor NodeMetrics: NodePart {
             "sunny_sanctions_hits", "Undecided sanctions hits of shards led here.",
             backlog.sanctionsHitCount)
         found.report(
+            "sunny_restore_doubts", "Sources whose window of doubt is open, of shards led here.",
+            backlog.doubtCount)
+        found.report(
             "sunny_retention_overdue", "Shards led here without a pass of retention for two days.",
             backlog.overdueRetentionCount)
         found.report(

@@ -32,6 +32,7 @@ package enum ClearingAsk: Hashable, Sendable {
     indirect case within(SlotRange, ClearingAsk)
     case sanctions(SanctionsAsk)
     case `break`(BreakAsk)
+    case window(WindowAsk)
     /// The message of another service, which was released inside this ask. Its tag is F0.
     case forwarded(message: [UInt8])
 }
@@ -54,6 +55,7 @@ package enum ClearingAnswer: Hashable, Sendable {
     case otherSlots
     case sanctions(SanctionsStanding)
     case `break`(BreakAnswer)
+    case doubts([Doubt])
     /// The answer of another service.
     case forwarded([UInt8])
 }
@@ -85,6 +87,7 @@ extension ClearingAsk: ServiceAsk {
         case .correct(let id, let note): writer.fields(8, id, note)
         case .sanctions(let ask): writer.fields(223 as UInt8, ask)
         case .break(let ask): writer.fields(40, ask)
+        case .window(let ask): writer.fields(50, ask)
         case .books(let ask): writer.fields(9, ask)
         case .resend(let id, let note): writer.fields(10, id, note)
         case .inbox(let source, let ask): writer.fields(20, source, ask)
@@ -117,6 +120,7 @@ extension ClearingAsk: ServiceAsk {
         case 20: self = .inbox(source: try reader.field(), try reader.field())
         case 30: self = .find(source: try reader.field(), try reader.field())
         case 40: self = .break(try reader.field())
+        case 50: self = .window(try reader.field())
         case 100:
             self = .surplus(
                 try reader.field(), number: try reader.field(), isRepaid: try reader.field(),
@@ -143,6 +147,7 @@ extension ClearingAnswer: BinaryCodable {
         case .inbox(let answer): writer.fields(20, answer)
         case .found(let times): writer.fields(30, times)
         case .break(let answer): writer.fields(40, answer)
+        case .doubts(let doubts): writer.fields(50, doubts)
         case .sanctions(let standing): writer.fields(223 as UInt8, standing)
         case .forwarded(let answer): writer.writeRaw([240] + answer)
         case .otherSlots: writer.fields(150 as UInt8)
@@ -163,6 +168,7 @@ extension ClearingAnswer: BinaryCodable {
         case 20: self = .inbox(try reader.field())
         case 30: self = .found(try reader.field())
         case 40: self = .break(try reader.field())
+        case 50: self = .doubts(try reader.field())
         case 150: self = .otherSlots
         case 240: self = .forwarded(Array(try reader.readRaw(reader.remainingCount)))
         case 223: self = .sanctions(try reader.field())

@@ -24,7 +24,8 @@ struct PayoutCourier {
         let today = CivilDay(shard.clock.now(isLive: bank.isLive))
         switch payout.state {
         case .pending:
-            guard payout.terms.departure <= today else { return }
+            guard payout.terms.departure <= today, !shard.window.holdsPayouts(isLive: bank.isLive)
+            else { return }
             await order(payout, PayoutDelivery(id, .due), at: bank, profile)
         case .unknown(let day):
             let delivery = await delivery(of: id, inTransitSince: day)

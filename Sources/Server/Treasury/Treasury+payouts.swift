@@ -76,6 +76,7 @@ extension Treasury {
         guard let account = await replica.plan(of: owner).account(for: amount.currency) else {
             throw .money(.noBankAccount)
         }
+        guard !shard.window.holdsPayouts(isLive: owner.isLive) else { throw .money(.inDoubt) }
         // A payout that cannot be screened now is screened before it is ordered.
         guard await sanctions.screen(owner.merchant) != .held else { throw .money(.payoutsHeld) }
         let terms = PayoutTerms(
@@ -108,7 +109,9 @@ extension Treasury {
         let last = await replica.cursor(of: bank.name).payoutDay
         guard last != today else { return }
         if let last, last < today {
-            guard await hasWaitedForFiles(of: bank, today) else { return }
+            guard !shard.window.holdsPayouts(isLive: bank.isLive),
+                await hasWaitedForFiles(of: bank, today)
+            else { return }
             var stuck: Set<String> = []
             await forEachOpen(.purse) { treasury, aggregate in
                 guard case .money(.purse(let purse)) = aggregate, purse.owner.isLive == bank.isLive,
@@ -228,6 +231,7 @@ extension Treasury {
         switch payout.state {
         case .pending:
             guard await !cancelIfRedirected(payout), bank.profile == nil,
+                !shard.window.holdsPayouts(isLive: bank.isLive),
                 terms.departure <= CivilDay(now), await sanctions.allows(payout),
                 case .success(let next) = payout.decide(.send, at: now)
             else { return }

@@ -66,6 +66,7 @@ package actor Treasury: AnsweringService, TreasuryRole {
 
     package func addBacklog(to backlog: inout GatewayBacklog) {
         backlog.sanctionsHitCount += sanctions.undecidedCount
+        backlog.doubtCount += shard.window.openCount
         backlog.add(.payout, failingFor: max(ordered.longest, unpayable.longest))
         backlog.add(.evidence, failingFor: unsent.longest)
     }
@@ -144,6 +145,8 @@ package actor Treasury: AnsweringService, TreasuryRole {
             }
             return .breaks(found)
         case .break(let ask): return await BreakDesk(treasury: self).answer(ask).map { .break($0) }
+        case .window(let ask):
+            return await WindowKeeper(treasury: self).answer(ask).map { .doubts($0) }
         case .resolve(let id, let note):
             return await inLane { treasury in
                 guard var found = await treasury.replica.clearingBreak(id) else {
@@ -253,6 +256,7 @@ package actor Treasury: AnsweringService, TreasuryRole {
             await BreakDesk(treasury: treasury).deliver(found)
         }
         if hasBooks { await LateLines(treasury: self).book() }
+        await WindowKeeper(treasury: self).review()
         await sendEvidence()
         await auditDisputes()
         for source in sources where !source.isBank { await sweep(source) }

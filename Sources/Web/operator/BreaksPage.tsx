@@ -99,6 +99,41 @@ function EndDialog({ found, onClose }: { found: Break; onClose: () => void }): J
   );
 }
 
+interface Doubt {
+  source: string;
+  from: string;
+  until: string;
+  /** Left out once it is closed. */
+  awaits?: string;
+}
+
+const DOUBT_COLUMNS: Column<Doubt>[] = [
+  {
+    title: "Window of doubt",
+    cell: ({ source, from, until }) => (
+      <div className="break-text">
+        <strong>{source}</strong>
+        <p className="soft">{from} to {until}</p>
+      </div>
+    ),
+  },
+  { title: "Money waits for", cell: ({ awaits }) => <div className="break-text">{awaits}</div> },
+];
+
+/** Shown only while a restored cluster waits for its counterparts' records. */
+function WindowOfDoubt(): JSX.Element | null {
+  const polled = usePolling(
+    "restore", (signal) => get<{ doubts?: Doubt[] }>("restore", signal), PAUSE_MS);
+  const open = polled.data?.doubts?.filter(({ awaits }) => awaits) ?? [];
+  return open.length === 0 ? null : (
+    <Card>
+      <Table
+        label="Window of doubt" columns={DOUBT_COLUMNS} rows={open} rowKey={({ source }) => source}
+      />
+    </Card>
+  );
+}
+
 export function BreaksPage(): JSX.Element {
   const { identity } = useContext(ConsoleContext);
   const polled = usePolling(
@@ -135,6 +170,7 @@ export function BreaksPage(): JSX.Element {
       title="Breaks"
       lead="Disagreements with processors, acquirers and banks, the oldest first."
     >
+      <WindowOfDoubt />
       <Card>
         <Loaded from={polled}>
           {({ breaks }) => (

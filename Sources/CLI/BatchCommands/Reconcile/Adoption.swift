@@ -13,8 +13,9 @@ import Settings
 import Vault
 
 /// `sunny reconcile --adopt`. Every step may be repeated, so an interrupted run is started again.
+/// A source whose journal or list is not at hand keeps a window of doubt.
 ///
-///     the original is silent ─▶ take over ─▶ payments ─▶ payouts ─▶ compare ─▶ open
+///     the original is silent ─▶ take over ─▶ payments ─▶ payouts ─▶ open
 struct Adoption {
     struct Report: Encodable {
         /// The period whose idempotency keys are lost.
@@ -27,12 +28,24 @@ struct Adoption {
         /// Later fraud rules and settings that the cluster lacks.
         var dropped: [String] = []
         var isOpen = false
+        /// The sources whose records have yet to pass the window of doubt.
+        var doubts: [DoubtEntry] = []
+
+        private var opening: String {
+            guard !doubts.isEmpty else {
+                return "the cluster is open; sunny reconcile compares once the files are read"
+            }
+            return doubts.map {
+                "window of doubt at \($0.source), from \($0.from) until \($0.until): "
+                    + "it awaits \($0.awaits ?? "nothing")\n"
+            }.joined()
+                + "the cluster is open; payouts, and refunds and captures of older payments, "
+                + "may wait for those records: see sunny backup window"
+        }
 
         var text: String {
             let end =
-                isOpen
-                ? "the cluster is open; sunny reconcile compares once the files are read"
-                : "the cluster stays closed: mend these, or add --accept-conflicts"
+                isOpen ? opening : "the cluster stays closed: mend these, or add --accept-conflicts"
             let conflictLines = conflicts.map { "conflict: \($0)" }
             return
                 ([
@@ -47,24 +60,25 @@ struct Adoption {
     private let page: RestorePage
     /// Of the founding. A node passes records on to the descendants of the shard that they name.
     private let shardCount: Int
-    private let restoredTo: Timestamp
-    private let books: BookFetcher?
+    /// The start of the records to adopt: the restored moment, or an earlier restore's open window.
+    private let since: Timestamp
+    private var books: BookFetcher?
     private let acquirers: [AdoptionJournal]
     private let banks: [AdoptionJournal]
     private var report: Report
+    private var darkLinks: Set<String> = []
 
     /// Half of what the admin port takes, in hexadecimal digits.
     private static let batchByteCount = 64 << 10
-    /// Messages in flight at the restored moment, and an acquirer's clock that is behind.
-    private static let marginMilliseconds: Int64 = 600_000
+    /// They fit one step. The nodes read the lists of further accounts after the opening.
+    private static let coveredCountMax = 1000
     /// More have one cause.
     private static let conflictCountMax = 1000
 
     init(
-        _ node: AdminOption, books: BookFetcher?, acquirers: [AdoptionJournal],
+        _ node: AdminOption, books: () throws -> BookFetcher?, acquirers: [AdoptionJournal],
         banks: [AdoptionJournal]
     ) throws {
-        self.books = books
         let page: RestorePage = try node.page("restore")
         guard let time = page.restoredTo, !page.closedShards.isEmpty else {
             throw CommandFailure(
@@ -72,20 +86,30 @@ struct Adoption {
         }
         for (option, names, given) in [
             ("journal", page.links, acquirers), ("bank", page.banks, banks),
-        ] {
+        ] where page.doubts == nil {
             guard let missing = Set(names).subtracting(given.map(\.name)).min() else { continue }
             throw CommandFailure(
                 .usage, "money may have moved at \(missing), and no journal is its",
-                remedy: "name it: --\(option) \(missing)=FILE")
+                remedy:
+                    "name it: --\(option) \(missing)=FILE; or run sunny cluster version --raise, "
+                    + "after which none is needed")
+        }
+        do { self.books = try books() } catch let failure as CommandFailure where page.doubts != nil
+        {
+            Console.complain("\(failure.what); their books are read after the opening")
+            self.books = nil
         }
         (self.node, self.page, self.acquirers, self.banks) = (node, page, acquirers, banks)
         shardCount = try page.foundingShards ?? node.page().shards.count
-        restoredTo = Timestamp(milliseconds: time)
+        let earlier = (page.doubts ?? []).filter(\.isOpen).map(\.fromMilliseconds).min()
+        since = Timestamp(milliseconds: min(time, earlier ?? time) - Doubt.marginMilliseconds)
         report = Report(
-            keysLostFrom: CivilText.text(restoredTo), keysLostUntil: CivilText.text(CivilClock.now))
+            keysLostFrom: CivilText.text(Timestamp(milliseconds: time)),
+            keysLostUntil: CivilText.text(CivilClock.now))
     }
 
-    /// - Parameter unknown: compares all sides, and names what only the others have.
+    /// - Parameter unknown: compares all sides, and names what only the others have. It reads all
+    ///   payments, and is called only for a cluster that cannot keep a window of doubt.
     mutating func run(acceptsConflicts: Bool, unknown: () throws -> [String]) throws -> Report {
         let last = try acquirers.map { try $0.lastMessage() }
         let listed = try listings()
@@ -104,18 +128,34 @@ struct Adoption {
         for journal in acquirers { try adoptPayments(of: journal) }
         try adoptPayments(listed)
         for journal in banks { try adoptPayouts(of: journal) }
-        if report.conflicts.isEmpty { note(try unknown()) }
+        if report.conflicts.isEmpty, page.doubts == nil { note(try unknown()) }
         guard report.conflicts.isEmpty || acceptsConflicts else { return report }
         try checkSilence(since: last)
-        guard try listings().mapValues(\.count) == listed.mapValues(\.count) else {
+        guard try listings().allSatisfy({ listed[$0]?.count ?? $1.count == $1.count }) else {
             throw CommandFailure(
                 .tryAgain, "the original still runs: a processor lists new payments",
                 remedy: Self.remedy)
         }
+        // A bank's statements so far lack the debits that it has yet to book.
+        let covered =
+            (acquirers + banks).map(\.name)
+            + Set(listed.keys).subtracting(books?.bankAccounts ?? []).sorted()
+        let opening: BackupAsk =
+            page.doubts == nil ? .open : .openCovered(Array(covered.prefix(Self.coveredCountMax)))
         // Children first: a closed one gets its records by way of its ancestors.
-        for shard in page.closedShards.reversed() { _ = try send(.open, .open, to: shard) }
+        for shard in page.closedShards.reversed() { _ = try send(.open, opening, to: shard) }
         report.isOpen = true
+        nameWindow()
         return report
+    }
+
+    /// The cluster is open by now, so a shard that does not answer is no failure of the command.
+    private mutating func nameWindow() {
+        guard page.doubts != nil else { return }
+        guard let doubts = (try? node.page("restore") as RestorePage)?.doubts else {
+            return Console.complain("the window of doubt cannot be shown: run sunny backup window")
+        }
+        report.doubts = doubts.filter(\.isOpen)
     }
 
     private static let remedy = "a copy never opens beside its original: stop that, and try again"
@@ -129,10 +169,10 @@ struct Adoption {
     }
 
     private mutating func adoptPayments(of journal: AdoptionJournal) throws {
-        let since = restoredTo.advanced(byMilliseconds: -Self.marginMilliseconds)
+        let shardCountNow = try node.page().shards.count
         let hasTerminals = page.linksWithTerminals?.contains(journal.name) == true
         // First, as an adopted payment may need a STAN for a message that was never sent.
-        if hasTerminals { try keepSTANs(of: journal, since: since) }
+        if hasTerminals { try keepSTANs(of: journal) }
         var batches: [Int: (records: [HostRecord], byteCount: Int)] = [:]
         func flush(_ shard: Int) throws {
             let records = batches.removeValue(forKey: shard)?.records ?? []
@@ -146,8 +186,10 @@ struct Adoption {
             let own =
                 found.names.first.map { TerminalBook.shard(ofSTAN: $0.stan, of: shardCount) }
                 ?? AcquirerTrace.shard(ofReference: found.record.reference).map(Int.init)
-            // The comparison names foreign references.
-            guard let own, page.closedShards.contains(own) else { return }
+            guard let own, own < shardCountNow else {
+                return note(["\(journal.name) \(found.record.reference): it is not this cluster's"])
+            }
+            guard page.closedShards.contains(own) else { return }
             batches[own, default: ([], 0)].records.append(found)
             batches[own]?.byteCount += found.encoded.count
             if batches[own]?.byteCount ?? 0 >= Self.batchByteCount { try flush(own) }
@@ -156,7 +198,7 @@ struct Adoption {
     }
 
     /// Tells the shards which STANs of assigned terminals the original has used lately.
-    private mutating func keepSTANs(of journal: AdoptionJournal, since: Timestamp) throws {
+    private mutating func keepSTANs(of journal: AdoptionJournal) throws {
         let window = Int64(TerminalBook.windowHours) * 3_600_000
         let start = max(since, CivilClock.now.advanced(byMilliseconds: -window))
         let sent = try journal.stans(since: start, shardCount: shardCount)
@@ -172,15 +214,31 @@ struct Adoption {
     }
 
     /// By account, the captures and refunds with a reference since the restored moment.
-    private func listings() throws -> [String: [BookLine]] {
+    private mutating func listings() throws -> [String: [BookLine]] {
         var all: [String: [BookLine]] = [:]
+        let since = since
         for account in books?.accounts ?? [] {
-            let since = restoredTo.milliseconds - Self.marginMilliseconds
-            all[account] = try books?.listing(of: account, since: since)?.filter {
+            all[account] = try fetch(account) {
+                try $0.listing(of: account, since: since.milliseconds)
+            }?.filter {
                 $0.reference != nil
             }
         }
         return all
+    }
+
+    /// Nil for books that are not at hand. A link that has failed is not asked again, as each of
+    /// its accounts would wait for a timeout.
+    private mutating func fetch(_ account: String, _ read: (BookFetcher) throws -> [BookLine]?)
+        throws -> [BookLine]?
+    {
+        let link = BookSource(account)?.link ?? account
+        guard let books, !darkLinks.contains(link) else { return nil }
+        do { return try read(books) } catch let failure as CommandFailure where page.doubts != nil {
+            Console.complain("\(failure.what); the nodes read them after the opening")
+            darkLinks.insert(link)
+            return nil
+        }
     }
 
     /// From an account's listing, or else from the batches that the restored cluster has not read.
@@ -192,7 +250,13 @@ struct Adoption {
             var lines = listed[account] ?? []
             if listed[account] == nil {
                 let last = read.first { $0.name == account }?.lastBatch
-                let fault = try books.forEachBatch(of: account, after: last) { lines += $1 }
+                var fault: String?
+                _ = try fetch(account) { books in
+                    fault = try books.forEachBatch(of: account, after: last) { lines += $1 }
+                    return nil
+                }
+                // The window of doubt outlasts it.
+                if page.doubts != nil { fault = nil }
                 note(fault.map { ["\(account): a batch is refused: \($0)"] } ?? [])
             }
             let records = ProcessorRecord.all(in: lines, of: source)

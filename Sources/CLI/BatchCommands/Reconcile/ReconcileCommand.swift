@@ -25,7 +25,7 @@ struct ReconcileCommand: ParsableCommand {
             Of a demo, or of any nodes and acquirers; nodes that hold only some of the shards have \
             to be named all, with an --admin each. A link to a processor needs no journal: \
             its books are fetched by the link's owner, which has to be among the nodes. Changes \
-            nothing, except with --adopt.
+            nothing, except with --adopt, which needs no journal: see sunny backup window.
 
             Exit code 0 when all sides say the same; 1 when they contradict each other anywhere \
             (a break); 75 when they do not, and payments are still in flight after --wait; 69 when \
@@ -162,7 +162,9 @@ struct ReconcileCommand: ParsableCommand {
         do {
             var adoption = try Adoption(
                 node,
-                books: hasBooks ? BookFetcher(nodes: sides.nodes.map(\.address), reader) : nil,
+                books: {
+                    hasBooks ? try BookFetcher(nodes: sides.nodes.map(\.address), reader) : nil
+                },
                 acquirers: sides.journals.map(AdoptionJournal.init),
                 banks: sides.banks.map(AdoptionJournal.init))
             report = try adoption.run(acceptsConflicts: acceptConflicts) {

@@ -19,7 +19,8 @@ struct BackupCommand: ParsableCommand {
             """,
         subcommands: [
             BackupCreateCommand.self, BackupListCommand.self, BackupVerifyCommand.self,
-            BackupRestoreCommand.self, BackupKeyringCommand.self,
+            BackupRestoreCommand.self, BackupKeyringCommand.self, BackupWindowCommand.self,
+            BackupCloseWindowCommand.self,
         ])
 }
 

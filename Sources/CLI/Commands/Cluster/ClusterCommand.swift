@@ -47,6 +47,11 @@ struct ClusterStatusCommand: WatchableCommand {
         if !page.isReady, (try? LocalHTTP.get("/readyz", from: node.address()))?.status == 200 {
             page = try node.page()
         }
+        if page.isReady, let restore: RestorePage = try? node.page("restore"),
+            let open = restore.doubts?.filter(\.isOpen), !open.isEmpty
+        {
+            page.doubts = open
+        }
         output.tell(page, ClusterText.status(page))
         guard page.isReady else { throw ExitCode(ExitStatus.tryAgain.rawValue) }
     }

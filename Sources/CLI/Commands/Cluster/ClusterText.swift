@@ -50,6 +50,10 @@ enum ClusterText {
         lines += (page.linksWithoutCredential ?? []).map {
             "the link \($0) has no credential, and takes no payment: sunny links credentials set"
         }
+        if let doubts = page.doubts {
+            let names = doubts.prefix(10).map(\.source).joined(separator: ", ")
+            lines.append("a window of doubt holds money at \(names): sunny backup window")
+        }
         return lines.map { "\n  warning: \($0)" }.joined()
     }
 

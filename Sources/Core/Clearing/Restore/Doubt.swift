@@ -38,7 +38,8 @@ public struct Doubt: Hashable, Sendable {
     public let end: Timestamp
     /// The earliest `end` of the restores that this doubt adds up.
     public private(set) var firstEnd: Timestamp
-    /// Whether the original archived each attempt before it sent it.
+    /// Whether the original archived each attempt, capture and refund before it sent it. Only
+    /// their outcomes are in doubt then.
     public private(set) var hasAllAttempts: Bool
     /// Nil while it is open.
     public var closer: Closer?
@@ -118,7 +119,9 @@ public struct WindowOfDoubt: Hashable, Sendable {
     /// Whether balances of this mode may lack a refund or a payout.
     public func holdsPayouts(isLive: Bool) -> Bool {
         openCount > 0
-            && doubts.values.contains { $0.isOpen && $0.isLive == isLive && $0.merchant == nil }
+            && doubts.values.contains {
+                $0.isOpen && !$0.hasAllAttempts && $0.isLive == isLive && $0.merchant == nil
+            }
     }
 
     /// Whether the original may have sent an attempt of this merchant that the archive lacks.
@@ -141,9 +144,9 @@ public struct WindowOfDoubt: Hashable, Sendable {
             doubt.isOpen, attempt.created < doubt.end, effect.trace.transmittedAt >= doubt.firstEnd
         else { return false }
         switch effect.kind {
-        case .refund: return true
+        case .refund: return !doubt.hasAllAttempts
         case .capture:
-            guard attempt.capture != .automatic else { return false }
+            guard attempt.capture != .automatic, !doubt.hasAllAttempts else { return false }
             // A processor never pays more than the hold, and nothing once that has ended.
             let lastDay = attempt.hold?.expires.advanced(byMilliseconds: -CivilDay.milliseconds)
             return attempt.arrangement == nil || now < lastDay ?? now

@@ -8,6 +8,7 @@ public enum Wait: String, Hashable, Sendable, CaseIterable {
     // Of the treasury.
     case transfer, departure, order, payout, review
     case bankAccount = "bank account"
+    case restore
 
     public enum Deadline: Hashable, Sendable {
         /// The link's `answer_timeout`, or the next leader, gives the request up.
@@ -41,7 +42,7 @@ public enum Wait: String, Hashable, Sendable, CaseIterable {
         case .transfer: .days(Transfer.overdueDayCount)
         case .dispute: .days(Self.disputeDayCount)
         case .settlement: .overdueDays
-        case .proof, .refusedSurplus, .departure, .review, .bankAccount: .atOnce
+        case .proof, .refusedSurplus, .departure, .review, .bankAccount, .restore: .atOnce
         }
     }
 }

@@ -135,6 +135,21 @@ public struct TerminalBook: Sendable {
         note(key)
     }
 
+    /// Passes over the STANs that a restored shard's original may have sent behind its archive:
+    /// an eighth of all, which is six hours of the most that a terminal can take for new payments.
+    /// They stay free, as those need more than the 26 hours to come round to them.
+    public mutating func skipUnknown(of terminal: String, at link: String) {
+        let (key, limit) = (Key(link: link, terminal: terminal), placeCount(link))
+        var (entry, count) = (entry(key), limit / 8)
+        while count > 0, let free = entry.use.freePlaces(count, below: limit, in: hour) {
+            entry.use.advance(to: free.upperBound)
+            count -= free.count
+        }
+        entry.spare = 0..<0
+        entries[key] = entry
+        note(key)
+    }
+
     // MARK: The log
 
     /// The rows that the next entry has to carry.

@@ -10,6 +10,8 @@ public struct HeldFunds: Hashable, Sendable {
         case noBankAccount = "no_bank_account"
         /// A sanctions hit, which must not be named.
         case review
+        /// A window of doubt. From version 21 of the cluster on.
+        case restore
 
         /// The end of a sentence such as "€5.00 is held back …".
         public var words: String {
@@ -20,6 +22,7 @@ public struct HeldFunds: Hashable, Sendable {
             case .noBank: "as the gateway has no bank for payouts in this mode"
             case .noBankAccount: "until there is a bank account for this currency"
             case .review: "while payouts are paused for a review by the gateway's operator"
+            case .restore: "until the records of processors and bank have confirmed a restore"
             }
         }
     }
@@ -36,7 +39,7 @@ public struct HeldFunds: Hashable, Sendable {
     ///
     /// - Parameters:
     ///   - obstacle: stops every payout of this currency.
-    ///   - stopped: the sum of the payouts that a review keeps pending.
+    ///   - stopped: the sum of the payouts that a review or a restore keeps pending.
     public static func all(
         in books: LedgerBalances, _ currency: Currency, obstacle: Reason?, stopped: Int64
     )
@@ -46,7 +49,8 @@ public struct HeldFunds: Hashable, Sendable {
         let payable = books.payable(reserved: 0)
         let whole = money(payable).roundedDown.minorUnits
         let parts: [(Int64, Reason)] = [
-            (stopped + (obstacle == .review ? payable : 0), .review),
+            (obstacle == .restore ? 0 : stopped + (obstacle == .review ? payable : 0), .review),
+            (obstacle == .restore ? stopped + payable : 0, .restore),
             (obstacle == nil ? payable - whole : 0, .fraction),
             (obstacle == .noBank ? payable : 0, .noBank),
             (obstacle == .noBankAccount ? payable : 0, .noBankAccount),

@@ -56,6 +56,8 @@ public enum MoneyRefusal: String, Hashable, Sendable, CaseIterable, BinaryCodabl
     case reportStartsEarlier
     /// From version 16 on.
     case payoutsHeld
+    /// A restore's window of doubt is open. From version 21 on.
+    case inDoubt
 }
 
 extension MerchantMode: BinaryCodable {

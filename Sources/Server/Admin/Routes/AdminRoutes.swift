@@ -14,6 +14,7 @@ package enum AdminRoutes {
         MerchantInput.self, IdentityInput.self, KeyInput.self, KeyRevocationInput.self,
         ClosingInput.self, TeamInput.self, OAuthInput.self,
         VaultKeyInput.self, ErasureInput.self, BackupInput.self, AdoptionInput.self,
+        DoubtInput.self,
         ClockInput.self, BreakInput.self, SkipInput.self, PayoutPlanInput.self,
         PeriodInput.self, HoldInput.self, HitInput.self, AssessmentInput.self, TotalsInput.self,
         ModelInput.self, PackInput.self, PieceInput.self, RulePackInput.self, FeatureInput.self,

@@ -4,10 +4,12 @@ import Primitives
 import StateStore
 
 extension Replica where Machine == GatewayMachine {
-    /// - Parameter hasBank: whether the gateway has a bank for this mode.
-    func heldFunds(of owner: MerchantMode, hasBank: Bool) async -> [HeldFunds] {
+    /// - Parameters:
+    ///   - hasBank: whether the gateway has a bank for this mode.
+    ///   - isInDoubt: whether a restore holds its payouts.
+    func heldFunds(of owner: MerchantMode, hasBank: Bool, isInDoubt: Bool) async -> [HeldFunds] {
         let (plan, isHeld) = await (plan(of: owner), holdsPayouts(of: owner.merchant))
-        let stopped = isHeld ? await pendingPayouts(of: owner) : []
+        let stopped = isHeld || isInDoubt ? await pendingPayouts(of: owner) : []
         var held: [HeldFunds] = []
         for currency in await balance(of: owner).funds.map(\.currency) {
             let obstacle: HeldFunds.Reason? =
@@ -16,11 +18,13 @@ extension Replica where Machine == GatewayMachine {
                 } else if plan.account(for: currency) == nil {
                     .noBankAccount
                 } else {
-                    isHeld ? .review : nil
+                    isHeld ? .review : isInDoubt ? .restore : nil
                 }
             let books = LedgerBalances(await fetch(.books(owner, currency, in: group)))
             let waiting = stopped.reduce(0) { $0 + ($1.currency == currency ? $1.minorUnits : 0) }
-            held += HeldFunds.all(in: books, currency, obstacle: obstacle, stopped: waiting)
+            held += HeldFunds.all(
+                in: books, currency, obstacle: obstacle,
+                stopped: isHeld || obstacle == .restore ? waiting : 0)
         }
         return held
     }

@@ -92,6 +92,21 @@ package actor TraceKeeper: LoopActor {
         return all.allSatisfy { $0 == all.first } ? all.first : nil
     }
 
+    /// The assigned terminals that the shard's merchants may use at a link, sorted.
+    package nonisolated func terminals(at link: String) -> [String] {
+        Set(onLoop { $0.pools(at: link) }.joined()).sorted()
+    }
+
+    private func pools(at link: String) -> Set<[String]> {
+        guard let given = links[link] else { return [] }
+        var pools: Set = [given.common.terminals]
+        for merchant in Array(given.merchants.keys) + assignments.keys
+        where slots?.contains(merchant.stem.slot) == true {
+            pools.insert(identity(of: merchant, at: link)?.terminals ?? [])
+        }
+        return pools.subtracting([[]])
+    }
+
     /// The links at which the merchant can begin no payment now, and why.
     nonisolated func obstacles(of merchant: MerchantID) -> [String: Route.Standing] {
         var found: [String: Route.Standing] = [:]
@@ -122,15 +137,8 @@ package actor TraceKeeper: LoopActor {
     /// By link, the per cents of the fullest pool that new payments have used.
     func addUse(to percents: inout [String: Int]) {
         readClock()
-        for (link, given) in links {
-            var pools: Set = [given.common.terminals]
-            for merchant in Array(given.merchants.keys) + assignments.keys
-            where slots?.contains(merchant.stem.slot) == true {
-                pools.insert(identity(of: merchant, at: link)?.terminals ?? [])
-            }
-            let shares = pools.subtracting([[]]).map {
-                traces.terminals.usedShare(of: $0, at: link)
-            }
+        for link in links.keys {
+            let shares = pools(at: link).map { traces.terminals.usedShare(of: $0, at: link) }
             percents[link] = max(percents[link] ?? 0, Int((shares.max() ?? 0) * 100))
         }
     }

@@ -355,10 +355,13 @@ extension TransactionActor {
 
     /// The acquirer's result of an effect; nil when the message has to be repeated.
     private func result(of effect: Effect, of payment: Payment) async -> PaymentInput? {
+        var now: Timestamp { shard.clock.now(isLive: payment.isLive) }
+        if shard.window.openCount > 0, shard.window.holds(effect, of: payment, at: now) {
+            return nil
+        }
         if case .refund = effect.kind, let command = await refusedRefund(effect) {
             return PaymentInput(command)
         }
-        var now: Timestamp { shard.clock.now(isLive: payment.isLive) }
         if effect.refusedSince != nil {
             guard shard.routing.links?.isUp(effect.trace.link) == true else { return nil }
             return retries.endPause(of: effect, at: now, loop.now)

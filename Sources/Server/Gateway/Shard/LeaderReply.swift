@@ -1,3 +1,4 @@
+import Clearing
 import Cluster
 import Links
 import Payments
@@ -30,7 +31,9 @@ extension QueryReply {
             let hasBank = gateway.options.sources.contains {
                 $0.isBank && $0.isLive == asker.isLive
             }
-            let held = await gateway.replica.heldFunds(of: MerchantMode(asker), hasBank: hasBank)
+            let held = await gateway.replica.heldFunds(
+                of: MerchantMode(asker), hasBank: hasBank,
+                isInDoubt: gateway.window.holdsPayouts(isLive: asker.isLive))
             return .report(.heldFunds(held))
         }
         if case .offer = self {

@@ -12,7 +12,7 @@ import Topology
 ///
 ///     take over   the original is silent ─▶ fence it ─▶ its later revocations and erasures
 ///     adopt       the records of acquirers and processors, and the banks' payouts
-///     open        traces jump ─▶ the open work begins
+///     open        the window of doubt, traces jump ─▶ the open work begins
 actor Adopter: LoopActor {
     nonisolated let loop: any NodeLoop
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
@@ -32,9 +32,6 @@ actor Adopter: LoopActor {
     private var takeover: BackupAnswer?
     private var lane = Mailbox()
 
-    /// Skips the trace numbers of messages that leave no record, such as verifications of cards.
-    private static let traceJump: UInt64 = 10_000_000
-
     init(_ shard: ShardGateway, exchange: ExchangeParts?, archiver: Archiver?) {
         (directory, self.exchange) = (shard.place.directory, exchange)
         self.shard = shard
@@ -53,7 +50,7 @@ actor Adopter: LoopActor {
             _ = try await takeOver(restoration)
         }
         if case .claim(let records, let listed) = ask { return try await claims(records, listed) }
-        guard var restoration = await replica.restoration(), restoration.openedAt == nil else {
+        guard let restoration = await replica.restoration(), restoration.openedAt == nil else {
             return .done(count: 0, conflicts: [])
         }
         switch (ask, restoration.phase) {
@@ -71,17 +68,22 @@ actor Adopter: LoopActor {
             }
             try await shard.commit([])
         case (.adoptListed(let records), .adopting): return try await adopt(listed: records)
-        case (.open, .adopting):
-            try await cancelUnsent()
-            restoration.phase = .open(since: shard.clock.nextStamp())
-            try await shard.commit([
-                .idRangesSkipped(eras: 0, traces: Self.traceJump),
-                .backup(.restoration(restoration)),
-            ])
-            await shard.begin()
+        case (.open, .adopting): try await open(restoration, covered: [])
+        case (.openCovered(let sources), .adopting): try await open(restoration, covered: sources)
         default: throw ArchiveError("the cluster is closed until sunny reconcile --adopt has run")
         }
         return .done(count: 0, conflicts: [])
+    }
+
+    private func open(_ restoration: Restoration, covered: [String]) async throws {
+        try await cancelUnsent()
+        let now = shard.clock.nextStamp()
+        let jump = try await WindowOpening(shard: shard, exchange: exchange).begin(
+            from: restoration.stamp, until: now, covered: Set(covered), archivedFirst: [])
+        var opened = restoration
+        opened.phase = .open(since: now)
+        try await shard.commit([jump, .backup(.restoration(opened))])
+        await shard.begin()
     }
 
     func readMerchants() async {

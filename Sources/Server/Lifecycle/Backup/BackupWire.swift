@@ -25,11 +25,13 @@ package enum BackupAsk: Hashable, Sendable {
     case keepSTANs(link: String, [SentSTANs])
     /// Asks which records are about the shard's merchants. From version 13 on.
     case claim([HostRecord], [ProcessorRecord])
+    /// `open`, with the sources whose journals or lists were adopted. From version 21 on.
+    case openCovered([String])
 
     package var isOfAdoption: Bool {
         switch self {
         case .checkOriginal, .takeOver, .adopt, .adoptListed, .adoptNamed, .keepSTANs, .open,
-            .claim:
+            .claim, .openCovered:
             true
         case .lastBackup, .prepare, .finish, .restoration: false
         }
@@ -75,6 +77,7 @@ extension BackupAsk: ServiceAsk {
         case .takeOver: writer.fields(5)
         case .adopt(let records, let payouts): writer.fields(6, records, payouts)
         case .open: writer.fields(7)
+        case .openCovered(let sources): writer.fields(40, sources)
         case .adoptListed(let records): writer.fields(8, records)
         case .adoptNamed(let records): writer.fields(30, records)
         case .keepSTANs(let link, let sent): writer.fields(31, link, sent)
@@ -102,6 +105,7 @@ extension BackupAsk: ServiceAsk {
                 id: try reader.field(), stamp: try reader.field(),
                 shardCount: try reader.field(Int.self))
         case 33: self = .claim(try reader.field(), try reader.field())
+        case 40: self = .openCovered(try reader.field())
         default: throw .invalid(what: "ask about backups", offset: start)
         }
     }

@@ -85,6 +85,9 @@ package actor MoneyOperations: NodePart {
     /// Whether breaks have their money, and its actions.
     package var booksBreaks: Bool { cluster.version.supports(.breakActions) }
 
+    /// Whether a restored cluster opens with a window of doubt.
+    package var keepsDoubts: Bool { cluster.version.supports(.windowOfDoubt) }
+
     /// - Parameter amount: for a break that lacks its own.
     package func end(
         _ id: String, _ action: BreakAction, amount: Money? = nil, note: String,

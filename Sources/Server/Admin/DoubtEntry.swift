@@ -1,0 +1,80 @@
+import Clearing
+import Node
+import Payments
+import Primitives
+import Settings
+import Treasury
+
+/// The window of doubt at one link, account or bank, over all shards.
+package struct DoubtEntry: Codable, Sendable {
+    package let source: String
+    package let from: String
+    package let until: String
+    /// `from`, in milliseconds since 1970.
+    package let fromMilliseconds: Int64
+    /// The records that will close it; left out once it is closed.
+    package let awaits: String?
+    /// `adoption`, `records` or `operator`; left out while it is open in any shard.
+    package let closedBy: String?
+
+    package var isOpen: Bool { closedBy == nil }
+
+    /// Sorted by source; nil while a shard does not answer.
+    static func all(of node: Node) async -> [DoubtEntry]? {
+        guard let answers = try? await MoneyOperations(node).ask(.window(.doubts(source: nil)))
+        else { return nil }
+        var bySource: [String: [Doubt]] = [:]
+        for case .doubts(let found) in answers {
+            for doubt in found { bySource[doubt.source, default: []].append(doubt) }
+        }
+        return bySource.sorted { $0.key < $1.key }.map { DoubtEntry($0.value) }
+    }
+
+    private init(_ doubts: [Doubt]) {
+        let open = doubts.filter(\.isOpen)
+        let last = (open.isEmpty ? doubts : open).max { $0.until < $1.until } ?? doubts[0]
+        let start = doubts.map(\.from).min() ?? last.from
+        (source, fromMilliseconds) = (last.source, start.milliseconds)
+        (from, until) = (CivilText.text(start), CivilText.text(last.until))
+        closedBy = last.closer?.rawValue
+        let records =
+            switch last.kind {
+            case .numberedFiles, .foreignFiles:
+                "its \(last.isBank ? "statement" : "file") that closes \(last.lastDay)"
+            case .books:
+                "its list, or a report with a capture from after the opening, "
+                    + "at the latest that of \(last.lastDay)"
+            case .silent: "an operator's word, as it has no folder for files"
+            }
+        awaits = last.isOpen ? records : nil
+    }
+}
+
+/// An operator's word that the window of doubt at a source hides no money.
+package struct DoubtInput: AdminInput {
+    package enum Action: String, CaseIterable, Sendable { case close = "close-window" }
+    package static let route = ChangeRoute(
+        "restore", rule: .business, audit: AuditPolicy(.compliance))
+
+    let source: String
+    let note: String
+
+    package init(source: String, note: String) {
+        (self.source, self.note) = (source, note)
+    }
+
+    package func perform(_ action: Action, _ call: AdminCall) async throws(AdminError)
+        -> ChangeAnswer
+    {
+        guard (1...100).contains(note.count) else {
+            throw .invalid("a note has 1 to 100 characters")
+        }
+        let unknown = AdminError(404, "no window of doubt has this link, account or bank")
+        guard await MoneyOperations(call.node).keepsDoubts else { throw unknown }
+        let answers = try await call.money { money throws(MoneyObstacle) in
+            try await money.ask(.window(.close(source: source, .operator)))
+        }
+        guard answers.contains(where: { $0 != .doubts([]) }) else { throw unknown }
+        return ChangeAnswer("the window of doubt at \(source) is closed")
+    }
+}

@@ -1,0 +1,99 @@
+import Clearing
+import Cluster
+import Environment
+import Gateway
+import Links
+import Payments
+import Primitives
+
+/// Prepares a restored shard for the period about which its archive is silent. Loop only.
+struct WindowOpening {
+    let shard: ShardGateway
+    let exchange: ExchangeParts?
+
+    /// Also covers messages that leave no record, such as verifications of cards.
+    private static let traceJumpMin: Int64 = 10_000_000
+    /// More messages than a shard sends in a millisecond.
+    private static let traceRate: Int64 = 20
+    /// Ten days at that rate, and a small part of a shard's numbers.
+    private static let traceJumpMax: Int64 = 1 << 34
+    /// The rows of one entry.
+    private static let rowCountMax = 200
+
+    /// Commits the doubts and skips the STANs. Returns the fact for the entry that opens the shard.
+    ///
+    /// - Parameters:
+    ///   - from: the stamp up to which the archive was replayed.
+    ///   - covered: the sources whose journals or lists were adopted.
+    ///   - archivedFirst: the links whose messages the archive has without exception.
+    func begin(from: Timestamp, until: Timestamp, covered: Set<String>, archivedFirst: Set<String>)
+        async throws -> ShardEvent
+    {
+        guard shard.host.clusterVersion.supports(.windowOfDoubt) else {
+            return .idRangesSkipped(eras: 0, traces: UInt64(Self.traceJumpMin))
+        }
+        let earlier = await shard.replica.windowOfDoubt()
+        let covered = covered.union(await banksWithRecords())
+        var facts: [ShardEvent] = []
+        for (name, kind, isBank, isLive) in sources() {
+            var doubt = Doubt(
+                about: name, kind, isBank: isBank, isLive: isLive, from: from, until: until,
+                lead: isLive ? 0 : shard.clock.testLead,
+                hasAllAttempts: archivedFirst.contains(BookSource(name)?.link ?? name)
+            ).including(earlier[name])
+            if covered.contains(name) { doubt.closer = .adoption }
+            facts.append(.backup(.doubt(doubt)))
+        }
+        for start in stride(from: 0, to: facts.count, by: Self.rowCountMax) {
+            try await shard.commit(Array(facts[start...].prefix(Self.rowCountMax)))
+        }
+        for link in shard.routing.directory.allLinks.map(\.name) where !covered.contains(link) {
+            let terminals = shard.traces.terminals(at: link)
+            for start in stride(from: 0, to: terminals.count, by: Self.rowCountMax) {
+                shard.traces.use { traces in
+                    for terminal in terminals[start...].prefix(Self.rowCountMax) {
+                        traces.terminals.skipUnknown(of: terminal, at: link)
+                    }
+                }
+                try await shard.commit([])
+            }
+        }
+        let length = min(until.milliseconds - from.milliseconds, Self.traceJumpMax / Self.traceRate)
+        return .idRangesSkipped(
+            eras: 0, traces: UInt64(max(Self.traceJumpMin, length * Self.traceRate)))
+    }
+
+    private func sources() -> [(String, Doubt.Kind, isBank: Bool, isLive: Bool)] {
+        let directory = shard.routing.directory
+        func kind(of source: ClearingSource) -> Doubt.Kind {
+            source.mapping == nil && source.profile == nil ? .numberedFiles : .foreignFiles
+        }
+        var found = shard.options.sources.map { ($0.name, kind(of: $0), $0.isBank, $0.isLive) }
+        let withBooks = Set(directory.linksWithBooks.map(\.name))
+        for link in directory.allLinks where !found.contains(where: { $0.0 == link.name }) {
+            guard withBooks.contains(link.name) else {
+                found.append((link.name, .silent, false, link.isLive))
+                continue
+            }
+            var merchants = directory.credentials.accounts(of: link.name).map(\.merchant)
+            // The link's credential may not have reached this node yet.
+            if link.payee == .gateway, !merchants.contains(nil) { merchants.append(nil) }
+            for merchant in merchants where merchant.map({ shard.holds($0.stem.slot) }) ?? true {
+                let account = BookSource(link: link.name, merchant: merchant)
+                found.append(("\(account)", .books, false, link.isLive))
+            }
+        }
+        return found
+    }
+
+    /// Each order in ISO 20022 is recorded in its bank's folder before it is written, and the
+    /// takeover has read those. A folder without any record may be a new one.
+    private func banksWithRecords() async -> [String] {
+        var names: [String] = []
+        for bank in shard.options.sources where bank.isBank && bank.profile != nil {
+            let records = try? await exchange?.run { try $0.list(bank.folder.sent) }.get()
+            if records?.isEmpty == false { names.append(bank.name) }
+        }
+        return names
+    }
+}
