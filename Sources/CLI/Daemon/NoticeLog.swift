@@ -237,6 +237,10 @@ final class NoticeLog: Sendable {
             logger.error(
                 "outgoing file not written",
                 metadata: ["source": "\(source)", "reason": "\(reason)"])
+        case .oldWorkWaits(let reason):
+            logger.warning("old work waits for the archive", metadata: ["reason": "\(reason)"])
+        case .oldWorkResumed(let cause):
+            logger.info("old work resumed", metadata: ["cause": "\(cause)"])
         case .archiveFailed(let reason):
             guard failures.withLock({ $0.admit("archive", at: loop.now) }) != nil else { return }
             logger.error("log not archived", metadata: ["reason": "\(reason)"])

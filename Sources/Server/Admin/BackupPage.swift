@@ -97,6 +97,8 @@ package struct RestorePage: Codable, Sendable {
     package let echoMilliseconds: Int64
     /// Left out before version 21 of the cluster, which opens only with all journals.
     package private(set) var doubts: [DoubtEntry]?
+    /// Left out by older releases.
+    package private(set) var original: OriginalPage?
 
     /// Nil while a shard does not answer.
     package init?(_ node: Node, _ configuration: NodeConfiguration) async {
@@ -106,6 +108,7 @@ package struct RestorePage: Codable, Sendable {
         banks = MoneyOperations(node).sources.filter { $0.isBank && $0.profile == nil }.map(\.name)
         echoMilliseconds = configuration.links.map(\.echoInterval.wholeMilliseconds).max() ?? 0
         foundingShards = configuration.shardCount
+        var origins: [Restoration] = []
         for shard in await node.routedShards {
             guard case .restoration(let found) = await node.backups.ask(.restoration, of: shard)
             else {
@@ -113,9 +116,11 @@ package struct RestorePage: Codable, Sendable {
             }
             // A restore fills all shards, and their children inherit that.
             guard let found else { break }
+            origins.append(found)
             restoredTo = min(restoredTo ?? .max, found.stamp.milliseconds)
             if found.openedAt == nil { closedShards.append(shard) }
         }
+        if !origins.isEmpty { original = await OriginalPage(node, configuration, origins: origins) }
         guard await MoneyOperations(node).keepsDoubts else { return }
         doubts = restoredTo == nil ? [] : await DoubtEntry.all(of: node)
         if doubts == nil { return nil }
@@ -128,6 +133,10 @@ package struct AdoptionInput: AdminInput {
     package enum Action: String, CaseIterable, Sendable {
         case check, terminals, payments, payouts, open
         case takeOver = "take-over"
+        case shutOut = "shut-out"
+        case withdraw
+        /// A check that carries the operator's word.
+        case originalIsOff = "original-is-off"
     }
     package static let route = ChangeRoute(
         "restore", rule: .named, audit: AuditPolicy(.staff), longDigits: ["digest": .digest])

@@ -1,4 +1,5 @@
 import Cluster
+import Lifecycle
 import Links
 import Node
 import NodeTLS
@@ -146,6 +147,8 @@ package struct ClusterPage: Codable, Sendable {
     package var linksWithoutCredential: [String]?
     /// The open ones of a restore. `sunny cluster status` adds them, as only leaders know them.
     package var doubts: [DoubtEntry]?
+    /// The reason why work from before the start waits for the archive; usually absent.
+    package var archiveAwaited: String?
 
     package init(_ served: ServedNode) async {
         let status = await served.node.clusterStatus()
@@ -159,6 +162,7 @@ package struct ClusterPage: Codable, Sendable {
         isReady = reasons.isEmpty
         let lacking = await served.node.links.linksWithoutCredential
         linksWithoutCredential = lacking.isEmpty ? nil : lacking
+        archiveAwaited = await served.node.startGate.obstacle
         clock = ClockText.text(status.clock)
         version = status.topology.version.rawValue
         heldBackBy = status.heldBackBy

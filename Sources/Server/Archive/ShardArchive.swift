@@ -10,6 +10,8 @@ package import StateStore
 ///     shard-N/log/HISTORY-FIRST-LAST.EXPIRY        entries; those of two leaders may overlap
 ///     shard-N/heads/HISTORY                        `ArchiveHead`
 ///     shard-N/successors/HISTORY                   the history of the copy that has taken over
+///     shard-N/takeovers/HISTORY                    a copy's `Takeover.Record`
+///     shard-N/archived-first/HISTORY               the links that send only what is archived
 ///
 /// A history is one line of a shard's life; a restore begins another. An object's name has its
 /// expiry in seconds, never before that of a backup that needs it: removing needs no key and no
@@ -100,12 +102,45 @@ package struct ShardArchive: Sendable {
         return found
     }
 
-    package func write(successor: String, of history: String) throws {
+    func write(successor: String, of history: String) throws {
         try put(Array(successor.utf8), as: "successors/\(history)")
     }
 
     package func successor(of history: String) throws -> String? {
         try store.get(path("successors/\(history)")).map { String(decoding: $0, as: UTF8.self) }
+    }
+
+    func removeSuccessor(of history: String) throws {
+        try store.remove(path("successors/\(history)"))
+    }
+
+    func write(_ record: Takeover.Record, by history: String) throws {
+        try put(record.encoded, as: "takeovers/\(history)")
+    }
+
+    func takeover(by history: String) throws -> Takeover.Record? {
+        try store.get(path("takeovers/\(history)")).map { try Takeover.Record(encoded: $0) }
+    }
+
+    /// By history, without those of other clusters and those whose keys are destroyed.
+    func takeovers() throws -> [(history: String, record: Takeover.Record)] {
+        try store.list(path("takeovers")).compactMap { history in
+            do { return try takeover(by: history).map { (history, $0) } } catch let error
+                as ArchiveError where error.isForeign
+            { return nil }
+        }
+    }
+
+    package func write(linksArchivedFirst links: [String], in history: String) throws {
+        var writer = ByteWriter()
+        writer.fields(links)
+        try put(writer.bytes, as: "archived-first/\(history)")
+    }
+
+    func linksArchivedFirst(in history: String) throws -> [String] {
+        guard let bytes = try store.get(path("archived-first/\(history)")) else { return [] }
+        var reader = ByteReader(bytes)
+        return try reader.field()
     }
 
     // MARK: Rows

@@ -54,7 +54,8 @@ extension ClusterNode {
         // The silence of a single partner may be its own fault.
         isSilenceTotal = heard.isEmpty && partners.count(where: isConnected) > 1
         let majority = (partners.count { !ownTopology.isDead($0) } + 1) / 2 + 1
-        let hasNews = probation.look(hearsMajority: heard.count + 1 >= majority, at: now) {
+        hearsMajority = heard.count + 1 >= majority
+        let hasNews = probation.look(hearsMajority: hearsMajority, at: now) {
             [peerReports] absence in
             heard.count { peerReports.wasSteady($0, throughout: absence) } >= majority
         }

@@ -134,6 +134,8 @@ public actor ClusterNode: LoopActor {
     package static let packGroup = GroupID(.max - 12)
     /// Asks for a `CanaryReport`.
     package static let canaryGroup = GroupID(.max - 168)
+    /// Asks whether a peer has seen the archive since its start.
+    package static let startGroup = GroupID(.max - 210)
     /// The address of gossip about addresses and limits.
     package static let reputationGroup = GroupID(.max - 230)
 
@@ -327,6 +329,8 @@ public actor ClusterNode: LoopActor {
 
     /// Whether the cluster is a restored one that must not speak to others yet.
     package var isClosed = false
+    /// Whether this node and the partners that it hears are a majority of them.
+    package internal(set) var hearsMajority = true
 
     // MARK: Services for groups
 

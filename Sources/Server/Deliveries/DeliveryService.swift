@@ -334,7 +334,7 @@ package actor DeliveryService: DeliveryRole {
     }
 
     private func deliver(_ one: DeliveryProgress.Waiting, to id: EndpointID) async {
-        guard let outbox = outboxes[id] else { return }
+        guard await shard.untilArchiveIsRead(), let outbox = outboxes[id] else { return }
         var answer = WebhookAnswer.status(200)
         // An event that cannot be shown any more is given up.
         if let event = await shard.replica.event(one.number, of: outbox.owner),

@@ -19,6 +19,9 @@ public enum GatewayNotice: Hashable, Sendable {
     /// A payout order or evidence could not be written; it is retried.
     case fileNotWritten(source: String, reason: String)
     case archiveFailed(reason: String)
+    /// Work from before a start of the whole cluster waits until the archive has been read.
+    case oldWorkWaits(reason: String)
+    case oldWorkResumed(cause: String)
     /// A link is skipped, as the merchant's terminals have no STAN for a new payment.
     case terminalsExhausted(link: String, MerchantID)
     /// A link with identities or host references is skipped until the cluster's version is raised.

@@ -27,6 +27,8 @@ public struct LinkOptions: Sendable {
     public var acquirerID: UInt64?
     /// Whether advices and reversals also have the card number.
     public var wantsCardInAdvices = false
+    /// Whether an attempt, capture or refund is in the archive before it is sent.
+    public var archivesFirst = false
     /// The party that the processor pays, and whose credential is used.
     public var payee = Payee.gateway
     /// Whether the account is cleared for card numbers, as every ISO 8583 host's is.

@@ -60,6 +60,7 @@ extension SharedSettings {
                     links.add(IdentityAssignment(link: name, identity: identity).encoded)
                 }
             }
+            if link.archivesFirst { links.add("archive_first") }
             if link.methods != [.card] { links.add(link.methods.map(\.rawValue)) }
             if let kind = link.webKind {
                 links.add("\(kind) \(link.payee) \(link.takesCardNumbers)")

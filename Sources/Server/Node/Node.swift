@@ -5,7 +5,7 @@ public import Environment
 package import Gateway
 import Journal
 import Keyring
-import Lifecycle
+package import Lifecycle
 package import Links
 public import MerchantAPI
 public import Payments
@@ -69,6 +69,7 @@ public actor Node: LoopActor {
     let halt: any NodeHalt
     let writeWorker: any BlockingWorker
     package nonisolated let backups: BackupCoordinator
+    package nonisolated let startGate: StartGate
     /// Nil unless the node starts closed.
     private let closedBy: RestoreMark?
     private let restored: [AppliedState]
@@ -117,7 +118,11 @@ public actor Node: LoopActor {
         credentials = CredentialCopy(cluster, replicas)
         flags = NodeFlags(cluster, replicas, region: configuration.region)
         let options = Self.gatewayOptions(configuration, environment, flags, packs)
-        let services = ServiceList(configuration, environment, cluster, activity: activity)
+        startGate = StartGate(
+            cluster, interval: environment.archive.map { _ in configuration.backup.interval }
+        ) { onNotice(.gateway($0)) }
+        let services = ServiceList(
+            configuration, environment, cluster, activity: activity, gate: startGate)
         router = GatewayRouter(
             replicas: replicas, node: cluster, region: configuration.region,
             links: configuration.links, connectors: configuration.connectors,
@@ -204,6 +209,7 @@ public actor Node: LoopActor {
     /// Joins the shards' elections, connects the links, and serves afterwards.
     public func start() async {
         cluster.onLoop { [closedBy] in $0.isClosed = closedBy != nil }
+        await startGate.start { [hosts] in hosts.contains { $0.servingTerm != nil } }
         let syncs = metrics.histogram(
             "sunny_journal_sync_seconds", "From the write of a batch to the end of its sync.")
         journal.onLoop {
@@ -277,6 +283,7 @@ public actor Node: LoopActor {
     public func stop() async {
         isStopping = true
         await backups.stop()
+        await startGate.stop()
         await edges.stop()
         await router.stopArchiving()
         await cluster.prepareToStop()

@@ -136,6 +136,9 @@ package actor NodeMetrics: NodePart {
             await router.recordedBackups().map { $0.last?.stamp.seconds ?? 0 }.min() ?? now.seconds
         found.report("sunny_backup_age_seconds", "The age of the last backup.", now.seconds - last)
         found.report(
+            "sunny_archive_awaited", "Whether work from before the start waits for the archive.",
+            await node.startGate.obstacle != nil)
+        found.report(
             "sunny_archive_lag_seconds", "How long archiving has not succeeded.",
             backlog.archiveLag.components.seconds)
     }

@@ -5,6 +5,7 @@ import Gateway
 import Insight
 import Keyring
 import Lifecycle
+import Links
 import MerchantAPI
 import Primitives
 import Queries
@@ -22,13 +23,15 @@ struct ServiceList: ServiceSource {
 
     init(
         _ configuration: NodeConfiguration, _ environment: NodeEnvironment, _ cluster: ClusterNode,
-        activity: MerchantActivity
+        activity: MerchantActivity, gate: StartGate
     ) {
         webhooks = environment.webhooks.map {
             WebhookParts(sender: $0, render: EventRendering.body, activity: activity)
         }
         (exchange, further) = (environment.exchange, configuration.furtherServices)
-        archive = Self.archiveParts(configuration, environment).map { NodeArchiver($0, cluster) }
+        archive = Self.archiveParts(configuration, environment, gate).map {
+            NodeArchiver($0, cluster)
+        }
     }
 
     /// In the order in which they begin, and do their chores.
@@ -43,6 +46,7 @@ struct ServiceList: ServiceSource {
             PackService(shard),
             SplitService(shard),
             BackupService(shard, exchange: exchange),
+            ArchiveGuard(shard),
             ReportService(shard),
             RetentionService(shard),
             ErasureService(shard),
@@ -66,7 +70,7 @@ struct ServiceList: ServiceSource {
     }
 
     private static func archiveParts(
-        _ configuration: NodeConfiguration, _ environment: NodeEnvironment
+        _ configuration: NodeConfiguration, _ environment: NodeEnvironment, _ gate: StartGate
     ) -> ArchiveParts? {
         guard let (objects, logs, bases) = environment.archive else { return nil }
         let keys = environment.vault.keys
@@ -78,6 +82,7 @@ struct ServiceList: ServiceSource {
             spool: configuration.dataDirectory + "/snapshots",
             interval: configuration.backup.interval,
             retention: Int64(configuration.keyPolicy.backupDays) * CivilDay.milliseconds,
-            keysInUse: { keys.keyring.versionsInUse }, halt: environment.halt)
+            keysInUse: { keys.keyring.versionsInUse }, halt: environment.halt, gate: gate,
+            linksArchivedFirst: Set(configuration.links.filter(\.archivesFirst).map(\.name)))
     }
 }

@@ -365,6 +365,9 @@ extension NodeFile {
         if let count = link.overdueDayCount {
             pairs.append(ConfigurationTree.Pair(key: "overdue_days", value: .number(count)))
         }
+        if link.archivesFirst {
+            pairs.append(ConfigurationTree.Pair(key: "archive_first", value: .flag(true)))
+        }
         let debits = DebitPart.effective(link)
         if debits != nil { pairs.removeAll { $0.key == "address" } }
         pairs +=

@@ -19,6 +19,7 @@ enum LinkPart {
         [
             "name", "address", "mode", "answer_timeout", "quiet_period", "connect_timeout",
             "echo_interval", "currency_exponents", "folder", "kind", "overdue_days",
+            "archive_first",
         ] + isoKeys + WebLinkPart.keys + DebitPart.keys + MethodsPart.keys
     private static let isoKeys =
         ["acquirer_id", "card_in_advices", "dialect", "settlement", IdentityPart.key]
@@ -88,6 +89,7 @@ enum LinkPart {
             if section.has("overdue_days") {
                 link.overdueDayCount = try section.integer("overdue_days", in: 1...365)
             }
+            link.archivesFirst = try section.flag("archive_first", else: false)
             link.currencies = try currencies(section, else: link.currencies)
             if section.has("acquirer_id") {
                 link.acquirerID = try section.value(
@@ -116,6 +118,15 @@ enum LinkPart {
                 remedy: "add an acquirer's name, address and mode")
         }
         return links
+    }
+
+    /// For a node without a destination for backups.
+    static func checkNoneArchivesFirst(_ root: ConfigurationSection) throws(CommandFailure) {
+        for section in try root.sections("links", keys: keys) {
+            guard try section.flag("archive_first", else: false) else { continue }
+            throw section.failure(
+                "archive_first", "this node has no archive", remedy: "set backup.destination")
+        }
     }
 
     /// The link of a kind, with that kind's defaults and its own keys.

@@ -180,6 +180,7 @@ public struct NodeFile: Sendable {
         backup = try BackupPart(
             root, folder: folder, cluster: cluster.name, backupDays: vault.policy.backupDays)
         configuration.backup = backup?.options ?? BackupOptions()
+        if backup == nil { try LinkPart.checkNoneArchivesFirst(root) }
         lake = try LakePart(root, folder: folder)
         packFeeds = try PackFeedPart.all(root, folder: folder)
         monitoring = try MonitoringPart(

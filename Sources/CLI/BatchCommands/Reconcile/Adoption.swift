@@ -15,7 +15,7 @@ import Vault
 /// `sunny reconcile --adopt`. Every step may be repeated, so an interrupted run is started again.
 /// A source whose journal or list is not at hand keeps a window of doubt.
 ///
-///     the original is silent ─▶ take over ─▶ payments ─▶ payouts ─▶ open
+///     the original is silent ─▶ take over ─▶ payments ─▶ payouts ─▶ shut out ─▶ open
 struct Adoption {
     struct Report: Encodable {
         /// The period whose idempotency keys are lost.
@@ -28,6 +28,7 @@ struct Adoption {
         /// Later fraud rules and settings that the cluster lacks.
         var dropped: [String] = []
         var isOpen = false
+        var original: OriginalFence.Report?
         /// The sources whose records have yet to pass the window of doubt.
         var doubts: [DoubtEntry] = []
 
@@ -52,7 +53,8 @@ struct Adoption {
                     "adopted \(payments) payments, \(payouts) payouts, "
                         + "and \(revocationsAndErasures) changes of keys, settings and persons",
                     "idempotency keys are lost from \(keysLostFrom) until \(keysLostUntil)",
-                ] + DroppedText.lines(dropped) + conflictLines + [end]).joined(separator: "\n")
+                ] + DroppedText.lines(dropped) + conflictLines + (original?.lines ?? []) + [end])
+                .joined(separator: "\n")
         }
     }
 
@@ -110,9 +112,13 @@ struct Adoption {
 
     /// - Parameter unknown: compares all sides, and names what only the others have. It reads all
     ///   payments, and is called only for a cluster that cannot keep a window of doubt.
-    mutating func run(acceptsConflicts: Bool, unknown: () throws -> [String]) throws -> Report {
+    mutating func run(
+        _ fence: OriginalFence, acceptsConflicts: Bool, unknown: () throws -> [String]
+    ) throws -> Report {
         let last = try acquirers.map { try $0.lastMessage() }
         let listed = try listings()
+        let journals = acquirers.map(\.name)
+        try fence.checkWord(page, journals: journals, books: books, listed: Set(listed.keys))
         // This cluster sends nothing, and one that runs sends echo tests.
         let silence = page.echoMilliseconds * 3 / 2 + 1000
         Console.progress("listening for the original at the acquirers, for \(silence / 1000) s")
@@ -131,11 +137,15 @@ struct Adoption {
         if report.conflicts.isEmpty, page.doubts == nil { note(try unknown()) }
         guard report.conflicts.isEmpty || acceptsConflicts else { return report }
         try checkSilence(since: last)
-        guard try listings().allSatisfy({ listed[$0]?.count ?? $1.count == $1.count }) else {
+        let relisted = try listings()
+        guard relisted.allSatisfy({ listed[$0]?.count ?? $1.count == $1.count }) else {
             throw CommandFailure(
                 .tryAgain, "the original still runs: a processor lists new payments",
                 remedy: Self.remedy)
         }
+        // A processor may have gone dark meanwhile.
+        try fence.checkWord(page, journals: journals, books: books, listed: Set(relisted.keys))
+        try fence.shutOut { try checkSilence(since: last) }
         // A bank's statements so far lack the debits that it has yet to book.
         let covered =
             (acquirers + banks).map(\.name)

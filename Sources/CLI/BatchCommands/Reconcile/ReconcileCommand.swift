@@ -158,7 +158,8 @@ struct ReconcileCommand: ParsableCommand {
                 remedy: "name the journal of \(absent.name)")
         }
         let hasBooks = try settlement(sides)?.linksWithBooks != nil
-        let report: Adoption.Report
+        let fence = OriginalFence(node, hasWord: originalIsOff)
+        var report: Adoption.Report
         do {
             var adoption = try Adoption(
                 node,
@@ -167,18 +168,18 @@ struct ReconcileCommand: ParsableCommand {
                 },
                 acquirers: sides.journals.map(AdoptionJournal.init),
                 banks: sides.banks.map(AdoptionJournal.init))
-            report = try adoption.run(acceptsConflicts: acceptConflicts) {
+            report = try adoption.run(fence, acceptsConflicts: acceptConflicts) {
                 try compare(sides, until: end).breaks.filter { $0.kind == .missingWithUs }.map {
                     "\($0.acquirer) \($0.reference): \($0.detail)"
                 }
             }
         } catch {
-            throw error as? CommandFailure
-                ?? CommandFailure(
-                    .unavailable, "a journal cannot be read: \(error)",
-                    remedy:
-                        "name the files that sunny acquirer and sunny bank of this release write")
+            let unread = CommandFailure(
+                .unavailable, "a journal cannot be read: \(error)",
+                remedy: "name the files that sunny acquirer and sunny bank of this release write")
+            throw fence.end(by: error as? CommandFailure ?? unread)
         }
+        report.original = fence.end(isOpen: report.isOpen)
         output.tell(report, report.text)
         guard report.isOpen else { throw ExitCode(ExitStatus.failed.rawValue) }
     }

@@ -20,7 +20,7 @@ struct BackupCommand: ParsableCommand {
         subcommands: [
             BackupCreateCommand.self, BackupListCommand.self, BackupVerifyCommand.self,
             BackupRestoreCommand.self, BackupKeyringCommand.self, BackupWindowCommand.self,
-            BackupCloseWindowCommand.self,
+            BackupCloseWindowCommand.self, BackupResumeCommand.self,
         ])
 }
 
@@ -74,6 +74,27 @@ struct BackupCreateCommand: ParsableCommand {
             progress.add(run.copiedBytes - progress.count, "copying")
             usleep(200_000)
         }
+    }
+}
+
+struct BackupResumeCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "resume", abstract: "Let old work go on although the archive was not read.",
+        discussion: """
+            EXAMPLE:
+              sunny backup resume --admin 127.0.0.1:8081
+
+            After a start of all nodes, deferred payments, captures, refunds, reversals, payouts, \
+            timers and webhooks wait until the archive shows that no restored copy has taken over. \
+            If one has, this command moves money twice.
+            """)
+
+    @OptionGroup var node: AdminOption
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let line = try node.change(.resume, ResumptionInput(), remedy: "try again").line
+        output.tell(["result": line], line)
     }
 }
 

@@ -47,6 +47,11 @@ enum ClusterText {
         if let holder = page.heldBackBy {
             lines.append("\(holder) runs an older release, and keeps what is new from being used")
         }
+        if let reason = page.archiveAwaited {
+            lines.append(
+                "work from before the start waits for the archive: \(reason); "
+                    + "if no copy has taken over, sunny backup resume lets it go on")
+        }
         lines += (page.linksWithoutCredential ?? []).map {
             "the link \($0) has no credential, and takes no payment: sunny links credentials set"
         }

@@ -19,7 +19,7 @@ package enum AdminRoutes {
         PeriodInput.self, HoldInput.self, HitInput.self, AssessmentInput.self, TotalsInput.self,
         ModelInput.self, PackInput.self, PieceInput.self, RulePackInput.self, FeatureInput.self,
         FirewallModeInput.self, FirewallRuleInput.self, FirewallItemInput.self, DecoyInput.self,
-        LimitInput.self, BanInput.self,
+        LimitInput.self, BanInput.self, ResumptionInput.self,
     ]
 
     package static let changes = inputs.flatMap { AdminChange.all(of: $0) }

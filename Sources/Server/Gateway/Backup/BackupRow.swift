@@ -10,6 +10,8 @@ package import StateStore
 public enum BackupRow: Hashable, Sendable {
     case catalog(BackupCatalog)
     case restoration(Restoration)
+    /// The links for which the archive may promise `archive_first`. From version 21 on.
+    case archivedFirst([String])
     /// A movement of money whose idempotency key was lost, by what a retry would ask for.
     /// `AdoptedCharges` keeps its lists and claims in such rows too.
     case adopted(request: String, PaymentID)
@@ -38,7 +40,7 @@ public struct BackupCatalog: Hashable, Sendable {
 public struct Restoration: Hashable, Sendable {
     package enum Phase: Hashable, Sendable {
         case restored
-        /// The original is fenced, and its revocations and erasures are here.
+        /// The original's revocations and erasures are here.
         case adopting
         case open(since: Timestamp)
     }
@@ -79,6 +81,7 @@ extension BackupRow {
     func key(in group: GroupID) -> AggregateKey {
         switch self {
         case .catalog: .backup("catalog", in: group)
+        case .archivedFirst: .backup("archived-first", in: group)
         case .restoration: .backup("restoration", in: group)
         case .adopted(let request, _): .backup(request, in: group)
         case .doubt(let doubt): .backup("doubt \(doubt.source)", in: group)
@@ -120,6 +123,11 @@ extension Replica where Machine == GatewayMachine {
             })
     }
 
+    package func linksArchivedFirst() async -> [String] {
+        let row = await fetch(BackupRow.archivedFirst([]).key(in: group))
+        return if case .backup(.archivedFirst(let links))? = row { links } else { [] }
+    }
+
     package func restoration() async -> Restoration? {
         if case .backup(.restoration(let found))? = await fetch(.backup("restoration", in: group)) {
             found
@@ -133,6 +141,7 @@ extension BackupRow: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         switch self {
         case .catalog(let catalog): writer.fields(0, catalog)
+        case .archivedFirst(let links): writer.fields(20, links)
         case .restoration(let restoration): writer.fields(1, restoration)
         case .adopted(let request, let payment): writer.fields(2, request, payment)
         case .doubt(let doubt): writer.fields(10, doubt)
@@ -143,6 +152,7 @@ extension BackupRow: BinaryCodable {
         let start = reader.offset
         switch try reader.readByte() {
         case 0: self = .catalog(try reader.field())
+        case 20: self = .archivedFirst(try reader.field())
         case 1: self = .restoration(try reader.field())
         case 2: self = .adopted(request: try reader.field(), try reader.field())
         case 10: self = .doubt(try reader.field())

@@ -146,6 +146,7 @@ actor DeferralQueue: LoopActor {
     }
 
     private func run() async {
+        await shard?.untilArchiveIsRead()
         while let shard, !entries.isEmpty {
             for (id, owner, turn) in due(in: shard).prefix(Self.passCountMax) {
                 // A transfer or a split waits for the answers in flight.

@@ -132,6 +132,8 @@ extension TransactionActor {
     private func result(
         of request: AcquirerRequest, of payment: Payment, within window: SendWindow
     ) async -> PaymentInput {
+        guard await shard.archive(beforeSendingTo: payment.attempts[request.attempt].trace.link)
+        else { return PaymentInput(.notSent(request)) }
         var end = await sendBy(window)
         while true {
             let input = await result(of: request, of: payment, sendBy: end)
@@ -148,6 +150,7 @@ extension TransactionActor {
     /// Commits that the answer to a request of an earlier leader is lost.
     func giveUp(_ request: AcquirerRequest, of payment: Payment) async {
         let attempt = payment.attempts[request.attempt]
+        await shard.untilArchiveIsRead()
         // It needs no reversal, so its retry is decided at once.
         if attempt.isPreparing { await untilOwned(attempt.trace.link) }
         await advance(.unanswered(request, .connectionLost))
@@ -303,6 +306,7 @@ extension TransactionActor {
     private func runOutbox() async {
         // Unknown outcomes must resolve within a minute. Only then `retries` adds to the pauses.
         var backoff = Backoff(base: .milliseconds(200), cap: shard.options.retryMax)!
+        await shard.untilArchiveIsRead(for: id)
         while !shard.hasEnded, let payment = await shard.replica.payment(id),
             let effect = payment.nextEffect, effect.state == .open
         {
@@ -322,6 +326,7 @@ extension TransactionActor {
     private func returnSurpluses() async {
         var backoff = Backoff(base: .milliseconds(200), cap: shard.options.retryMax)!
         var last = -1
+        await shard.untilArchiveIsRead(for: id)
         while !shard.hasEnded, let payment = await shard.replica.payment(id),
             case let due = payment.surpluses.filter(\.isDue),
             let surplus = due.first(where: { $0.number > last }) ?? due.first
@@ -405,6 +410,9 @@ extension TransactionActor {
         let (link, sequence, isRepeat) = (given.trace.link, given.trace.sequence, given.isRepeat)
         if shard.routing.links?.isUp(link) != true { await untilOwned(link) }
         guard let links = shard.routing.links, links.isUp(link) else { return nil }
+        // A reversal takes no money, and has to end an unknown outcome soon.
+        let movesMoney = operation.kind == .capture || operation.kind == .refund
+        if movesMoney, await !shard.archive(beforeSendingTo: link) { return nil }
         await shard.describeMerchant(in: &operation)
         if operation.isRegional { operation.payerPage = links.options(of: link)?.payerPage }
         let connector = links.connector(of: link)

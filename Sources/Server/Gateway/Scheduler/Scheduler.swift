@@ -161,6 +161,7 @@ package actor Scheduler: ShardService {
     /// Reads and starts items, until the queue has to wait for a running one or for a pass.
     private func startItems() async {
         defer { isStarting = false }
+        await shard.untilArchiveIsRead()
         // Nothing is due by an uncertain clock.
         while !shard.hasEnded, host.clusterTime.isKnown {
             if let pass = wantedPass.take() {

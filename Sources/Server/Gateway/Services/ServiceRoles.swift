@@ -26,3 +26,13 @@ package protocol DeliveryRole: ShardService {
     /// Whether a completed session's page has to wait for the shop, or may have to.
     func awaits(_ session: SessionID) async -> Bool
 }
+
+/// The service that lets messages wait for the archive.
+package protocol ArchiveRole: ShardService {
+    /// Whether it is known that no restored copy took over before this node's start. Loop only.
+    nonisolated var isRead: Bool { get }
+    /// Returns once it is, or the term has ended.
+    func untilRead() async
+    /// Archives all applied entries, if the link asks for that. False when nothing may be sent.
+    func archive(beforeSendingTo link: String) async -> Bool
+}

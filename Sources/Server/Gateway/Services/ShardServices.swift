@@ -108,6 +108,7 @@ package actor ShardServices: LoopActor {
 
     private func work() async {
         defer { isWorking = false }
+        await first((any ArchiveRole).self)?.untilRead()
         while hasChores, isOpen {
             // Nothing is due by an uncertain clock, and the shard is not at rest meanwhile.
             guard host.clusterTime.isKnown else {

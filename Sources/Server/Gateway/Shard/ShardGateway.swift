@@ -55,6 +55,10 @@ package actor ShardGateway: LoopActor {
     package private(set) var treasury: (any TreasuryRole)?
     /// Nil outside the term, and on a node that sends no webhooks.
     private(set) var deliveries: (any DeliveryRole)?
+    /// Nil outside the term, and on a node without an archive.
+    private var archive: (any ArchiveRole)?
+    /// The first trace number of this term.
+    private var firstSequence: UInt64 = 0
     private var payments: [PaymentID: TransactionActor] = [:]
     private var merchants: [MerchantID: MerchantActor] = [:]
 
@@ -153,6 +157,7 @@ package actor ShardGateway: LoopActor {
             services.onLoop { $0.install(list) }
             treasury = services.first((any TreasuryRole).self)
             deliveries = services.first((any DeliveryRole).self)
+            archive = services.first((any ArchiveRole).self)
         }
         for service in services.all { await service.begin() }
         if let restoration = await replica.restoration() {
@@ -166,6 +171,7 @@ package actor ShardGateway: LoopActor {
 
     private func takeUpWork() async {
         guard held != nil else { return isClosed = false }
+        firstSequence = traces.use { $0.next }
         let open = await replica.openAggregates(.payment)
         for case .payment(let recorded) in open { await deferrals.follow(recorded.payment) }
         for case .idempotency(let record, let merchant) in await replica.recordsInFlight() {
@@ -200,7 +206,7 @@ package actor ShardGateway: LoopActor {
             let active = shard.payments.sorted { $0.key < $1.key }
             shard.payments.removeAll()
             shard.merchants.removeAll()
-            (shard.treasury, shard.deliveries) = (nil, nil)
+            (shard.treasury, shard.deliveries, shard.archive) = (nil, nil, nil)
             shard.services.onLoop { $0.end() }
             for (_, actor) in active { actor.end() }
         }
@@ -466,6 +472,26 @@ package actor ShardGateway: LoopActor {
     }
 
     // MARK: Links
+
+    /// Holds work from before a start of the whole cluster. False when the term has ended.
+    ///
+    /// - Parameter payment: exempts one that was first sent in this term: no copy can have it.
+    @discardableResult
+    package func untilArchiveIsRead(for payment: PaymentID? = nil) async -> Bool {
+        guard let archive, !archive.isRead else { return !isOver }
+        if let payment, let first = await replica.payment(payment)?.attempts.first?.trace,
+            first.shard == group.rawValue, first.sequence >= firstSequence
+        {
+            return !isOver
+        }
+        await archive.untilRead()
+        return !isOver
+    }
+
+    /// False when a link's message must not be sent, as its entry cannot be archived first.
+    func archive(beforeSendingTo link: String) async -> Bool {
+        await archive?.archive(beforeSendingTo: link) ?? true
+    }
 
     /// Waits while it is unknown whether a link can be used, as during a change of owner. True when
     /// a new attempt is worthwhile.

@@ -84,7 +84,7 @@ package enum RowFate: Hashable, Sendable {
 
     private init(_ row: BackupRow) {
         switch row {
-        case .catalog: self = .stays
+        case .catalog, .archivedFirst: self = .stays
         case .adopted(_, let payment): self.init(payment.stem)
         case .doubt(let doubt): self.init(doubt.merchant?.stem, else: .shared(.backup(row)))
         // The child needs the period whose idempotency keys are lost.

@@ -10,9 +10,9 @@ import Topology
 
 /// Returns a restored shard to service, for one term. No payment's actor runs while it is closed.
 ///
-///     take over   the original is silent ─▶ fence it ─▶ its later revocations and erasures
+///     take over   the original is silent ─▶ its later revocations and erasures
 ///     adopt       the records of acquirers and processors, and the banks' payouts
-///     open        the window of doubt, traces jump ─▶ the open work begins
+///     open        the original is shut out ─▶ the window of doubt, traces jump ─▶ the work begins
 actor Adopter: LoopActor {
     nonisolated let loop: any NodeLoop
     nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
@@ -43,6 +43,11 @@ actor Adopter: LoopActor {
     func answer(_ ask: BackupAsk) async throws -> BackupAnswer {
         if lane.tryEnter() != .entered { await loop.suspend { lane.wait($0) } }
         defer { lane.leave() }
+        if ask == .withdraw, let restoration = await replica.restoration() {
+            guard restoration.openedAt == nil else { throw ArchiveError.alreadyOpen }
+            try await Succession(shard, archiver, restoration).withdraw()
+            return .done(count: 0, conflicts: [])
+        }
         // A new leader needs the later log too.
         if named == nil, ask != .takeOver, ask != .checkOriginal,
             let restoration = await replica.restoration(), restoration.phase == .adopting
@@ -55,7 +60,7 @@ actor Adopter: LoopActor {
         }
         switch (ask, restoration.phase) {
         case (.checkOriginal, _):
-            _ = try await silentHistories(restoration)
+            _ = try await Succession(shard, archiver, restoration).silentHistories()
             try await checkLayout(since: restoration.stamp)
         case (.takeOver, _): return pollTakeover(restoration)
         case (.adopt(let records, let payouts), .adopting):
@@ -68,6 +73,7 @@ actor Adopter: LoopActor {
             }
             try await shard.commit([])
         case (.adoptListed(let records), .adopting): return try await adopt(listed: records)
+        case (.shutOut, .adopting): try await Succession(shard, archiver, restoration).shutOut()
         case (.open, .adopting): try await open(restoration, covered: [])
         case (.openCovered(let sources), .adopting): try await open(restoration, covered: sources)
         default: throw ArchiveError("the cluster is closed until sunny reconcile --adopt has run")
@@ -76,6 +82,7 @@ actor Adopter: LoopActor {
     }
 
     private func open(_ restoration: Restoration, covered: [String]) async throws {
+        try await Succession(shard, archiver, restoration).shutOut()
         try await cancelUnsent()
         let now = shard.clock.nextStamp()
         let jump = try await WindowOpening(shard: shard, exchange: exchange).begin(
@@ -143,28 +150,8 @@ actor Adopter: LoopActor {
         return logs
     }
 
-    /// The original's history, and those of earlier copies that have succeeded it.
-    private func silentHistories(_ restoration: Restoration) async throws -> [String] {
-        guard !restoration.history.isEmpty else { return [] }
-        guard let archiver else {
-            throw ArchiveError("the original has an archive: name it under backup.destination")
-        }
-        let own = await replica.catalog().history
-        var histories: [String] = []
-        var next: String? = restoration.history
-        while let history = next, history != own, !histories.contains(history) {
-            let head = try await archiver.run { try $0.head(of: history) }
-            if let head, shard.clock.nextStamp() < head.silentFrom {
-                throw ArchiveError("the original still runs: it has just written to the archive")
-            }
-            histories.append(history)
-            next = try await archiver.run { try $0.successor(of: history) }
-        }
-        return histories
-    }
-
     private func takeOver(_ restoration: Restoration) async throws -> BackupAnswer {
-        let histories = try await silentHistories(restoration)
+        let histories = try await Succession(shard, archiver, restoration).begin()
         var (count, conflicts) = (0, [String]())
         var dropped = DroppedSettings(of: replica.group, slots: shard.slots)
         var payments = NamedPayments()
@@ -172,12 +159,7 @@ actor Adopter: LoopActor {
         var logs: [LaterLog] = []
         if let archiver { logs = try await ancestors(restoration, archiver) }
         let eraCount = Dictionary(grouping: logs, by: \.group).values.map { $0.count - 1 }.max()
-        if let archiver, let last = histories.last {
-            if await replica.catalog().history.isEmpty {
-                try await Archiver.beginHistory(of: shard)
-            }
-            let own = await replica.catalog().history
-            try await archiver.run { try $0.write(successor: own, of: last) }
+        if let archiver, !histories.isEmpty {
             if try await archiver.run({ try $0.head(of: restoration.history) }) == nil {
                 conflicts.append(
                     "backup.destination lacks the original's log of shard "

@@ -21,12 +21,15 @@ package struct ArchiveParts: Sendable {
     let retention: Int64
     let keysInUse: @Sendable () -> ClosedRange<UInt32>
     let halt: any NodeHalt
+    let gate: StartGate
+    /// The links with `archive_first` in this node's file.
+    let linksArchivedFirst: Set<String>
 
     package init(
         objects: SealedStore, logWorker: any BlockingWorker, baseWorker: any BlockingWorker,
         state: StateStore, files: any FileSystem, spool: String, interval: Duration,
         retention: Int64, keysInUse: @escaping @Sendable () -> ClosedRange<UInt32>,
-        halt: any NodeHalt
+        halt: any NodeHalt, gate: StartGate, linksArchivedFirst: Set<String>
     ) {
         self.objects = objects
         self.logWorker = logWorker
@@ -38,6 +41,8 @@ package struct ArchiveParts: Sendable {
         self.retention = retention
         self.keysInUse = keysInUse
         self.halt = halt
+        self.gate = gate
+        self.linksArchivedFirst = linksArchivedFirst
     }
 }
 
@@ -64,6 +69,8 @@ package actor Archiver: LoopActor {
     private var stored: (history: String, index: LogIndex)?
     /// The start of the rounds that have not succeeded.
     private var behindSince: MonotonicInstant?
+    /// The start of the last write behind which the archive had no successor.
+    private var confirmedAt: MonotonicInstant?
     private let place: MerchantShard
     private var isAwake = false
     private var nextRoundAt = MonotonicInstant(nanoseconds: 0)
@@ -71,6 +78,8 @@ package actor Archiver: LoopActor {
 
     /// The longest delay of a revocation or an erasure, and of a new leader's first round.
     private static let tick = Duration.milliseconds(250)
+    /// The longest pause between two rounds while work from before a start waits for one.
+    private static let startPause = Duration.seconds(1)
     private static let entryCountMax = 8192
 
     package init(_ shared: NodeArchiver, at place: MerchantShard) {
@@ -100,7 +109,8 @@ package actor Archiver: LoopActor {
                 guard await service?.takeUrgency() == true || loop.now >= nextRoundAt else {
                     continue
                 }
-                nextRoundAt = loop.now + (!node.version.supports(.backups) ? .zero : parts.interval)
+                let pause = isAwaited ? min(Self.startPause, parts.interval) : parts.interval
+                nextRoundAt = loop.now + (!node.version.supports(.backups) ? .zero : pause)
                 await runRound(gateway)
                 if !place.isWatched, beginRest() { return }
             }
@@ -146,16 +156,54 @@ package actor Archiver: LoopActor {
         if gateway != nil, isAwake, lag < .seconds(1) { await runRound(gateway) }
     }
 
+    /// Whether the start gate waits for this shard. A copy may lack a split's child.
+    private var isAwaited: Bool {
+        !parts.gate.isOpen && replica.group.rawValue < replica.host.shardCount
+    }
+
     private func runRound(_ gateway: ShardGateway?) async {
+        if let gateway, isAwaited, await !gateway.isClosed, await replica.catalog().history.isEmpty
+        {
+            await parts.gate.open(because: "nothing was archived before")
+        }
         guard let gateway, node.version.supports(.backups), !isExempt, await !gateway.isClosed
         else {
             behindSince = nil
             return await follow()
         }
         behindSince = behindSince ?? loop.now
-        do { try await ship(gateway) } catch {
-            if !gateway.hasEnded { gateway.onNotice(.archiveFailed(reason: "\(error)")) }
+        do {
+            if isAwaited {
+                _ = try await shipUnlessSucceeded(gateway)
+                await parts.gate.open(because: "no copy has taken over")
+            } else {
+                try await ship(gateway)
+            }
+            try await gateway.services.first(ArchiveGuard.self)?.declare()
+        } catch {
+            guard !gateway.hasEnded else { return }
+            gateway.onNotice(.archiveFailed(reason: "\(error)"))
+            await parts.gate.noteFailure("\(error)")
         }
+    }
+
+    /// Archives everything that is committed, and then looks for a successor. A copy reads the head
+    /// behind its mark, so none opens without the entries up to the index that this returns.
+    func shipUnlessSucceeded(_ gateway: ShardGateway) async throws -> LogIndex {
+        let begun = loop.now
+        behindSince = behindSince ?? begun
+        let head = try await ship(gateway, trustsLastLook: true)
+        let history = await replica.catalog().history
+        try halt(ifSucceededBy: try await run { try $0.successor(of: history) })
+        confirmedAt = begun
+        return head.index
+    }
+
+    private func halt(ifSucceededBy successor: String?) throws {
+        guard successor != nil else { return }
+        parts.halt.halt(
+            "a restored copy has taken over from this cluster, which must not run again")
+        throw ArchiveError.leaderChanged
     }
 
     private func keepLog(after index: LogIndex?) {
@@ -192,12 +240,24 @@ package actor Archiver: LoopActor {
 
     /// Archives everything that is committed.
     ///
-    /// - Parameter hole: an index from which entries are archived again, where the node has them.
+    /// - Parameters:
+    ///   - hole: an index from which entries are archived again, where the node has them.
+    ///   - trustsLastLook: saves two reads within an interval of a confirmed write, as a copy waits
+    ///     for three.
     @discardableResult
-    func ship(_ gateway: ShardGateway, from hole: LogIndex? = nil) async throws -> ArchiveHead {
+    func ship(_ gateway: ShardGateway, from hole: LogIndex? = nil, trustsLastLook: Bool = false)
+        async throws -> ArchiveHead
+    {
         if lane.tryEnter() != .entered { await loop.suspend { lane.wait($0) } }
         defer { lane.leave() }
-        var head = try await currentHead(gateway)
+        var head: ArchiveHead
+        if trustsLastLook, let confirmedAt, loop.now - confirmedAt < parts.interval, let written,
+            written.term == gateway.term
+        {
+            head = written.head
+        } else {
+            head = try await currentHead(gateway)
+        }
         if let hole { head.index = min(head.index, hole - 1) }
         let catalog = await replica.catalog()
         head.stamp = gateway.clock.nextStamp()
@@ -254,11 +314,8 @@ package actor Archiver: LoopActor {
             let (successor, found) = try await run { archive in
                 (try archive.successor(of: history), Result { try archive.head(of: history) })
             }
-            guard successor == nil else {
-                parts.halt.halt(
-                    "a restored copy has taken over from this cluster, which must not run again")
-                throw ArchiveError.leaderChanged
-            }
+            try halt(ifSucceededBy: successor)
+            if isAwaited, case .success(nil) = found { try await checkNeverArchived() }
             if case .success(let head) = found { compare(head?.index ?? 0, of: history, gateway) }
             if let written, written.term == gateway.term { return written.head }
             let head = try found.get() ?? ArchiveHead()
@@ -267,6 +324,19 @@ package actor Archiver: LoopActor {
         }
         try await Self.beginHistory(of: gateway)
         return ArchiveHead()
+    }
+
+    /// A destination without this cluster's traces, as an unmounted volume, has no marks either.
+    /// Nothing is written there, or the next start would take that head for a proof.
+    private func checkNeverArchived() async throws {
+        var isMissing = await replica.catalog().base != nil
+        if !isMissing, let origin = await replica.restoration()?.history, !origin.isEmpty {
+            isMissing = try await run { try $0.successor(of: origin) } == nil
+        }
+        guard isMissing else { return }
+        throw ArchiveError(
+            "backup.destination lacks the log of shard \(replica.group.rawValue): "
+                + "mount its volume; if it is new or was emptied, run sunny backup resume")
     }
 
     /// A destination that was emptied or put back lacks entries that this node has written to it:

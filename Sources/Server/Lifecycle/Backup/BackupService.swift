@@ -54,6 +54,7 @@ package actor BackupService: AnsweringService {
             if case .claim = ask {
                 return try await Adopter(shard, exchange: exchange, archiver: nil).answer(ask)
             }
+            if ask == .withdraw { throw ArchiveError.alreadyOpen }
             guard !ask.isOfAdoption else { return .done(count: 0, conflicts: []) }
             return try await archiver?.answer(ask, shard)
                 ?? .failed("\(shard.place.node.seat.name) has no backup.destination")
@@ -67,7 +68,7 @@ extension Archiver: ReplicaService {
 }
 
 extension MerchantShard {
-    fileprivate nonisolated var archiver: Archiver? {
+    nonisolated var archiver: Archiver? {
         onLoop { $0.services }.lazy.compactMap { $0 as? Archiver }.first
     }
 }

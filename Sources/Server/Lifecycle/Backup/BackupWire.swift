@@ -27,9 +27,14 @@ package enum BackupAsk: Hashable, Sendable {
     case claim([HostRecord], [ProcessorRecord])
     /// `open`, with the sources whose journals or lists were adopted. From version 21 on.
     case openCovered([String])
+    /// Marks the original's archive, as `open` does too. This and the next case need version 21.
+    case shutOut
+    /// Takes that back, while no shard is open.
+    case withdraw
 
     package var isOfAdoption: Bool {
         switch self {
+        case .shutOut, .withdraw: true
         case .checkOriginal, .takeOver, .adopt, .adoptListed, .adoptNamed, .keepSTANs, .open,
             .claim, .openCovered:
             true
@@ -72,6 +77,8 @@ extension BackupAsk: ServiceAsk {
         case .finish(let id, let stamp, nil): writer.fields(2, id, stamp)
         case .finish(let id, let stamp, let count?): writer.fields(32, id, stamp, count)
         case .claim(let named, let listed): writer.fields(33, named, listed)
+        case .shutOut: writer.fields(50)
+        case .withdraw: writer.fields(51)
         case .restoration: writer.fields(3)
         case .checkOriginal: writer.fields(4)
         case .takeOver: writer.fields(5)
@@ -92,6 +99,8 @@ extension BackupAsk: ServiceAsk {
             self = .prepare(
                 id: try reader.field(), keep: try reader.field(), isFull: try reader.field())
         case 2: self = .finish(id: try reader.field(), stamp: try reader.field())
+        case 50: self = .shutOut
+        case 51: self = .withdraw
         case 3: self = .restoration
         case 4: self = .checkOriginal
         case 5: self = .takeOver

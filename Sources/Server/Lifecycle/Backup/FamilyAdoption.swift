@@ -26,6 +26,7 @@ struct FamilyAdoption {
             let parts = try await divide(records, by: .claim(records.map { HostRecord($0) }, []))
             // Each shard takes the payouts and STANs that are its own.
             return try await send(parts.own.map { .adopt($0, payouts: payouts) })
+        case .shutOut, .withdraw: return await router.ask(ask, of: family[0])
         case .keepSTANs: return try await send(family.map { _ in ask })
         case .adoptNamed(let records):
             let parts = try await divide(records, by: .claim(records, []))

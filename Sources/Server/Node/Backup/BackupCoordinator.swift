@@ -72,6 +72,9 @@ package actor BackupCoordinator: LoopActor {
 
     func stop() { isStopping = true }
 
+    /// Whether a takeover leaves the original usable.
+    package var shutsOutAtOpening: Bool { cluster.version.supports(.windowOfDoubt) }
+
     /// The answer of a shard's leader.
     package func ask(_ ask: BackupAsk, of shard: Int) async -> BackupAnswer {
         guard cluster.version.supports(.backups) else {
