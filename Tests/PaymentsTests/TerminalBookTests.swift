@@ -48,6 +48,24 @@ private func hour(_ number: Int) -> Timestamp {
 }
 
 @Suite struct TerminalBookTests {
+    @Test("two restores without a journal repeat no STAN that an archive lacks, and lose no room")
+    func restores() throws {
+        var leader = try Leader(stanMax: 800)
+        var sent: [UInt32] = []
+        for _ in 0..<2 {
+            for _ in 0..<90 {
+                let trace = leader.attempt(at: hour(0))
+                sent.append(try #require(trace?.assigned).stan)
+            }
+            try leader.elect()
+            leader.traces.terminals.setTime(hour(0))
+            leader.traces.terminals.skipUnknown(of: "T", at: "a")
+            leader.commit()
+        }
+        while let assigned = leader.attempt(at: hour(1))?.assigned { sent.append(assigned.stan) }
+        #expect(sent.count == 180 + 400 && Set(sent).count == sent.count)
+    }
+
     @Test(
         "no terminal sends a STAN twice within 25 hours, whichever leaders come and go",
         arguments: [(3, 30), (5, 600), (1, 4100)])

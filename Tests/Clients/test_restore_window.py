@@ -1,0 +1,92 @@
+"""A copy opens on its archive alone, and the counterparts' own records close its window."""
+
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+import stripe
+from support.made_cluster import free_ports
+from support.processors import running_processor
+from support.site import Site, SiteCluster, must, refused
+from support.waiting import eventually
+from test_processor_books import cluster_at
+
+pytestmark = pytest.mark.long
+
+
+def lost_after(original: SiteCluster, unarchived: Callable[[], object]) -> SiteCluster:
+    """A closed copy whose archive lacks the last requests of its original."""
+    site = original.site
+    backup = original.back_up()
+    volume = site.backups.rename(site.folder / "volume")
+    unarchived()
+    original.kill(*original.names)
+    volume.rename(site.backups)
+    return SiteCluster(site, like=original).restore("--backup", backup)
+
+
+def opened(copy: SiteCluster) -> list[str]:
+    """Adopts without any journal, and returns the sources in doubt."""
+    report = eventually(lambda: must("reconcile", *copy.asked, "--adopt", "--original-is-off"))
+    return [it["source"] for it in report["doubts"]]
+
+
+def closers(copy: SiteCluster) -> dict[str, str | None]:
+    return {it["source"]: it.get("closed_by") for it in must("backup", "window", *copy.asked)}
+
+
+def test_a_hosts_daily_file_closes_the_window_and_no_refund_is_paid_twice(site: Site) -> None:
+    original = SiteCluster(site).start()
+    repeated, new = original.pay(5000), original.pay(6000)
+    copy = lost_after(
+        original, lambda: original.v1.refunds.create({"payment_intent": repeated.id, "amount": 100})
+    )
+    assert opened(copy) == ["acquirer", "bank"]
+    copy.await_all_ready()
+    for payment in (repeated, new):
+        refund = copy.v1.refunds.create({"payment_intent": payment.id, "amount": 100})
+        assert refund.status == "pending"
+    assert copy.v1.refunds.create({"payment_intent": copy.pay(700).id}).status == "succeeded"
+    with pytest.raises(stripe.InvalidRequestError, match="was restored"):
+        copy.v1.payouts.create({"amount": 100, "currency": "usd"})
+    assert len(must("cluster", "status", *copy.asked)["doubts"]) == 2
+    assert "\nsunny_restore_doubts 0\n" not in copy.read("/metrics")
+
+    close = ["backup", "close-window", *copy.asked, "--note", "the bank has no order"]
+    assert "no window of doubt" in refused(64, *close, "nowhere")
+    for _ in range(2):
+        must(*close, "bank")
+    assert "the bank has no order" in str(must("audit", *copy.asked))
+    copy.kill(*copy.names)
+    copy.start()
+    assert closers(copy) == {"acquirer": None, "bank": "operator"}
+
+    # The second day is for an opening just before midnight.
+    must("clock", "advance", "2d", *copy.asked)
+    eventually(lambda: closers(copy)["acquirer"] == "records")
+    eventually(lambda: [it.status for it in copy.v1.refunds.list()] == ["succeeded"] * 3)
+    eventually(lambda: copy.v1.payouts.list().data)
+    assert "\nsunny_restore_doubts 0\n" in copy.read("/metrics")
+    copy.assert_reconciled()
+
+
+def test_a_dark_processor_does_not_stop_the_opening(site: Site, tmp_path: Path) -> None:
+    with running_processor("stripe", tmp_path / "stripe") as processor:
+        original = cluster_at(site, processor)
+        original.pay(5000)
+        copy = lost_after(original, lambda: original.pay(7000))
+        [file], [link] = copy.files, copy.sections["links"]
+        copy.kill(*copy.names)
+        [unused] = free_ports(1)
+        copy.configure(file, links=[link | {"address": f"http://127.0.0.1:{unused}"}])
+        copy.start(until="restored, and closed")
+        assert opened(copy) == ["stripe"]
+
+        copy.kill(*copy.names)
+        copy.configure(file, links=[link])
+        copy.start()
+        eventually(lambda: closers(copy) == {"stripe": "records"})
+        assert {key: it.amount_received for key, it in copy.payments().items()} == {
+            5000: 5000,
+            7000: 7000,
+        }

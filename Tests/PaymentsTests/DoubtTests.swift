@@ -1,0 +1,130 @@
+import Clearing
+import Connectors
+import Payments
+import Primitives
+import Testing
+
+@Suite("The window of doubt of a restore")
+struct DoubtTests {
+    private static let hour: Int64 = 3_600_000
+    /// An hour after the walks begin, at 23:13 UTC.
+    private static let opening = Fixture.start.advanced(byMilliseconds: hour)
+    private static let refund = PaymentCommand.refund(amount: 100, reason: nil, metadata: [])
+
+    private static func doubt(
+        _ source: String = "east", _ kind: Doubt.Kind = .numberedFiles,
+        until: Timestamp = opening, hasAllAttempts: Bool = false
+    ) -> Doubt {
+        Doubt(
+            about: source, kind, isLive: false, from: until.advanced(byMilliseconds: -60_000),
+            until: until, hasAllAttempts: hasAllAttempts)
+    }
+
+    /// Whether the message of a command that comes after the opening waits.
+    private static func waits(
+        _ command: PaymentCommand, on start: Walk, _ doubt: Doubt = doubt(), hours: Int64 = 0
+    ) throws -> Bool {
+        var walk = start
+        walk.now = opening.advanced(byMilliseconds: hours * hour)
+        let payment = walk.after(command).payment
+        return WindowOfDoubt([doubt]).holds(
+            try #require(payment.nextEffect), of: payment, at: walk.now)
+    }
+
+    @Test("refunds, captures and unknown outcomes of older payments wait, and a cancel goes")
+    func waiting() throws {
+        let lost = PaymentCommand.unanswered(.authorization(attempt: 0), .connectionLost)
+        let pending = Walk.standing(in: .processing)
+        let cases: [(PaymentCommand, Walk)] = [
+            (Self.refund, .paid), (.capture(amount: 400), .authorized), (lost, pending),
+        ]
+        var closed = Self.doubt()
+        closed.closer = .records
+        for (command, walk) in cases {
+            #expect(try Self.waits(command, on: walk))
+            #expect(try !Self.waits(command, on: walk, closed))
+            #expect(try !Self.waits(command, on: walk, Self.doubt("west")))
+            // The payment began after this opening.
+            #expect(try !Self.waits(command, on: walk, Self.doubt(until: Fixture.start)))
+            let isArchived = Self.doubt(hasAllAttempts: true)
+            #expect(try Self.waits(command, on: walk, isArchived) == (command == lost))
+        }
+        #expect(pending.after(lost).payment.statusName == .processing)
+        #expect(try !Self.waits(.cancel(reason: nil), on: .authorized))
+        // The archive has this refund, and the host knows its trace.
+        #expect(
+            try !Self.waits(
+                Self.refund, on: .paid,
+                Self.doubt(until: Self.opening.advanced(byMilliseconds: Self.hour))))
+    }
+
+    @Test("a capture at a processor goes on the last day of its hold") func lastDay() throws {
+        var walk = Walk()
+        walk.arrangement = Arrangement()
+        let held = walk.after(
+            .confirm(method: nil), .answered(.authorization(attempt: 0), Fixture.approval))
+        #expect(try Self.waits(.capture(amount: nil), on: held, hours: 5 * 24))
+        #expect(try !Self.waits(.capture(amount: nil), on: held, hours: 6 * 24))
+        #expect(try Self.waits(.capture(amount: nil), on: .authorized, hours: 6 * 24))
+    }
+
+    @Test("a second restore adds to an open window, and not to a closed one") func sums() throws {
+        var first = Self.doubt()
+        let later = Self.opening.advanced(byMilliseconds: Self.hour)
+        let second = Self.doubt(until: later, hasAllAttempts: true)
+        let sum = second.including(first)
+        #expect(sum.from == first.from && sum.until == later && !sum.hasAllAttempts)
+        // It was ordered between the two openings.
+        #expect(try Self.waits(Self.refund, on: .paid, sum))
+        #expect(try Doubt(encoded: sum.encoded) == sum)
+        first.closer = .operator
+        #expect(second.including(first) == second)
+    }
+
+    @Test("only the gateway's own accounts of a mode hold its payouts") func payouts() {
+        var window = WindowOfDoubt([Self.doubt("stripe/\(Fixture.merchant)", .books)])
+        #expect(!window.holdsPayouts(isLive: false))
+        var link = Self.doubt()
+        window.note(link)
+        #expect(window.holdsPayouts(isLive: false) && !window.holdsPayouts(isLive: true))
+        link.closer = .records
+        for _ in 0..<2 { window.note(link) }
+        #expect(!window.holdsPayouts(isLive: false) && window.openCount == 1)
+    }
+
+    @Test("a file closes it if it ends the window's last day after the opening") func files() {
+        func covers(_ kind: Doubt.Kind, days: Int64, cutOver minutes: Int64?) -> Bool {
+            let header = ClearingHeader(
+                source: "east", number: 1, day: CivilDay(Self.opening).advanced(by: days),
+                cutOver: minutes.map { Self.opening.advanced(byMilliseconds: $0 * 60_000) })
+            var (parser, cursor) = (ClearingParser(), ClearingCursor(source: "east"))
+            #expect(throws: Never.self) {
+                _ = try parser.feed(ClearingFile(header, []).bytes) + parser.feed([])
+                cursor.advance(in: try parser.summary(), to: 0, applied: 0, broken: 0)
+            }
+            return Self.doubt("east", kind).isCovered(by: cursor)
+        }
+        #expect(covers(.numberedFiles, days: 0, cutOver: 47))
+        #expect(!covers(.numberedFiles, days: 0, cutOver: -1))
+        #expect(!covers(.numberedFiles, days: 0, cutOver: nil))
+        #expect(!covers(.numberedFiles, days: -1, cutOver: 47))
+        #expect(!covers(.foreignFiles, days: 0, cutOver: 47))
+        #expect(covers(.foreignFiles, days: 1, cutOver: 47))
+    }
+
+    @Test("a report closes it by a later capture, or after five days") func reports() throws {
+        func covers(days: Int64, capturedAfter hours: Int64) throws -> Bool {
+            let time = Self.opening.advanced(byMilliseconds: hours * Self.hour)
+            let batch = try ProcessorBatch(
+                name: "7", day: CivilDay(Self.opening).advanced(by: days),
+                lines: [
+                    BookLine(.capture, net: BookAmount(100, "usd"), at: time),
+                    BookLine(.payout, net: BookAmount(-100, "usd")),
+                ])
+            return Self.doubt("east", .books).isCovered(by: batch)
+        }
+        #expect(try !covers(days: 4, capturedAfter: -1))
+        #expect(try covers(days: 1, capturedAfter: 1))
+        #expect(try covers(days: 5, capturedAfter: -1))
+    }
+}
