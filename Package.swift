@@ -599,7 +599,8 @@ let package = Package(
         tests(
             of: "Gateway",
             [
-                "CAllocations", "Clearing", "Cluster", "Connectors", "Dialects", "Environment",
+                "Archive", "CAllocations", "Clearing", "Cluster", "Connectors", "Dialects",
+                "Environment",
                 "FraudLab", "ISO8583", "Insight", "Law", "Lifecycle", "Links", "Node", "Packs",
                 "Payments", "Primitives", "Queries", "Requests", "Resilience", "Risk", "Rules",
                 "Simulator", "StateStore", "Topology", "Treasury", "Vault",

@@ -97,6 +97,8 @@ links:
     connect_timeout: 5s
     # How often an idle link asks whether the host is there.
     echo_interval: 20s
+    # Whether attempts, captures and refunds are archived before they are sent (docs/backups.md).
+    # archive_first: true
     # How the host counts amounts, where it differs from ISO 4217: how many digits stand behind the
     # point, by currency. An attempt is captured and refunded as it was sent.
     # currency_exponents: {isk: 2}

@@ -159,6 +159,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot archive its log. Its own log says why."
+      - alert: SunnyWorkWaitsForArchive
+        expr: sunny_archive_awaited == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            Captures, refunds, payouts and webhooks wait, as {{ $labels.instance }} has not read the
+            archive since its start. sunny cluster status says why.
       - alert: SunnyLakeBehind
         expr: sunny_lake_lag_seconds > 300
         labels: {severity: warning}

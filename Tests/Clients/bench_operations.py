@@ -1,4 +1,4 @@
-"""Measures the cost of telemetry, payments during a backup, and a restore, on one node.
+"""Measures the cost of telemetry, payments during a backup, a restore and archive_first.
 
 make bench-operations ARGS="telemetry backup --gigabytes 10"
 """
@@ -165,6 +165,33 @@ def backup(folder: Path, payments: int, gigabytes: float) -> None:
             restore(cluster)
 
 
+def archive_first(folder: Path, payments: int) -> None:
+    """The same load without and with the link's option, in turn."""
+    with ExitStack() as stack:
+        runs = []
+        for is_on in (False, True):
+            (folder / f"first-{is_on}").mkdir()
+            site = stack.enter_context(running_site(folder / f"first-{is_on}"))
+            cluster = SiteCluster(site, backup={"destination": str(site.backups), "every_hours": 0})
+            [link] = cluster.sections["links"]
+            cluster.configure(cluster.files[0], links=[link | {"archive_first": is_on}])
+            runs.append((is_on, cluster.start(), keys_of(cluster), list[float](), list[float]()))
+        for _ in range(3):
+            for _, cluster, keys, seconds, rates in runs:
+                start = time.monotonic()
+                asyncio.run(load(cluster, keys, itertools.repeat(0, payments // 3)))
+                rates.append(payments // 3 / (time.monotonic() - start))
+                time.sleep(2)
+                seconds += latencies(cluster, keys, lambda: time.sleep(10))
+        for is_on, _, _, seconds, rates in runs:
+            marks = statistics.quantiles(seconds, n=100)
+            print(
+                f"archive_first: {is_on}: p50 {marks[49] * 1000:.1f} ms, "
+                f"p99 {marks[98] * 1000:.1f} ms at {RATE} a second; "
+                f"{statistics.median(rates):.0f} a second at 64 connections"
+            )
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("parts", nargs="*", default=["telemetry", "backup"])
@@ -177,6 +204,8 @@ def main() -> None:
             telemetry(Path(folder), options.baseline)
         if "backup" in options.parts:
             backup(Path(folder), options.payments, options.gigabytes)
+        if "archive-first" in options.parts:
+            archive_first(Path(folder), options.payments)
 
 
 if __name__ == "__main__":

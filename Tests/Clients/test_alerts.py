@@ -35,6 +35,7 @@ SERIES_ALERTS = {
     "DiskLow": ("sunny_disk_free_bytes", "50+0", "10+0"),
     "BackupOld": ("sunny_backup_age_seconds", "86400+0", "100000+0"),
     "ArchiveBehind": ("sunny_archive_lag_seconds", "10+0", "0+15"),
+    "WorkWaitsForArchive": ("sunny_archive_awaited", "0+0", "1+0"),
     "LakeBehind": ("sunny_lake_lag_seconds", "20+0", "0+15"),
     "BackupDestinationDown": ("sunny_backup_destination_up", "1+0", "0+0"),
     "KeyringCopyOld": ("sunny_keyring_copy_current", "1+0", "0+0"),

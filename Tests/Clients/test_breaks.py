@@ -301,7 +301,7 @@ def differences(cluster: SiteCluster) -> list[dict[str, Any]]:
 def test_a_processors_line_is_booked_to_a_payment(site: Site, tmp_path: Path) -> None:
     with running_processor("adyen", tmp_path / "adyen") as adyen:
         copy = restored_behind(site, adyen)
-        must("reconcile", *copy.asked, "--adopt", "--accept-conflicts")
+        must("reconcile", *copy.asked, "--adopt", "--accept-conflicts", "--original-is-off")
         [lost] = eventually(lambda: differences(copy))
         sale = copy.pay(lost["difference"])
         assert copy.v1.charges.retrieve(str(sale.latest_charge)).balance_transaction is None
@@ -346,7 +346,7 @@ def test_a_restore_charges_a_line_only_if_it_breaks_again(site: Site, tmp_path: 
         original.kill(*original.names)
 
         copy = SiteCluster(site, like=original).restore("--backup", backup)
-        must("reconcile", *copy.asked, "--adopt", "--accept-conflicts")
+        must("reconcile", *copy.asked, "--adopt", "--accept-conflicts", "--original-is-off")
         eventually(lambda: (total(copy), differences(copy)) == (before, []))
         assert [it.net for it in copy.v1.balance_transactions.list({"type": "adjustment"})] == [
             -500

@@ -570,8 +570,10 @@ def test_a_restored_cluster_adopts_from_adyens_report(site: Site, tmp_path: Path
     with running_processor("adyen", tmp_path / "adyen") as processor:
         copy = restored_behind(site, processor)
         # The report names no merchant for the lost sale.
-        assert "its merchant is unknown" in refused(1, "reconcile", *copy.asked, "--adopt")
-        must("reconcile", *copy.asked, "--adopt", "--accept-conflicts")
+        adopt = ["reconcile", *copy.asked, "--adopt", "--original-is-off"]
+        assert "generate a new API key" in refused(64, *adopt[:-1])
+        assert "its merchant is unknown" in refused(1, *adopt)
+        must(*adopt, "--accept-conflicts")
         assert received(copy) == {5000: 5000, 6000: 4000}
         assert [refund.amount for refund in copy.v1.refunds.list()] == [100]
 
