@@ -14,6 +14,34 @@ import WebWire
         .ended(attemptID: sandbox.lines.last?.payment, isExpiry: false)
     }
 
+    @Test("a replayed approval approves nothing, and a close leaves the first hold alone")
+    func usedKey() throws {
+        let first = try Purchase(keyTurn: 0)
+        #expect(try first.hold().facts != nil)
+        let retry = try Purchase(at: first.sandbox, keyTurn: 0)
+        #expect(try retry.hold() == .keyUsed)
+        #expect(retry.payment.awaitsFirstUse && retry.attempt.processor == nil)
+        try retry.giveUp()
+        try retry.effect()
+        #expect(first.sandbox.story.filter { $0 == .hold } == [.hold])
+        #expect(!first.sandbox.story.contains(.cancel))
+
+        // Seven days later Adyen may have forgotten the key.
+        first.sandbox.pass(seconds: 7 * 86_400)
+        #expect(try Purchase(at: first.sandbox, keyTurn: 0).hold().facts != nil)
+    }
+
+    @Test("under a derived key, an approval that names no reference gives no PSP reference")
+    func unnamedApproval() throws {
+        let purchase = try Purchase(keyTurn: 0)
+        func read(_ status: Int, _ body: JSONValue) -> Reading {
+            let answer = WebAnswer(to: "payments", status: status, body: body.bytes)
+            return purchase.connector.read(answer.message, to: purchase.request)
+        }
+        #expect(read(200, ["resultCode": "Authorised", "pspReference": "FIRST"]) == .accepted())
+        #expect(read(409, ["errorCode": "704", "errorType": "validation"]) == .keyUsed)
+    }
+
     @Test("a capture and a refund are only accepted, until their notices come")
     func sale() throws {
         let purchase = try Purchase()

@@ -112,6 +112,7 @@ final class Purchase {
     let connector = AdyenConnector()
     private(set) var payment: Payment
     private let number: String
+    private let arrangement: Arrangement
     private static let request = AcquirerRequest.authorization(attempt: 0)
     static let merchant = MerchantID(stem: IdentifierStem("0001Merchant12345")!)
     static let present = ConfirmationContext(
@@ -122,8 +123,13 @@ final class Purchase {
         _ number: String? = "4242424242424242", at sandbox: Sandbox = Sandbox(),
         amount: Int64 = 2000,
         currency: String = "eur", presence: ConfirmationContext = present, challenges: Bool = false,
-        billing: BillingDetails? = nil
+        billing: BillingDetails? = nil, keyTurn: Int? = nil
     ) throws {
+        var arrangement = Arrangement()
+        (arrangement.naming, arrangement.keyTurn) = (
+            keyTurn == nil ? .unnamed : .payment(nil), keyTurn
+        )
+        self.arrangement = arrangement
         self.sandbox = sandbox
         self.number = number ?? ""
         let terms = PaymentTerms(
@@ -160,7 +166,7 @@ final class Purchase {
         var context = DecisionContext(
             now: sandbox.now, link: "adyen", fees: FeeSchedule(basisPoints: 0, fixedMinorUnits: 0),
             currencies: connector.abilities.currencies)
-        (context.arrangement, context.linkChallenges) = (Arrangement(), true)
+        (context.arrangement, context.linkChallenges) = (arrangement, true)
         return context
     }
 

@@ -65,7 +65,7 @@ struct SpecificationTests {
                 switch read(answer, of: call, to: operation) {
                 case .approved, .received, .prepared, .deferred: Issue.record("approved: \(answer)")
                 case .accepted: #expect(call == "payments")
-                case .declined, .unknown, .rejected, .notFound, .follow: break
+                case .declined, .unknown, .rejected, .notFound, .follow, .keyUsed: break
                 }
             }
         }

@@ -4,12 +4,12 @@
  *                                                └─▶ a day later: a new order under the same key
  *
  * A payment's id follows from the shop's key, and is the first such id that no payment has. The key
- * of an attempt follows from that id, the link, and the payment's turn at the link. A processor acts
- * once for each key; afterwards it refuses the key, or replays an answer with another reference.
+ * of an attempt follows from that id, the link, and the payment's turn at the link. A processor
+ * acts once for a key; afterwards it refuses the key, or replays an answer with another reference.
  *
  * What is promised
- *   chargedTwice   the order is charged once. With ANY_LINK (the retry is routed elsewhere) or SKIPS
- *                  (the original has passed over a key that never arrived) only the next one holds
+ *   chargedTwice   the order is charged once; not with ANY_LINK (the retry is routed elsewhere) or
+ *                  SKIPS (the original has passed over a key that never arrived)
  *   unnamed        in the end both charges of an order are known under its id or its stand-in
  *   takenUnasked   the copy captures only a hold of its own attempt
  *   undidFirst     the copy never cancels the original's payment
@@ -29,7 +29,7 @@
 
 /* ---- The processors ---- */
 
-/* By link and turn. The keys of OWN_KEYS, and those of another id, are in no table: they are new. */
+/* By link and turn. The keys of OWN_KEYS, and those of another id, are always new. */
 bool isUsed[2 * (ATTEMPTS + 1)];
 #define key(l) isUsed[(l) * (ATTEMPTS + 1) + turn[l]]
 

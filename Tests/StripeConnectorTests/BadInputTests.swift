@@ -229,7 +229,7 @@ import WebWire
                 {
                 case .approved, .prepared, .accepted, .deferred, .received:
                     Issue.record("\(answer.name) to \(call)")
-                case .declined, .unknown, .rejected, .notFound, .follow: break
+                case .declined, .unknown, .rejected, .notFound, .follow, .keyUsed: break
                 }
             }
         }

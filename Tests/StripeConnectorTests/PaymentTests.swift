@@ -7,6 +7,17 @@ import Testing
 
 /// The connector against the simulated Stripe.
 @Suite struct PaymentTests {
+    @Test("a confirmation under a used key holds nothing, until Stripe has forgotten the key")
+    func usedKey() throws {
+        let sandbox = try Purchase(keyTurn: 0).charge().sandbox
+        let (story, retry) = (sandbox.story, try Purchase(at: sandbox, keyTurn: 0))
+        #expect(try retry.hold() == .keyUsed)
+        #expect(retry.payment.awaitsFirstUse && retry.payment.fallbackCause == nil)
+        #expect(sandbox.story.filter { $0 == .hold } == story.filter { $0 == .hold })
+        sandbox.pass(days: 1)
+        #expect(try Purchase(at: sandbox, keyTurn: 0).hold().isApproval)
+    }
+
     @Test("a hold is captured in part, and refunded", arguments: [true, false])
     func journey(takesCardNumbers: Bool) throws {
         let sandbox = Sandbox()

@@ -127,11 +127,13 @@ final class Purchase {
     init(
         _ number: String = "4242424242424242", at sandbox: Sandbox = Sandbox(),
         amount: Int64 = 2000, currency: String = "usd", presence: ConfirmationContext = present,
-        usesPage: Bool = false, challenges: Bool = false
+        usesPage: Bool = false, challenges: Bool = false, keyTurn: Int? = nil
     ) throws {
         self.sandbox = sandbox
         self.number = number
-        arrangement = Arrangement(prepares: true, usesPage: usesPage)
+        var arrangement = Arrangement(prepares: true, usesPage: usesPage)
+        arrangement.keyTurn = keyTurn
+        self.arrangement = arrangement
         let terms = PaymentTerms(
             amount: Money(minorUnits: amount, currency: try #require(Currency(code: currency))),
             capture: .manual, description: nil, receiptEmail: nil, statementDescriptor: nil,

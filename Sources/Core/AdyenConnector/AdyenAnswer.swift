@@ -39,6 +39,8 @@ struct AdyenAnswer {
                 && ["received", "active", "completed", "expired"].contains(body["status"].text)
     }
 
+    var isKeyInUse: Bool { status >= 400 && body["errorCode"].text == Self.keyInUse }
+
     /// The code of an error that Adyen has found in the request itself.
     var refusal: String? {
         let isRefusal = ["validation", "security", "configuration"].contains(body["errorType"].text)

@@ -34,6 +34,7 @@ public struct AdyenConnector: WebConnector {
     public var abilities: LinkAbilities {
         var abilities = LinkAbilities()
         abilities.holdsFirst = true
+        (abilities.takesDerivedKeys, abilities.naming) = (true, .payment(nil))
         abilities.methods = [.card] + AdyenMethod.allCases.map(\.kind)
         abilities.challenges = true
         abilities.hostsPage = true

@@ -34,6 +34,7 @@ struct AdyenReader {
     // MARK: Payments
 
     private var payment: Reading? {
+        if operation.hasDerivedKey, isReplayed { return .keyUsed }
         let amount = amountFits
         guard amount != false, isAbout("merchantReference") != false else { return nil }
         if let decline { return .declined(decline) }
@@ -41,6 +42,9 @@ struct AdyenReader {
         switch answer.result {
         case "Authorised" where amount == true && isAbout("merchantReference") == true:
             return approval
+        // It may be a replay, whose PSP reference would let a close cancel the first payment.
+        case "Authorised" where operation.hasDerivedKey && isAbout("merchantReference") == nil:
+            return .accepted()
         // The signed notification has what such an answer lacks.
         case "Authorised": return facts.map { .accepted($0) }
         case "Pending" where method != nil && body["action"] != .null, "PresentToShopper":
@@ -50,6 +54,12 @@ struct AdyenReader {
         case "RedirectShopper": return redirect.map { .accepted(nil, $0) }
         default: return nil
         }
+    }
+
+    /// Adyen answers a used key as it did the first time, whatever the body is now.
+    private var isReplayed: Bool {
+        let named = body["merchantReference"].text.flatMap { ProcessorReference($0) }
+        return answer.isKeyInUse || named.map { $0 != operation.attemptReference } == true
     }
 
     /// A browser may bring the result of any payment, so the answer has to name this one.

@@ -23,6 +23,10 @@ public struct LinkAbilities: Sendable {
     public var currencies = AcquirerCurrencies.standard
     /// The time in which a repeated effect is certain to act once; nil for ever.
     public var keyLifetime: Duration?
+    /// The processor acts once for a key that asks for money, and the connector reads `keyUsed`.
+    public var takesDerivedKeys = false
+    /// The longest form of references that the processor has room for.
+    public var naming = ReferenceNaming.unnamed
     /// For refunds without a key: the link's quiet periods after which one that is still not listed
     /// counts as lost. `LinkOperation.isKeyExpired` then allows one more.
     public var refundQuietPeriodCount: Int?

@@ -131,6 +131,9 @@ public struct LinkOperation: Sendable {
         }
     }
 
+    /// Whether its key follows from the payment's id, so that a restored cluster has the same.
+    public var hasDerivedKey: Bool { kind == .authorize && arrangement?.keyTurn != nil }
+
     /// The key of this message and of its repetitions, in the form of a UUID.
     ///
     /// - Parameter step: tells the calls of one operation apart.
@@ -142,9 +145,16 @@ public struct LinkOperation: Sendable {
         func hex(_ value: UInt64, _ width: Int) -> String {
             String((String(repeating: "0", count: width) + String(value, radix: 16)).suffix(width))
         }
-        return hex(UInt64(step), 2) + hex(trace.sequence >> 16, 6) + "-" + hex(trace.sequence, 4)
-            + "-4" + hex(UInt64(trace.shard), 3) + "-8" + hex(chance >> 48, 3) + "-"
-            + hex(chance, 12)
+        var (first, number, place) = (UInt64(step), trace.sequence, UInt64(trace.shard))
+        if hasDerivedKey, let turn = arrangement?.keyTurn {
+            // The turn, and FNV-1a of link and id: two links may share an account.
+            let hash = (trace.link + stem.text).utf8.reduce(UInt64(0xcbf2_9ce4_8422_2325)) {
+                ($0 ^ UInt64($1)) &* 0x100_0000_01b3
+            }
+            (first, number, place) = (0x80 + UInt64(step), hash >> 24, UInt64(turn))
+        }
+        return hex(first, 2) + hex(number >> 16, 6) + "-" + hex(number, 4) + "-4" + hex(place, 3)
+            + "-8" + hex(chance >> 48, 3) + "-" + hex(chance, 12)
     }
 
     /// A question about an accepted attempt: `lookUp` or `resume`.

@@ -65,7 +65,7 @@ extension Reading {
         case .accepted, .deferred: surplus.command(.accepted(refund: refund))
         case .declined(let decline):
             surplus.command(.refused(refund: refund, code: decline.responseCode))
-        case .unknown, .prepared, .rejected, .notFound, .follow, .received: nil
+        case .unknown, .prepared, .rejected, .notFound, .follow, .received, .keyUsed: nil
         }
     }
 }

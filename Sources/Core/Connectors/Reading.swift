@@ -14,6 +14,7 @@ public import Payments
 //   notFound   not sent   reversed    -         failed    repeated      repeated      unproven
 //   unknown    not sent   reversed    -         failed    repeated      repeated      repeated
 //
+// `keyUsed` makes an authorization wait: see `Payment+usedKey.swift`. Elsewhere it is `unknown`.
 // Regional attempts differ: see `PayerReadings.swift`.
 
 /// The meaning of a processor's answer.
@@ -42,6 +43,12 @@ public enum Reading: Hashable, Sendable {
     case follow(LinkMessage)
     /// All the money that has come for a regional attempt, the oldest first.
     case received([PayerCredit])
+    /// An earlier call had this derived key, so this one has done nothing. It says nothing of the
+    /// earlier one, whose answer a processor may replay.
+    case keyUsed
+
+    /// Ten years: no deadline ends the wait after a used key, as that would be a guess.
+    private static let firstUseSeconds = 3650 * 86_400
 
     /// The calls that may follow one message: a look-up, the act, and its check.
     public static let followCountMax = 4
@@ -80,7 +87,12 @@ public enum Reading: Hashable, Sendable {
                 facts,
                 of: attempt)
         case .rejected: return PaymentInput(.notSent(request))
-        case .approved, .prepared, .accepted, .deferred, .unknown, .notFound, .follow, .received:
+        case .keyUsed where operation.hasDerivedKey:
+            return PaymentInput(
+                first: .processor(.refused(sequence: operation.trace.sequence, .keyUsed)),
+                then: .processor(.accepted(attempt: attempt, nil, seconds: Self.firstUseSeconds)))
+        case .approved, .prepared, .accepted, .deferred, .unknown, .notFound, .follow, .received,
+            .keyUsed:
             break
         }
         return PaymentInput(.unanswered(request, .mismatchedAnswer))
@@ -96,7 +108,7 @@ public enum Reading: Hashable, Sendable {
                 .answered(request, .approved(code: code, check)), facts, of: attempt)
         case .declined(let decline): return PaymentInput(.answered(request, .declined(decline)))
         case .approved, .deferred, .unknown, .prepared, .accepted, .rejected, .notFound, .follow,
-            .received:
+            .received, .keyUsed:
             return nil
         }
     }
@@ -114,7 +126,7 @@ public enum Reading: Hashable, Sendable {
         case (.notFound, .reversal):
             return .effectRefused(number: number, responseCode: Self.unproven)
         case (.declined, _), (.notFound, _), (.unknown, _), (.prepared, _), (.rejected, _),
-            (.follow, _), (.received, _):
+            (.follow, _), (.received, _), (.keyUsed, _):
             return nil
         }
     }
@@ -129,7 +141,8 @@ public enum Reading: Hashable, Sendable {
                 networkTransactionID: facts == nil
                     ? verification.trace.reference : facts?.networkTransactionID)
         case .declined(let decline): .declined(number: verification.number, decline)
-        case .deferred, .unknown, .prepared, .accepted, .rejected, .notFound, .follow, .received:
+        case .deferred, .unknown, .prepared, .accepted, .rejected, .notFound, .follow, .received,
+            .keyUsed:
             nil
         }
     }
@@ -154,7 +167,7 @@ public struct PaymentInput: Hashable, Sendable {
         return PaymentInput(first: .processor(reason), then: command)
     }
 
-    init(first: PaymentCommand, then command: PaymentCommand) {
+    public init(first: PaymentCommand, then command: PaymentCommand) {
         self.first = first
         self.command = command
     }

@@ -21,6 +21,7 @@ public struct PaystackConnector: WebConnector {
         var abilities = LinkAbilities()
         abilities.methods = [.mobileMoney]
         abilities.holdsFirst = true
+        abilities.naming = .payment(nil)
         // Five minutes by default, far beyond the time for which proxies hold a request.
         abilities.refundQuietPeriodCount = 60
         return abilities

@@ -23,6 +23,7 @@ public struct PixConnector: WebConnector {
     public var abilities: LinkAbilities {
         var abilities = LinkAbilities()
         abilities.holdsFirst = true
+        abilities.naming = .merchant
         abilities.methods = [.pix]
         // Half a minute by default: only then does a repeated refund count as refused.
         abilities.refundQuietPeriodCount = 6

@@ -36,6 +36,12 @@ struct StripeAnswer {
 
     var isMissing: Bool { status == 404 && error["code"] == "resource_missing" }
 
+    /// An earlier call with other parameters had the key, or still runs.
+    var isKeyUsed: Bool {
+        [400, 409].contains(status)
+            && (error["type"] == "idempotency_error" || error["code"] == "idempotency_key_in_use")
+    }
+
     /// Stripe has found the request invalid, which is not so for a key that is in use.
     var isInvalid: Bool {
         [400, 402, 404].contains(status) && error["type"] == "invalid_request_error"

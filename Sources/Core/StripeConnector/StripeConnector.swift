@@ -28,6 +28,7 @@ public struct StripeConnector: WebConnector {
     public var abilities: LinkAbilities {
         var abilities = LinkAbilities()
         abilities.holdsFirst = true
+        (abilities.takesDerivedKeys, abilities.naming) = (true, .payment(nil))
         abilities.methods = [.card] + StripeMethod.kinds
         abilities.prepares = true
         abilities.showsHolds = true

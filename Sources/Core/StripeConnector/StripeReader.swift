@@ -17,6 +17,7 @@ struct StripeReader {
 
     var reading: Reading {
         if answer.isLockedOut { return .rejected }
+        if operation.hasDerivedKey, answer.isKeyUsed { return .keyUsed }
         return switch (operation.kind, answer.call) {
         case (.prepare, .createIntent), (.prepare, .createSession): preparation
         case (.authorize, .confirm): answer.isSuccess ? hold(intent) : refusal

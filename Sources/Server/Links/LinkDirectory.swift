@@ -66,6 +66,11 @@ package actor LinkDirectory: LoopActor {
         parts.options.contains { $0.methods.contains { $0.rules != nil } }
     }
 
+    /// Whether a link of the mode is reached over HTTPS, in whatever state.
+    package nonisolated func hasProcessor(isLive: Bool) -> Bool {
+        parts.hasProcessor(isLive: isLive)
+    }
+
     /// The links whose processors' books can be read.
     package nonisolated var linksWithBooks: [LinkOptions] {
         parts.options.filter { parts.connector(of: $0.name) is any ProcessorBooks }

@@ -161,7 +161,7 @@ extension Attempt {
     fileprivate var wait: Wait? {
         switch state {
         case .pending: .answer
-        case .accepted: isPendingCharge ? .debit : .customer
+        case .accepted: awaitsFirstUse ? .restore : isPendingCharge ? .debit : .customer
         case .authorized: .hold
         // Their effects have the waits.
         case .reversing, .captured, .voided: nil

@@ -89,6 +89,8 @@ extension Payment {
         case .declined(.authorization(let number), _, _), .notSent(.authorization(let number), _):
             // The cardholder is asked instead.
             if case .actionRequired? = next { return [] }
+            // The first use of its key has the money: a failure would make the shop charge again.
+            if case .canceled? = next, attempts[number].refusal == .keyUsed { return [] }
             return failure(of: number, next: next)
         // A second success could make the shop deliver twice.
         case .captured(let capture) where hasReplacedCapture:

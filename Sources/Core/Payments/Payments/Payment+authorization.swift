@@ -207,6 +207,13 @@ extension Payment {
             arrangement?.usesPage = true
             arrangement?.prepares = true
         }
+        if arrangement?.keyTurn != nil {
+            // A payer who has to act again knows of the second payment, and needs a new code.
+            let needsNoPayer =
+                method.instrument.card != nil || method.instrument.kind.rules?.mechanism == .debit
+            arrangement?.keyTurn =
+                needsNoPayer ? keyTurn(at: link, mayRepeatLost: context.mayRepeatLost) : nil
+        }
         // In live mode only a processor over HTTPS has a page for the browser.
         let hasNoPage = isLive && arrangement == nil && presence.redirect != nil
         let presence = (hasNoPage ? presence.withoutChallenge : presence).stored

@@ -44,7 +44,9 @@ extension Payment {
         case .answered(let request, let answer):
             .success(decideAnswer(request, answer, context, &traces))
         case .notSent(let request):
-            .success(isPending(request) ? [.notSent(request, at: context.now)] : [])
+            .success(
+                isPending(request) || isUndecided(request) && awaitsFirstUse
+                    ? [.notSent(request, at: context.now)] : [])
         case .unanswered(let request, let reason):
             .success(decideUnknown(request, reason, context, &traces))
         case .approvedLate(let request):

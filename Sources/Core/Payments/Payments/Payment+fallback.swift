@@ -8,6 +8,7 @@ import Primitives
 //   certainly not sent                   yes, unless the gateway blocked it
 //   reversed, and that is acknowledged   yes, unless the gateway blocked it
 //   regional, and perhaps sent           no: its payer may still pay
+//   perhaps sent, after a restore        no, if its key is derived: that may have been used
 //   anything else                        no: money may be held
 //
 // A retry is a fallback at the same acquirer, after a crash in the gateway has lost an answer.
@@ -46,6 +47,10 @@ extension Payment {
         guard let cause = fallbackCause, context.route?.fallback == cause, let link = context.link,
             let last = attempts.last, !latestLinks.contains(link)
         else { return nil }
+        // The lost answer may have been the refusal of a used key.
+        if context.mayRepeatLost, cause == .reversed, last.arrangement?.keyTurn != nil {
+            return nil
+        }
         let asks = last.arrangement?.asksForChallenge ?? false
         guard !asks || context.linkChallenges else { return nil }
         return try? start(last.method, last.presence, link, context, &traces, challenges: asks)

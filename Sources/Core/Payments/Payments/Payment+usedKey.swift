@@ -3,7 +3,8 @@ public import Primitives
 // An attempt whose idempotency key the processor has seen before: a restore has lost its first use.
 //
 //   pending ─ key used ─▶ accepted ─┬─ a record has the first use ─▶ not sent, and that one resumed
-//                                   └─ no record can have it ─────▶ not sent
+//                                   ├─ its stand-in has it ────────▶ not sent, and canceled
+//                                   └─ no record can have it ──────▶ not sent
 //
 // Safety:
 // - It holds nothing, and takes no id from the answer: its close cannot reach the first use.
@@ -21,6 +22,32 @@ extension Attempt {
 }
 
 extension Payment {
+    /// The `Arrangement.keyTurn` of a new attempt. It stays where the last key is certainly unused.
+    /// After a restore it also stays where the processor may have refused that key unheard.
+    func keyTurn(at link: String, mayRepeatLost: Bool) -> Int {
+        guard
+            let last = attempts.last(where: { $0.link == link && $0.arrangement?.keyTurn != nil }),
+            let turn = last.arrangement?.keyTurn
+        else { return 0 }
+        let isUsedUp =
+            switch last.state {
+            // A processor keeps some refusals under their key. A preparation has its own.
+            case .notSent:
+                last.refusal == .keyUsed
+                    || last.refusal != nil && !mayRepeatLost
+                        && (last.processor != nil || last.arrangement?.prepares == false)
+            case .reversed(.timedOut), .reversed(.connectionLost), .reversed(.mismatchedAnswer):
+                !mayRepeatLost
+            case .reversed(.blocked), .reversed(.abandoned), .declined, .pending, .accepted,
+                .reversing, .authorized, .captured, .voided:
+                true
+            }
+        return isUsedUp ? turn + 1 : turn
+    }
+
+    /// Whether the last attempt waits for the outcome of an earlier call with its key.
+    public var awaitsFirstUse: Bool { attempts.last?.awaitsFirstUse == true }
+
     /// The events that start an attempt which a restore has lost. Nil where the payment has money,
     /// is canceled, or has an attempt that may hold some.
     ///

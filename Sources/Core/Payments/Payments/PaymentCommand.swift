@@ -164,6 +164,8 @@ public struct DecisionContext: Sendable {
     public var arrangement: Arrangement?
     /// Whether that link's processor authenticates cardholders itself.
     public var linkChallenges = false
+    /// Whether a new attempt may repeat one that a restore has lost.
+    public var mayRepeatLost = false
     /// The merchant's identity at that link; nil unless its acquirer assigns them.
     public var identity: AcquirerIdentity?
     /// Without one, a converted payment keeps its latest rate.

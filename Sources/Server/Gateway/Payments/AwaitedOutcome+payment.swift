@@ -130,6 +130,9 @@ extension Payment {
         case .authorized, .captured, .voided: .payment
         case .declined where waitsForCardholder(after: number): .payment
         case .notSent where isDeferred: .payment
+        // It is canceled as a duplicate, and a decline would ask for another try.
+        case .notSent where attempts[number].refusal == .keyUsed && statusName == .canceled:
+            .payment
         case .declined, .notSent, .reversed: .declined(attempt: number)
         }
     }

@@ -25,6 +25,8 @@ package actor Decider: LoopActor {
     private let reserves: BalanceReserves
     private let traces: TraceKeeper
     nonisolated let law: LawClerk
+    /// Set in a restored shard.
+    private var mayRepeatLost: (@Sendable (Payment) -> Bool)?
     private var lawful: LawfulDecisions {
         LawfulDecisions(decider: self, screener: screener, routing: routing)
     }
@@ -44,6 +46,11 @@ package actor Decider: LoopActor {
         self.reserves = reserves
         self.traces = traces
         loop = replica.host.loop
+    }
+
+    /// Has later decisions heed the restore of this shard.
+    func heedRestore(of shard: ShardGateway) {
+        mayRepeatLost = { [weak shard] in shard?.mayRepeatLostAttempt(of: $0) ?? true }
     }
 
     /// Decides a command on the payment's present state; a confirmation is screened first, and an
@@ -108,7 +115,7 @@ package actor Decider: LoopActor {
             now: clock.now(isLive: payment.isLive), link: link, fees: options.fees,
             currencies: routing.links?.options(of: link)?.currencies ?? .standard,
             route: found.route, clusterVersion: host.clusterVersion)
-        arrange(&context, for: payment.merchant)
+        arrange(&context, for: payment)
         return traces.use { [context] in
             payment.decideChallengeAfterDecline(redirect, in: context, traces: &$0)
         }
@@ -129,7 +136,7 @@ package actor Decider: LoopActor {
             currencies: links.options(of: found.link)?.currencies ?? .standard,
             route: storable(found.route),
             clusterVersion: host.clusterVersion)
-        arrange(&context, for: payment.merchant)
+        arrange(&context, for: payment)
         return traces.use { [context] in payment.decideFallback(in: context, traces: &$0) }
     }
 
@@ -144,7 +151,7 @@ package actor Decider: LoopActor {
             now: clock.now(isLive: payment.isLive), link: last.trace.link, fees: options.fees,
             currencies: links.options(of: last.trace.link)?.currencies ?? .standard,
             clusterVersion: host.clusterVersion)
-        arrange(&context, for: payment.merchant)
+        arrange(&context, for: payment)
         return traces.use { [context] in payment.decideRetry(in: context, traces: &$0) }
     }
 
@@ -219,7 +226,7 @@ package actor Decider: LoopActor {
             currencies: currencies ?? .standard,
             route: route.map(storable), clusterVersion: host.clusterVersion)
         context.converter = converter
-        arrange(&context, for: payment.merchant)
+        arrange(&context, for: payment)
         return traces.use { [context] in payment.decide(command, in: context, traces: &$0) }
     }
 
@@ -228,14 +235,18 @@ package actor Decider: LoopActor {
     }
 
     /// Adds the ways of the link's processor.
-    private func arrange(_ context: inout DecisionContext, for merchant: MerchantID) {
+    private func arrange(_ context: inout DecisionContext, for payment: Payment) {
         guard let link = context.link, let links = routing.links else { return }
-        context.identity = traces.identity(of: merchant, at: link)
+        context.identity = traces.identity(of: payment.merchant, at: link)
+        context.mayRepeatLost = mayRepeatLost?(payment) ?? false
         let abilities = links.connector(of: link).abilities
         guard abilities.holdsFirst else { return }
         context.linkChallenges = abilities.challenges
         context.arrangement = Arrangement(
             payee: links.options(of: link)?.payee ?? .gateway, prepares: abilities.prepares)
+        guard host.clusterVersion.supports(.derivedKeys) else { return }
+        context.arrangement?.naming = abilities.naming
+        context.arrangement?.keyTurn = abilities.takesDerivedKeys ? 0 : nil
     }
 }
 

@@ -57,7 +57,7 @@ struct EffectRetries {
     ) -> PaymentCommand? {
         switch reading {
         case .approved, .deferred, .accepted, .prepared, .received: return nil
-        case .declined, .rejected, .unknown, .notFound, .follow:
+        case .declined, .rejected, .unknown, .notFound, .follow, .keyUsed:
             guard let refusal = refusal(), !refusal.isTemporary, explained.insert(sequence).inserted
             else { return nil }
             return .processor(.refused(sequence: sequence, refusal))

@@ -85,12 +85,23 @@ struct PaymentCommands {
             throw .object(.method(refusal))
         }
         let (merchant, now) = (context.merchant, shard.clock.now(isLive: request.isLive))
-        let stem = IdentifierStem(slot: merchant.stem.slot, at: now, random: shard.random)
+        let id: PaymentID
+        do {
+            id = try await PaymentIdentity(shard: shard, owner: context.owner)
+                .id(of: new, key.claim, at: now)
+        } catch { return .failure(.adopted(error.id)) }
         let creation = PaymentCreated(
-            id: PaymentID(stem: stem), merchant: merchant, isLive: request.isLive, at: now,
+            id: id, merchant: merchant, isLive: request.isLive, at: now,
             terms: terms, clientSecret: Base62.random(25, from: shard.random), method: method)
         if case .failure(let refusal) = Payment.decideCreate(creation) { throw refusal }
         guard new.confirm else {
+            // A restored shard may be adopting a payment under this id.
+            let lanes: [Lane] = shard.onLoop { $0.openedAt } == nil ? [] : [.payment(id)]
+            for lane in lanes { await shard.lanes.enter(lane) }
+            defer { shard.lanes.leave(lanes) }
+            if !lanes.isEmpty, await shard.replica.payment(id) != nil {
+                return .failure(.adopted(id))
+            }
             facts.append(
                 .payment(PaymentScope(Payment(creation)), base: 0, events: [.created(creation)]))
             facts.append(.keyCompleted(key, .payment, payment: creation.id))

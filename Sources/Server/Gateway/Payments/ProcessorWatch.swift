@@ -1,3 +1,4 @@
+import Clearing
 import Cluster
 package import Connectors
 import Environment
@@ -21,7 +22,9 @@ struct ProcessorWatch {
 
     /// Starts to wait for whatever the processor has accepted of the payment.
     func start(_ payment: Payment) {
-        if payment.awaitedAttempt != nil {
+        if payment.awaitsFirstUse {
+            awaitFirstUse(after: .zero)
+        } else if payment.awaitedAttempt != nil {
             pollPayer()
         } else if let accepted = payment.accepted {
             poll(accepted.attempt, after: Self.firstPause)
@@ -45,6 +48,44 @@ struct ProcessorWatch {
             await ask(.lookUp)
             poll(attempt, after: min(pause * 2, Self.pauseMax))
         }
+    }
+
+    /// Ends an attempt whose key was used, once the records tell. Those that have its first use
+    /// end it themselves, unless they came while it was pending.
+    private func awaitFirstUse(after pause: Duration) {
+        after(pause) {
+            guard let payment = await shard.replica.payment(id),
+                let attempt = payment.attempts.last,
+                attempt.awaitsFirstUse
+            else { return }
+            // Money is adopted before its window closes, so the stand-in is read second.
+            let isKnown = areRecordsComplete(for: attempt, of: payment)
+            let end = PaymentCommand.notSent(.authorization(attempt: attempt.number))
+            if await shard.hasStandIn(for: id) {
+                await advance(PaymentInput(first: end, then: .cancel(reason: .duplicate)))
+            } else if isKnown {
+                await advance(PaymentInput(end))
+            } else {
+                if pause == .zero {
+                    // The records take longer than any caller waits.
+                    let actor = await shard.transaction(id)
+                    await actor.endPatience()
+                    await shard.passivate(actor)
+                }
+                awaitFirstUse(after: min(max(pause * 2, .seconds(1)), Self.pauseMax))
+            }
+        }
+    }
+
+    /// The original may have fallen back to any link, and no record has a debit that is still under
+    /// way. Without a restore the key is that of a copy: an hour lets that shut this cluster out.
+    private func areRecordsComplete(for attempt: Attempt, of payment: Payment) -> Bool {
+        let owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
+        let isRestored = shard.onLoop { $0.openedAt } != nil
+        let seconds = Int64(attempt.lifetimeSeconds ?? (isRestored ? 0 : 3600))
+        let end = attempt.created.advanced(byMilliseconds: seconds * 1000)
+        return !shard.window.mayLackAttempts(of: owner)
+            && (seconds == 0 || shard.clock.now(isLive: payment.isLive) >= end)
     }
 
     /// The pauses grow without a limit: 14 days take 29 polls.

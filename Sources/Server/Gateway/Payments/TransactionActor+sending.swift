@@ -180,6 +180,7 @@ extension TransactionActor {
         guard let number = interruption?.attempt, number == payment.attempts.count - 1,
             payment.attempts[number].presence.restoring(proof) != nil
         else { return false }
+        if payment.attempts[number].refusal == .keyUsed { return true }
         if let place = written[.authorization(attempt: number)] {
             // Otherwise the acquirer has hung up.
             return place.connection == nil || place.ownerEnd != nil
@@ -267,7 +268,10 @@ extension TransactionActor {
         }
         let input = outcome(of: reply, to: request, term.map { (links, $0) }, sendBy: sendBy) {
             answer in
-            connector.read(answer, to: operation).input(
+            let reading = connector.read(answer, to: operation)
+            // If its first use has moved no money, it is retried under the next key.
+            if reading == .keyUsed { interruption = Interruption(attempt) }
+            return reading.input(
                 for: request, operation, sentVerificationCode: code != nil,
                 acceptedFor: connector.abilities.acceptedLifetime
             ).explained(by: connector.refusal(in: answer), of: operation)

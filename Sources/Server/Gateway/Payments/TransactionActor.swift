@@ -334,6 +334,8 @@ package actor TransactionActor: LoopActor {
         await advance(nil)
     }
 
+    func endPatience() async { for id in pendingCommands.map(\.id) { await patienceEnded(id) } }
+
     private func patienceEnded(_ commandID: UInt64) async {
         guard pendingCommands.contains(where: { $0.id == commandID }) else { return }
         await hold()

@@ -165,6 +165,7 @@ package actor ShardGateway: LoopActor {
             (isClosed, openedAt) = (true, restoration.openedAt)
             doubts = await replica.windowOfDoubt()
             guard openedAt != nil else { return }
+            await decider.heedRestore(of: self)
         }
         await takeUpWork()
     }

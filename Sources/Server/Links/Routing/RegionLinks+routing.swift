@@ -33,7 +33,16 @@ extension RegionLinks {
         let request = RoutingRequest(
             payment, method, kind, jurisdiction: settings.jurisdiction,
             merchantCountry: merchantCountry)
-        let (policy, chance) = (settings.policy(of: payment.id), parts.random.next())
+        let policy = settings.policy(of: payment.id)
+        var chance = parts.random.next()
+        if parts.hasProcessor(isLive: payment.isLive) {
+            // A retry after a restore has the same id, and should meet the processor that knows it.
+            let seed = payment.id.stem.text.utf8.reduce(UInt64(tried.count)) {
+                $0 &* 131 &+ UInt64($1)
+            }
+            var random = SeededRandom(seed: seed)
+            chance = random.next()
+        }
         let found = routing?.router.route(
             request, by: policy, among: standings, at: loop.now, chance: chance)
         guard found == nil, tried.isEmpty else { return found }

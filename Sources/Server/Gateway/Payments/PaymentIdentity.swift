@@ -1,0 +1,117 @@
+import Clearing
+import Cluster
+import Environment
+import Links
+import Payments
+import Primitives
+import Vault
+
+/// Gives a new payment its id. Where a processor over HTTPS may get the payment, the id follows
+/// from the shop's key or the device's number, so that a retry has the same one in a restored
+/// cluster. The processor's key follows from the id. Loop only.
+struct PaymentIdentity {
+    let shard: ShardGateway
+    let owner: MerchantMode
+
+    /// The ids of one key and amount: each use after the key has expired takes the next, for one
+    /// read more. Further payments get random ids.
+    private static let useCountMax = 32
+    /// Less than a key's lifetime, so that a payment of this age has lost its key in a restore.
+    private static let keptMilliseconds: Int64 = 24 * 3_600_000
+
+    /// Fails for the retry of a payment that a restore has adopted.
+    func id(of new: NewPayment, _ claim: IdempotencyClaim, at now: Timestamp)
+        async throws(AdoptedPayment)
+        -> PaymentID
+    {
+        let slot = owner.merchant.stem.slot
+        if let seed = seed(of: new, claim) {
+            for use in 0..<Self.useCountMax {
+                let id = Self.id(in: owner.merchant, of: seed + [UInt8(use)])
+                guard let earlier = await shard.replica.payment(id) else { return id }
+                // A device never uses a number again.
+                if claim.isMinted || hasLostKey(earlier, at: now) {
+                    throw AdoptedPayment(id: id)
+                }
+            }
+        }
+        return PaymentID(stem: IdentifierStem(slot: slot, at: now, random: shard.random))
+    }
+
+    /// The key's digest is keyed by the keyring, which a restored copy shares with its original.
+    /// Of the parameters only the amount counts: a card that is saved again has another id.
+    private func seed(of new: NewPayment, _ claim: IdempotencyClaim) -> [UInt8]? {
+        guard shard.routing.directory.hasProcessor(isLive: owner.isLive),
+            shard.host.clusterVersion.supports(.derivedKeys)
+        else { return nil }
+        var writer = ByteWriter()
+        writer.fields("sunny payment id 1", owner.merchant, owner.isLive)
+        if !claim.isMinted {
+            let amount = new.terms.amount
+            writer.fields(0, claim.keyDigest, amount.minorUnits, amount.currency.code)
+        } else if let sale = new.presence?.offline, let device = sale.device {
+            writer.fields(1, device, sale.number)
+        } else {
+            return nil
+        }
+        return writer.bytes
+    }
+
+    private static func id(in merchant: MerchantID, of seed: [UInt8]) -> PaymentID {
+        let digits = sha256Digest(of: seed).map { Base62.alphabet[Int($0) % 62] }
+        let text = Array(merchant.stem.text.utf8.prefix(3)) + digits
+        return PaymentID(stem: IdentifierStem(utf8: text.prefix(IdentifierStem.characterCount))!)
+    }
+
+    private func hasLostKey(_ payment: Payment, at now: Timestamp) -> Bool {
+        guard shard.onLoop({ $0.openedAt }) != nil else { return false }
+        return now < payment.created.advanced(byMilliseconds: Self.keptMilliseconds)
+            || shard.wasRestoredLately
+                && payment.terms.metadata.contains { $0.key == "sunny_adopted" }
+    }
+}
+
+struct AdoptedPayment: Error {
+    let id: PaymentID
+}
+
+/// Checks in the payment's lane that a restored shard has not adopted the money which a
+/// confirmation asks for: under the id of a new payment, or under its stand-in.
+struct StandInParticipant: PaymentParticipant {
+    func takesPart(in payment: Payment, of shard: ShardGateway) -> Bool {
+        shard.onLoop { $0.openedAt } != nil && payment.statusName.takesMethod
+    }
+
+    func admit(
+        _ order: inout PaymentOrder, on payment: Payment, in shard: ShardGateway
+    ) async -> Objection? {
+        guard case .confirm = order.command else { return nil }
+        let isTaken =
+            order.creation == nil
+            ? await shard.hasStandIn(for: payment.id)
+            : await shard.replica.payment(payment.id) != nil
+        return isTaken ? .failure(.adopted(order.creation?.id ?? payment.id.standIn)) : nil
+    }
+}
+
+extension ShardGateway {
+    /// Whether a restore has adopted money of this payment as another payment. Loop only.
+    nonisolated func hasStandIn(for id: PaymentID) async -> Bool {
+        guard onLoop({ $0.openedAt }) != nil else { return false }
+        return await replica.payment(id.standIn).map { $0.statusName != .canceled } ?? false
+    }
+
+    /// Whether a key that the last restore has lost would still be kept. Loop only.
+    nonisolated var wasRestoredLately: Bool {
+        onLoop { $0.openedAt }.map {
+            clock.nextStamp() < $0.advanced(byMilliseconds: IdempotencyRecord.lifetimeMilliseconds)
+        } ?? false
+    }
+
+    /// Whether an attempt may repeat one that a restore has lost. Loop only.
+    nonisolated func mayRepeatLostAttempt(of payment: Payment) -> Bool {
+        wasRestoredLately
+            || window.mayLackAttempts(
+                of: MerchantMode(merchant: payment.merchant, isLive: payment.isLive))
+    }
+}

@@ -1,0 +1,62 @@
+"""A shop retries a payment that a restore has lost, and the processor charges it once."""
+
+from pathlib import Path
+
+import pytest
+import stripe
+from support.processors import Processor, running_processor
+from support.site import Site
+from support.waiting import eventually
+from test_processor_books import cluster_at
+from test_restore_window import lost_after, opened
+
+pytestmark = pytest.mark.long
+
+
+def story(processor: Processor, amount: int) -> list[str]:
+    return [it.kind for it in processor.lines(amount)]
+
+
+def test_stripe_refuses_a_retry_and_its_list_decides(site: Site, tmp_path: Path) -> None:
+    with running_processor("stripe", tmp_path / "stripe") as processor:
+        original = cluster_at(site, processor)
+        lost: list[str] = []
+
+        def unarchived() -> None:
+            lost.append(original.pay(7000, key="sale").id)
+            lost.append(original.pay(8000, key="hold", capture_method="manual").id)
+
+        copy = lost_after(original, unarchived)
+        opened(copy)
+        copy.await_all_ready()
+        with pytest.raises(stripe.StripeError, match=lost[0]) as refusal:
+            copy.pay(7000, key="sale")
+        assert refusal.value.code == "duplicate_of_adopted_payment"
+        assert story(processor, 7000) == ["hold", "capture"]
+
+        # The list has no capture of the lost hold, so the retry goes on under the next key.
+        hold = copy.pay(8000, key="hold", capture_method="manual")
+        assert (hold.id, hold.status) == (lost[1], "requires_capture")
+        assert len(copy.v1.charges.list({"payment_intent": hold.id}).data) == 2
+        assert copy.pay(7000, key="another sale").status == "succeeded"
+
+
+def test_a_retry_at_adyen_waits_for_the_report(site: Site, tmp_path: Path) -> None:
+    with running_processor("adyen", tmp_path / "adyen") as processor:
+        original = cluster_at(site, processor)
+        copy = lost_after(original, lambda: original.pay(7000, key="sale"))
+        assert opened(copy) == ["adyen"]
+        copy.await_all_ready()
+
+        retry = copy.pay(7000, key="sale", metadata={"order": "7"})
+        assert retry.status == "processing"
+        copy.kill(*copy.names)
+        copy.start()
+        assert copy.payments()[7000].status == "processing"
+
+        processor.control("settle")
+        eventually(lambda: copy.payments()[7000].status == "succeeded")
+        assert [(it.id, it.metadata["order"]) for it in copy.v1.payment_intents.list()] == [
+            (retry.id, "7")
+        ]
+        assert story(processor, 7000) == ["hold", "capture"]
