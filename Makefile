@@ -376,6 +376,11 @@ bench-operations: build setup ## Measure the cost of telemetry and backups, and 
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_operations.py $(ARGS)
 
+.PHONY: bench-snapshot
+bench-snapshot: build setup ## Measure a snapshot of 17 GiB under payments, with an interruption.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  bench_snapshot.py $(ARGS)
+
 .PHONY: bench-filings
 bench-filings: build setup ## Measure the time and memory of a CESOP report.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \

@@ -148,6 +148,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} is 85 % full."
+      - alert: SunnySnapshotLacksRoom
+        expr: max_over_time(sunny_snapshot_missing_room_bytes[1m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The disk of {{ $labels.instance }} has no room for a snapshot, so a replica stays
+            missing.
       - alert: SunnyBackupOld
         expr: sunny_backup_age_seconds > 26 * 3600
         for: 1h

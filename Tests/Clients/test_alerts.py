@@ -33,6 +33,7 @@ NOT_AFTER = 'sunny_certificate_not_after_seconds{certificate="%s"}'
 # No fault of the harness causes these: a series that is well, and one that is not.
 SERIES_ALERTS = {
     "DiskLow": ("sunny_disk_free_bytes", "50+0", "10+0"),
+    "SnapshotLacksRoom": ('sunny_snapshot_missing_room_bytes{side="sender"}', "0+0", "9+0"),
     "BackupOld": ("sunny_backup_age_seconds", "86400+0", "100000+0"),
     "ArchiveBehind": ("sunny_archive_lag_seconds", "10+0", "0+15"),
     "WorkWaitsForArchive": ("sunny_archive_awaited", "0+0", "1+0"),

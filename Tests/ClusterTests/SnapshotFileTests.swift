@@ -67,14 +67,52 @@ struct SnapshotFileTests {
     private static func check(
         _ bytes: [UInt8], checksum: UInt32? = nil, position: LogPosition = position,
         byteCount: Int? = nil, _ isSound: (AggregateRow) -> Bool = { _ in true }
-    ) throws(SnapshotReadError) -> [[AggregateRow]] {
-        var reader = try SnapshotReader.check(
-            BytesFile(bytes), group: group, position: position,
+    ) throws(SnapshotFlaw) -> [[AggregateRow]] {
+        var reader = SnapshotReader(SnapshotHeader(group: group, position: position))
+        let blocks = try reader.take(bytes, isSound)
+        try reader.finish(
             byteCount: UInt64(byteCount ?? bytes.count),
-            checksum: checksum ?? CRC32C.checksum(bytes), isSound)
-        var blocks: [[AggregateRow]] = []
-        while let block = try reader.next() { blocks.append(block) }
+            checksum: checksum ?? CRC32C.checksum(bytes))
         return blocks
+    }
+
+    @Test("Pieces of any size give the same blocks, also when the reader restarts after each")
+    func pieces() throws {
+        let (bytes, checksum) = try Self.write(Self.blocks)
+        let header = SnapshotHeader(group: Self.group, position: Self.position)
+        for size in 1...bytes.count {
+            var (reader, blocks) = (SnapshotReader(header), [[AggregateRow]]())
+            while reader.byteCount < bytes.count {
+                let before = reader.bookmark
+                blocks += try reader.take(Array(bytes[reader.byteCount...].prefix(size))) { _ in
+                    true
+                }
+                guard reader.bookmark != before else { continue }
+                var writer = ByteWriter()
+                reader.bookmark.encode(to: &writer)
+                var stored = ByteReader(writer.bytes)
+                let bookmark = try SnapshotReader.Bookmark(from: &stored, of: Self.group)
+                #expect(bookmark == reader.bookmark)
+                reader = SnapshotReader(header, from: bookmark)
+            }
+            try reader.finish(byteCount: UInt64(bytes.count), checksum: checksum)
+            #expect(blocks == Self.blocks)
+        }
+    }
+
+    @Test("A snapshot goes on beyond 16 GiB")
+    func large() throws {
+        let blocks = Array(try Self.write(Self.blocks).bytes[28...])
+        var writer = ByteWriter()
+        writer.fields(UInt64(17 << 30), UInt8(0), String?.none)
+        writer.writeFixed(UInt32(7))
+        var stored = ByteReader(writer.bytes)
+        var reader = SnapshotReader(
+            SnapshotHeader(group: Self.group, position: Self.position),
+            from: try SnapshotReader.Bookmark(from: &stored, of: Self.group))
+        #expect(try reader.take(blocks) { _ in true } == Self.blocks)
+        try reader.finish(
+            byteCount: UInt64(17 << 30 + blocks.count), checksum: CRC32C.checksum(blocks, from: 7))
     }
 
     @Test("Blocks are read as they were written, and a shard without rows has none")
@@ -89,25 +127,25 @@ struct SnapshotFileTests {
         let (bytes, checksum) = try Self.write(Self.blocks)
         let count = bytes.count
         #expect(
-            throws: SnapshotReadError.flawed(.byteCount(found: count, promised: UInt64(count + 1)))
+            throws: SnapshotFlaw.byteCount(found: count, promised: UInt64(count + 1))
         ) { try Self.check(bytes, byteCount: count + 1) }
-        #expect(throws: SnapshotReadError.flawed(.checksum)) {
+        #expect(throws: SnapshotFlaw.checksum) {
             try Self.check(bytes, checksum: checksum ^ 1)
         }
-        #expect(throws: SnapshotReadError.flawed(.otherPosition(Self.position))) {
+        #expect(throws: SnapshotFlaw.otherPosition(Self.position)) {
             try Self.check(bytes, position: LogPosition(index: 70, term: 5))
         }
         let foreign = try Self.write(Self.blocks, group: GroupID(9)).bytes
-        #expect(throws: SnapshotReadError.flawed(.otherGroup(GroupID(9)))) {
+        #expect(throws: SnapshotFlaw.otherGroup(GroupID(9))) {
             try Self.check(foreign)
         }
         var later = bytes
         later[4] = 2
-        #expect(throws: SnapshotReadError.flawed(.unsupportedVersion(2))) {
+        #expect(throws: SnapshotFlaw.unsupportedVersion(2)) {
             try Self.check(later)
         }
-        #expect(throws: SnapshotReadError.flawed(.notASnapshot)) { try Self.check([]) }
-        #expect(throws: SnapshotReadError.flawed(.notASnapshot)) {
+        #expect(throws: SnapshotFlaw.notASnapshot) { try Self.check([]) }
+        #expect(throws: SnapshotFlaw.notASnapshot) {
             try Self.check([0] + bytes.dropFirst())
         }
     }
@@ -116,7 +154,7 @@ struct SnapshotFileTests {
     func rows() throws {
         let bytes = try Self.write(Self.blocks).bytes
         let second = 28 + 4 + bytes.count(ofBlockAt: 28)
-        #expect(throws: SnapshotReadError.flawed(.block(offset: second))) {
+        #expect(throws: SnapshotFlaw.block(offset: second)) {
             try Self.check(bytes) { $0.payload.count < 300 }
         }
         for rows in [
@@ -124,12 +162,12 @@ struct SnapshotFileTests {
             [Self.row(2, "a"), Self.row(1, "b")],
         ] {
             let together = try Self.write([rows]).bytes
-            #expect(throws: SnapshotReadError.flawed(.order(offset: 28))) {
+            #expect(throws: SnapshotFlaw.order(offset: 28)) {
                 try Self.check(together)
             }
             let apart = try Self.write(rows.map { [$0] }).bytes
             let place = 28 + 4 + apart.count(ofBlockAt: 28)
-            #expect(throws: SnapshotReadError.flawed(.order(offset: place))) {
+            #expect(throws: SnapshotFlaw.order(offset: place)) {
                 try Self.check(apart)
             }
         }
@@ -142,17 +180,16 @@ struct SnapshotFileTests {
         var random = SeededRandom(seed: 41)
         var readCount = 0
         var flawCount = 0
-        func look(_ changed: [UInt8]) throws {
-            do throws(SnapshotReadError) {
+        func look(_ changed: [UInt8]) {
+            do throws(SnapshotFlaw) {
                 let keys = try Self.check(changed).joined().map(\.key)
                 #expect(Set(keys).count == keys.count)
                 readCount += 1
             } catch {
-                guard case .flawed = error else { throw error }
                 flawCount += 1
             }
         }
-        for end in 0..<bytes.count { try look(Array(bytes[..<end])) }
+        for end in 0..<bytes.count { look(Array(bytes[..<end])) }
         for _ in 0..<20_000 {
             var changed = bytes
             for _ in 0..<Int.random(in: 1...3, using: &random) {
@@ -164,7 +201,7 @@ struct SnapshotFileTests {
                 default: changed.insert(UInt8(truncatingIfNeeded: random.next()), at: place)
                 }
             }
-            try look(changed)
+            look(changed)
         }
         #expect(readCount > 100 && flawCount > 10_000)
     }

@@ -14,7 +14,7 @@ import ScriptKit
 //   deliver to=2 from=1 type=append count=1 | drop … | duplicate … | reverse (the network's order)
 //   persist 1 count=1 | apply 1 | stabilize 1 2 3 quiet | elect 1 (campaign, stabilize, quietly)
 //   crash 2 | damage 2 at=3 (while it is down) | restart 2 | compact 1 through=5
-//   snapshot 1 for=2 bytes=100 at=5 | unavailable 1 for=2 | installed 2 | rejected 2
+//   snapshot 1 for=2 bytes=100 at=5 kept | unavailable 1 for=2 | installed 2 | rejected 2
 //   busy 1 (reads and stores no chunks until …) | idle 1
 //   support 2 3 for=1 epoch=1 ms=5000 untrusted | withdraw 2 3 from=1 | expire 1 of=2
 //   clock 2 ahead=50 (ms) | forge append to=2 from=1 term=5 … (and whether it changed anything)
@@ -117,9 +117,7 @@ extension ScriptedGroup {
             members[try member(command)]?.disk.damage(at: index)
         case "restart": try restart(try member(command))
         default:
-            compact(
-                try member(command), through: try command.integer("through"),
-                snapshotByteCount: try command.integer("snapshot", default: 0))
+            compact(try member(command), through: try command.integer("through"))
         }
     }
 

@@ -43,8 +43,9 @@ extension ScriptedGroup {
         // The state machine's content there: the payloads of the commands up to it.
         snapshots[number] = Array(member.applied.prefix { $0.index <= index })
         let peer = MemberID(try command.integer("for"))
+        let keepsLog = command.hasFlag("kept")
         run(id) { instance, _, directives in
-            instance.onSnapshotPrepared(descriptor, for: peer, &directives)
+            instance.onSnapshotPrepared(descriptor, for: peer, keepsLog: keepsLog, &directives)
         }
     }
 

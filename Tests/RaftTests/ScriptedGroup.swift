@@ -68,11 +68,10 @@ struct ScriptedGroup {
         add(id, disk: member.disk, starts: member.starts + 1)
     }
 
-    mutating func compact(_ id: MemberID, through index: LogIndex, snapshotByteCount: Int = 0) {
+    mutating func compact(_ id: MemberID, through index: LogIndex) {
         let moment = moment(of: id)
         guard var member = members[id] else { return }
-        let base = member.instance.compact(
-            through: index, snapshotByteCount: snapshotByteCount, moment)
+        let base = member.instance.compact(through: index, moment)
         if base.index > member.disk.base.index {
             member.disk.base = base
             member.disk.configuration = member.instance.configuration(at: base.index)

@@ -99,10 +99,10 @@ final class ShardMember {
             log: log.groups[ClusterNode.livenessGroup], network: incarnation.network,
             connections: connections, sealer: sealer, halt: incarnation.halt,
             seed: incarnation.random.next())
-        let snapshots = SnapshotStorage(
+        var snapshots = SnapshotStorage(
             fileSystem: incarnation.files, directory: "/data/snapshots",
             worker: incarnation.makeWorker(), writer: incarnation.makeWorker())
-        try snapshots.prepare()
+        try snapshots.prepare(resumingIn: store)
         let replica = Replica<Nothing>(
             group: GroupID(0), node: node, loop: loop, journal: journal,
             log: log.groups[GroupID(0)],

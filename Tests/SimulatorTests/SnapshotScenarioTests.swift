@@ -1,3 +1,4 @@
+import Cluster
 import Simulator
 import Testing
 
@@ -42,6 +43,28 @@ import Testing
             #expect(verdict.violations.isEmpty, "seed \(seed)")
             #expect(verdict.installedCount >= 1, "seed \(seed)")
         }
+    }
+
+    @Test("a snapshot waits for room, resumes after a kill, and outlives the log", .tags(.long))
+    func interrupted() throws {
+        var options = SnapshotScenario.Options()
+        options.interruptsTransfer = true
+        var (lackCount, resumedCount, entryCount): (Int, Int, UInt64) = (0, 0, 0)
+        for seed in 1...5 as ClosedRange<UInt64> {
+            let verdict = try SnapshotScenario.run(seed: seed, options: options)
+            #expect(verdict.violations.isEmpty, "seed \(seed)")
+            #expect(!verdict.staleRowsRemain, "seed \(seed)")
+            for notice in verdict.notices {
+                switch notice {
+                case .lacksRoom: lackCount += 1
+                case .resumed(let count, _) where count > 2048: resumedCount += 1
+                case .delivered(_, let count): entryCount += count
+                case .abandoned(.flawed(let flaw), _): Issue.record("seed \(seed): \(flaw)")
+                default: break
+                }
+            }
+        }
+        #expect(lackCount > 0 && resumedCount > 0 && entryCount > 0)
     }
 
     @Test("a seed keeps every promise, and goes the same way twice")

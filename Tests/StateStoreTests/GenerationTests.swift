@@ -148,6 +148,26 @@ struct GenerationTests {
         try Self.expectNew(store)
     }
 
+    @Test("A resumed generation keeps its rows; an abandoned or installed one is over")
+    func resumed() throws {
+        let store = try StateStore.openInMemory()
+        try Self.filled(store)
+        let first = try store.beginGeneration(of: Self.group)
+        try store.write(Array(Self.new[..<2]), to: first)
+        store.abandonGenerations()
+        #expect(store.resumeGeneration(first.number, of: Self.group) == first)
+        let other = try store.beginGeneration(of: Self.group)
+        try store.write(Self.new, to: other)
+        store.abandon(other)
+        #expect(try store.removeStaleRows(limit: 100) == Self.new.count)
+        try Self.expectOld(store)
+        // The rows behind a bookmark arrive again.
+        try store.write(Array(Self.new[1...]), to: first)
+        try store.install(first, Self.snapshot)
+        try Self.expectNew(store)
+        #expect(store.resumeGeneration(first.number, of: Self.group) == nil)
+    }
+
     @Test("A snapshot that does not go beyond the stored state is refused and changes nothing")
     func wentBack() throws {
         let store = try StateStore.openInMemory()

@@ -20,17 +20,16 @@ struct StateFileTests {
         try second.close()
     }
 
-    @Test("A checkpoint does not wait for an export, and writes go on")
+    @Test("A checkpoint beside an export syncs the log without waiting, and writes go on")
     func checkpointBesideExport() throws {
         let folder = TemporaryFolder()
         let store = try StateStore.open(path: folder.state)
         try store.write([batch(7, [row("a")])])
         _ = try store.checkpoint()
         _ = try store.export(GroupID(0), countMax: 1, byteCountMax: 1) { _, _ in
-            #expect(throws: StateStoreError.busy(operation: "checkpoint")) {
-                try store.checkpoint()
-            }
             #expect(throws: Never.self) { try store.write([batch(8, [row("b")])]) }
+            #expect((try? store.checkpoint()) == [GroupID(0): 8])
+            #expect(folder.byteCount("state.sqlite-wal") > 0)
             return false
         }
         #expect(try store.checkpoint() == [GroupID(0): 8])

@@ -1,4 +1,5 @@
 import Admin
+import Cluster
 import Gateway
 import Journal
 import Links
@@ -95,6 +96,37 @@ final class NoticeLog: Sendable {
             logger.info(
                 "stored state repaired",
                 metadata: ["shard": "\(GroupName.short(group))", "from": "\(member)"])
+        case .snapshot(let group, let notice): tell(notice, of: GroupName.short(group))
+        }
+    }
+
+    private func tell(_ notice: SnapshotNotice, of shard: String) {
+        func log(_ level: Logger.Level, _ text: String, _ facts: [String: Any]) {
+            var metadata = facts.mapValues { Logger.MetadataValue.string("\($0)") }
+            metadata["shard"] = "\(shard)"
+            if level > .info {
+                // A flaw that stays is found again several times a second.
+                let key = "\(text) \(shard) \(facts["reason"] ?? "")"
+                guard let heldBack = stalls.withLock({ $0.admit(key, at: loop.now) }) else {
+                    return
+                }
+                metadata["not_logged"] = "\(heldBack)"
+            }
+            logger.log(level: level, "\(text)", metadata: metadata)
+        }
+        switch notice {
+        case .made(let count): log(.info, "snapshot made", ["bytes": count])
+        case .delivered(let member, let count):
+            log(.info, "snapshot delivered", ["to": member, "entries_from_disk": count])
+        case .resumed(let count, let total):
+            log(.info, "snapshot resumed", ["bytes": count, "total_bytes": total])
+        case .installed(let count): log(.info, "snapshot installed", ["bytes": count])
+        case .abandoned(let reason, let count):
+            log(.warning, "snapshot abandoned", ["reason": reason, "bytes": count])
+        case .lacksRoom(let count):
+            log(.error, "snapshot waits for room on this disk", ["missing_bytes": count])
+        case .needsUpgrade(let member):
+            log(.error, "snapshot above 16 GiB waits for its receiver's upgrade", ["to": member])
         }
     }
 

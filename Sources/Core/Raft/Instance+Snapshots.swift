@@ -5,11 +5,14 @@ public import Primitives
 // Leader: prepareSnapshot ─▶ onSnapshotPrepared ─ offer ─▶ (how much do you have?) ─▶ readSnapshot
 // ─▶ onSnapshotRead ─ chunk ─▶ … until everything is stored. One chunk is on its way at a time; a
 // lost one is asked for by repeating the offer, so a transfer goes on where it stopped, also after
-// a new connection.
+// a new connection. The log may be compacted meanwhile, if the shell keeps the entries behind the
+// snapshot: the member's next `prepareSnapshot` is then answered with those (`sendCompacted`).
 //
 //   intake      event                         to          function
 //   ----------  ----------------------------  ----------  -------------------
 //   none        offer of something newer      receiving   onSnapshotOffer
+//   none        a start finds a stored part   receiving   resumeSnapshot
+//   receiving   the shell gives it up         none        abandonSnapshot
 //   receiving   offer of the same             receiving   onSnapshotOffer
 //   receiving   offer of another, as new      receiving   onSnapshotOffer
 //   receiving   offer in a later term         receiving   onSnapshotOffer
@@ -20,9 +23,39 @@ public import Primitives
 //   installing  rejected (checksum)           none        onSnapshotRejected
 
 extension Instance {
-    /// The shell has a snapshot for `peer`, at or behind the start of the log.
+    /// Another member's position, as its leader sees it.
+    public struct Standing: Hashable, Sendable {
+        /// The last entry that its disk is known to hold.
+        public let match: LogIndex
+        public let isReachable: Bool
+        /// Whether a `prepareSnapshot` for it is unanswered.
+        public let awaitsSnapshot: Bool
+    }
+
+    /// Nil unless this member leads, and `peer` is a member.
+    public func standing(of peer: MemberID, _ moment: Moment) -> Standing? {
+        guard let place = place(of: peer) else { return nil }
+        let progress = leader.progress[place]
+        return Standing(
+            match: progress.match, isReachable: isReachable(progress, moment),
+            awaitsSnapshot: progress.state == .snapshot(.awaited))
+    }
+
+    /// Sends committed entries that the log has dropped, in place of a snapshot. The wait for one
+    /// ends when the member acknowledges the start of the log.
+    public func sendCompacted(
+        _ append: Message.Append, to peer: MemberID, _ directives: inout [Directive]
+    ) {
+        guard place(of: peer) != nil else { return }
+        directives.append(.send(message(to: peer, .append(append))))
+    }
+
+    /// The shell has a snapshot for `peer`.
+    ///
+    /// - Parameter keepsLog: whether the shell keeps the entries between it and the log's start.
     public mutating func onSnapshotPrepared(
-        _ descriptor: SnapshotDescriptor, for peer: MemberID, _ directives: inout [Directive]
+        _ descriptor: SnapshotDescriptor, for peer: MemberID, keepsLog: Bool = false,
+        _ directives: inout [Directive]
     ) {
         guard let place = place(of: peer),
             case .snapshot(.awaited) = leader.progress[place].state
@@ -31,7 +64,7 @@ extension Instance {
             descriptor.position.index <= commitIndex,
             "\(group): a snapshot at \(descriptor.position) beyond the commit \(commitIndex)")
         // The log was compacted meanwhile, and does not continue where the snapshot ends.
-        guard descriptor.position.index >= log.base.index else {
+        guard keepsLog || descriptor.position.index >= log.base.index else {
             directives.append(.prepareSnapshot(for: peer))
             return
         }
@@ -106,6 +139,24 @@ extension Instance {
     }
 
     // MARK: Receiving
+
+    /// The snapshot that is being received, until all of it is stored.
+    public var incomingSnapshot: SnapshotDescriptor? {
+        if case .receiving(let descriptor, _, _, _, _) = intake { descriptor } else { nil }
+    }
+
+    /// An earlier process has stored the beginning of a snapshot: an offer of the same continues
+    /// there, and any other replaces it. Before `onStart`.
+    public mutating func resumeSnapshot(_ descriptor: SnapshotDescriptor, storedByteCount: UInt64) {
+        guard storedByteCount < descriptor.byteCount else { return }
+        intake = .receiving(
+            descriptor, from: member, term: 0, storedByteCount: storedByteCount, isStoring: false)
+    }
+
+    /// The shell discards `incomingSnapshot`; the next offer starts at the first byte.
+    public mutating func abandonSnapshot() {
+        if case .receiving = intake { intake = .none }
+    }
 
     mutating func onSnapshotOffer(
         _ descriptor: SnapshotDescriptor, from leader: MemberID, _ directives: inout [Directive]

@@ -163,6 +163,10 @@ public struct Instance: Sendable {
     public var lastIndex: LogIndex { log.lastIndex }
     public var last: LogPosition { log.last }
     public var firstIndex: LogIndex { log.firstIndex }
+    /// The position before the log's first entry.
+    public var base: LogPosition { log.base }
+    /// The payload of the log, all of which is in memory.
+    public var logByteCount: Int { log.byteCount }
     public var configuration: Configuration { configurations.latest }
     /// Whether the latest configuration is committed, and cannot be truncated any more.
     public var isConfigurationCommitted: Bool { configurations.latestIndex <= commitIndex }
@@ -345,19 +349,14 @@ public struct Instance: Sendable {
     /// reachable followers still need, up to a bound. Returns the new start of the log; the shell
     /// compacts the log on disk to it.
     ///
-    /// - Parameters:
-    ///   - isKept: whether members that are away may need all of it.
-    ///   - snapshotByteCount: the size of a snapshot. A log below it is the cheaper one to send.
+    /// - Parameter isKept: whether members that are away may need all of it.
     public mutating func compact(
-        through index: LogIndex, isKept: Bool = false, snapshotByteCount: Int = 0, _ moment: Moment
+        through index: LogIndex, isKept: Bool = false, _ moment: Moment
     ) -> LogPosition {
         var bound = min(index, appliedIndex)
         if isKept, !isLogFull { return log.base }
-        if case .leader(let leader) = role, !isLogFull || log.byteCount <= snapshotByteCount {
-            // A long transfer outlives a short silence.
-            let isLong = snapshotByteCount > options.retainedByteCountMax
-            for peer in leader.progress
-            where isReachable(peer, moment) || (isLong && peer.needsSnapshot) {
+        if case .leader(let leader) = role, !isLogFull {
+            for peer in leader.progress where isReachable(peer, moment) {
                 bound = min(bound, peer.neededFrom(logBase: log.base.index))
             }
         }

@@ -143,8 +143,6 @@ package struct Progress: Hashable, Sendable {
         return max(match, transfer.descriptor?.position.index ?? logBase)
     }
 
-    var needsSnapshot: Bool { if case .snapshot = state { true } else { false } }
-
     mutating func probe(from index: LogIndex) {
         state = .probe(isWaiting: false)
         next = max(match + 1, index)

@@ -84,6 +84,27 @@ package struct ClusterPage: Codable, Sendable {
         package let survive: String?
         /// Such as `0-8191`; left out while the split that makes it runs, or if it was cancelled.
         package let slots: String?
+        /// Those that this node sends or receives; left out as a rule.
+        package let snapshots: [Snapshot]?
+    }
+
+    package struct Snapshot: Codable, Sendable {
+        /// The receiving node; left out where that is this one.
+        package let to: String?
+        /// `making`, `sending`, `catching_up` or `receiving`.
+        package let phase: String
+        package let bytes: UInt64
+        /// Left out while it is being made.
+        package let totalBytes: UInt64?
+        /// The room that this node's disk lacks for it, at least; left out as a rule.
+        package let missingRoomBytes: Int?
+
+        fileprivate init(_ progress: SnapshotProgress, _ known: ClusterMembers) {
+            to = progress.recipient.map { known[$0]?.name ?? "\($0)" }
+            (phase, bytes) = (progress.phase.rawValue, progress.byteCount)
+            totalBytes = progress.totalByteCount
+            missingRoomBytes = progress.missingByteCount > 0 ? progress.missingByteCount : nil
+        }
     }
 
     /// The group that owns a region's links to acquirers.
@@ -214,7 +235,9 @@ package struct ClusterPage: Codable, Sendable {
                 home: topology.rule(of: shard.group)?.home,
                 jurisdiction: topology.rule(of: shard.group)?.jurisdiction,
                 survive: topology.rule(of: shard.group)?.survival?.description,
-                slots: topology.slots.range(of: shard.group)?.description)
+                slots: topology.slots.range(of: shard.group)?.description,
+                snapshots: shard.snapshots.isEmpty
+                    ? nil : shard.snapshots.map { Snapshot($0, known) })
         }
         linkShards = status.linkShards.map { Self.linkShard($0.region, $0.status, topology) }
         flags = ClusterFlag.allCases.map { flag in

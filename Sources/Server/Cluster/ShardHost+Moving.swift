@@ -50,6 +50,8 @@ extension ShardHost {
         guard raft.servingTerm != nil, !isMoving, !able.isEmpty, loop.now >= nextMoveAt else {
             return false
         }
+        // Another leader would send the snapshot from its first byte.
+        guard urgency == .soon || !isSendingLargeSnapshot else { return false }
         guard urgency != .inLull else {
             _ = Task { await self.moveInLull(to: able) }
             return true

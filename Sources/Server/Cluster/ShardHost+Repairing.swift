@@ -13,8 +13,12 @@ import StateStore
 extension ShardHost {
     /// The pause between two attempts.
     private static let repairPause = Duration.milliseconds(500)
-    private static let copyChunkByteCount = 256 << 10
+    /// The longest wait for an answer, or for a connection to return. A peer that needs longer to
+    /// make its copy goes on, and offers it at a later attempt.
     private static let copyTimeout = Duration.seconds(20)
+    /// The log is in memory and is not compacted during a repair. Further entries are refused,
+    /// and come later or by a snapshot.
+    static let repairLogByteCountMax = 1 << 30
 
     /// Starts a repair: a stored row cannot be read.
     func repair(_ damage: String) {
@@ -46,63 +50,84 @@ extension ShardHost {
     private func repairFromPeers() async -> MemberID? {
         let needed = appliedIndex
         for member in raft.configuration.members where node.connected.contains(member) {
-            guard let copy = await receiveCopy(from: member, needed) else { continue }
-            // The log has to reach the copy before it can go on from there.
-            let end = loop.now + Self.copyTimeout
-            while committedIndex < copy.position.index, loop.now < end, !isRepairOvertaken {
-                await loop.sleep(for: .milliseconds(10))
-            }
-            guard !isStopped, !isRepairOvertaken, committedIndex >= copy.position.index,
-                copy.position.index >= raft.firstIndex - 1,
-                let blocks = await checkCopy(copy)
+            guard let offer = await ask(.begin(group, index: needed), member),
+                let copy = try? StateCopy(encoded: offer), copy.position.index >= needed,
+                let generation = await beginGeneration()
             else { continue }
-            guard await storeCopy(copy, blocks) else { return nil }
-            resume(at: copy.position)
-            return member
-        }
-        return nil
-    }
-
-    private func ask(_ request: StateCopyRequest, _ member: MemberID) async -> [UInt8]? {
-        let outcome = await node.ask(
-            member, of: ClusterNode.copyGroup, request.encoded,
-            deadline: loop.now + Self.copyTimeout)
-        if case .answer(let bytes) = outcome { return bytes }
-        return nil
-    }
-
-    private func receiveCopy(from member: MemberID, _ needed: LogIndex) async -> StateCopy? {
-        guard let offer = await ask(.begin(group, index: needed), member),
-            let copy = try? StateCopy(encoded: offer), copy.position.index >= needed,
-            copy.byteCount <= UInt64(SnapshotFormat.fileByteCountMax)
-        else { return nil }
-        var offset = 0
-        while offset < Int(copy.byteCount) {
-            let request = StateCopyRequest.read(group, id: copy.id, offset: UInt64(offset))
-            guard let bytes = await ask(request, member), !bytes.isEmpty, !isRepairOvertaken
-            else { return nil }
-            let (storage, group, start) = (snapshotStorage, group, offset)
-            let result = await storage.worker.run(on: loop) {
-                Result { () throws(FileError) in
-                    try storage.receive(bytes, at: start, for: group, isCopy: true)
-                }
+            if await receive(copy, from: member, into: generation), await logReaches(copy) {
+                guard await switchRows(to: generation, copy) else { return nil }
+                resume(at: copy.position)
+                return member
             }
-            guard case .success = result else { return nil }
-            offset += bytes.count
+            await snapshotStorage.writer.run(on: loop) { [store] in store.abandon(generation) }
         }
-        return copy
+        return nil
     }
 
-    private func checkCopy(_ copy: StateCopy) async -> SnapshotReader? {
-        let (storage, group, isSound) = (snapshotStorage, group, table.soundness)
-        return await storage.worker.run(on: loop) { storage.checkCopy(copy, of: group, isSound()) }
+    private var isRepairOver: Bool { isStopped || isRepairOvertaken }
+
+    /// The log has to reach the copy before it can go on from there.
+    private func logReaches(_ copy: StateCopy) async -> Bool {
+        let end = loop.now + Self.copyTimeout
+        while committedIndex < copy.position.index, loop.now < end, !isRepairOver {
+            await loop.sleep(for: .milliseconds(10))
+        }
+        return !isRepairOver && committedIndex >= copy.position.index
+            && copy.position.index >= raft.firstIndex - 1
     }
 
-    private func storeCopy(_ copy: StateCopy, _ blocks: SnapshotReader) async -> Bool {
+    /// Repeats a request across broken connections; nil when the peer refuses or stays silent.
+    private func ask(_ request: StateCopyRequest, _ member: MemberID) async -> [UInt8]? {
+        let end = loop.now + Self.copyTimeout
+        while loop.now < end, !isRepairOver {
+            switch await node.ask(member, of: ClusterNode.copyGroup, request.encoded, deadline: end)
+            {
+            case .answer(let bytes): return bytes
+            case .moved: return nil
+            case .overloaded, .lost, .unreachable:
+                // Another peer may have a copy at once.
+                if case .begin = request { return nil }
+                await loop.sleep(for: Self.repairPause)
+            }
+        }
+        return nil
+    }
+
+    /// Writes the copy's rows beside the old ones; true when they are all there, and sound.
+    private func receive(
+        _ copy: StateCopy, from member: MemberID, into generation: StateGeneration
+    ) async -> Bool {
+        var reader = SnapshotReader(SnapshotHeader(group: group, position: copy.position))
+        defer { snapshots.receptionProgress = nil }
+        do throws(SnapshotAbandonment) {
+            while UInt64(reader.byteCount) < copy.byteCount {
+                let offset = UInt64(reader.byteCount)
+                guard let piece = await ask(.read(group, id: copy.id, offset: offset), member),
+                    !piece.isEmpty
+                else { throw isRepairOvertaken ? .replaced : .peerAway }
+                let (next, blocks) = try await verify(piece, reader)
+                let isWritten = await write(
+                    blocks, to: generation, after: reader.byteCount, of: copy.byteCount,
+                    isWanted: { !$0.isRepairOver })
+                guard isWritten else { throw .replaced }
+                reader = next
+            }
+            do throws(SnapshotFlaw) {
+                try reader.finish(byteCount: copy.byteCount, checksum: copy.checksum)
+            } catch {
+                throw .flawed("\(error)")
+            }
+            return true
+        } catch {
+            if !isStopped { tell(.abandoned(error, byteCount: UInt64(reader.byteCount))) }
+            return false
+        }
+    }
+
+    private func switchRows(to generation: StateGeneration, _ copy: StateCopy) async -> Bool {
         let configuration = raft.configuration(at: copy.position.index)
         let applied = AppliedState(
             group: group, index: copy.position.index, term: copy.position.term)
-        guard let generation = await writeRows(of: blocks) else { return false }
         let store = store
         let switched: Void? = await write { () throws(SnapshotError) in
             try SnapshotStorage.inStore { () throws(StateStoreError) in
@@ -124,7 +149,6 @@ extension ShardHost {
         snapshots.generation += 1
         snapshots.isInstalling = false
         configurationBeingStored = nil
-        removeFile(snapshotStorage.copyPath(group))
         raft.onApplied(through: position.index, node.moment(), &directives)
         applyCommitted()
         finishReads()
@@ -136,10 +160,8 @@ extension ShardHost {
 
     // MARK: Copies for peers
 
-    /// As many as the other members of a group may need at a time.
-    private static let copyCountMax = 4
-    /// Above the time of a transfer.
-    private static let copyLife = Duration.seconds(900)
+    /// The time that a copy is kept after the last request: an asker tries each of its peers.
+    private static let copyLife = Duration.seconds(180)
 
     package nonisolated func answerCopy(_ request: [UInt8]) async -> [UInt8]? {
         guard let request = try? StateCopyRequest(encoded: request) else { return nil }
@@ -150,50 +172,66 @@ extension ShardHost {
         let (storage, store, group) = (snapshotStorage, store, group)
         switch request {
         case .begin(_, let index):
-            guard !snapshots.isInstalling, copies.count < Self.copyCountMax else { return nil }
             let stored = await reader.run(on: loop) {
                 (try? store.appliedState(of: group))?.index ?? 0
             }
-            guard stored >= index else { return nil }
-            let id = snapshots.nextID()
-            copies.insert(id)
-            let result = await storage.worker.run(on: loop) {
-                SnapshotResult { () throws(SnapshotError) in
-                    try storage.make(group, id: id, from: store)
-                }
+            guard !snapshots.isInstalling, stored >= index else { return nil }
+            if let served = servedCopy, let made = served.made,
+                served.wasReadToEnd || made.position.index < index
+            {
+                dropCopy()
             }
-            guard case .success(let written?) = result else {
-                drop(copy: id)
+            if servedCopy == nil { makeCopy() }
+            let end = loop.now + Self.copyTimeout
+            while servedCopy != nil, servedCopy?.made == nil, loop.now < end {
+                await loop.sleep(for: .milliseconds(10))
+            }
+            servedCopy?.askedAt = loop.now
+            return servedCopy?.made?.encoded
+        case .read(_, let id, let offset):
+            guard let made = servedCopy?.made, made.id == id, offset < made.byteCount else {
                 return nil
             }
-            loop.schedule(after: Self.copyLife) { [self] in onLoop { $0.drop(copy: id) } }
-            return StateCopy(
-                id: id, position: written.position, byteCount: UInt64(written.byteCount),
-                checksum: written.checksum
-            ).encoded
-        case .read(_, let id, let offset):
-            guard copies.contains(id), let start = Int(exactly: offset) else { return nil }
+            let count = storage.pieceByteCount
+            servedCopy?.askedAt = loop.now
+            if made.byteCount - offset <= UInt64(count) { servedCopy?.wasReadToEnd = true }
             return await storage.worker.run(on: loop) {
-                try? storage.read(
-                    storage.madePath(group, id: id), at: start, count: Self.copyChunkByteCount)
+                try? storage.read(storage.madePath(group, id: id), at: Int(offset), count: count)
             }
         }
     }
 
-    private func drop(copy id: UInt64) {
-        guard copies.remove(id) != nil else { return }
-        removeFile(snapshotStorage.madePath(group, id: id))
+    private func makeCopy() {
+        let served = ServedCopy(id: snapshots.nextID(), askedAt: loop.now)
+        let (storage, store, group, id) = (snapshotStorage, store, group, served.id)
+        servedCopy = served
+        _ = Task { [making = served.making] in
+            let result = await storage.worker.run(on: loop) {
+                SnapshotResult { () throws(SnapshotError) in
+                    try storage.make(group, id: id, from: store, making)
+                }
+            }
+            guard case .success(let written?) = result else {
+                if case .failure(let error) = result, !isStopped {
+                    let reason: SnapshotAbandonment =
+                        error.missingByteCount == nil ? .flawed("\(error)") : .noRoom
+                    tell(.abandoned(reason, byteCount: UInt64(making.byteCount)))
+                }
+                return dropCopy()
+            }
+            servedCopy?.askedAt = loop.now
+            servedCopy?.made = StateCopy(
+                id: id, position: written.position, byteCount: UInt64(written.byteCount),
+                checksum: written.checksum)
+            while let served = servedCopy, served.id == id {
+                guard loop.now < served.askedAt + Self.copyLife else { return dropCopy() }
+                await loop.sleep(for: served.askedAt + Self.copyLife - loop.now)
+            }
+        }
     }
-}
 
-extension SnapshotStorage {
-    /// The received copy, if it is complete and every row can be read.
-    fileprivate func checkCopy(
-        _ copy: StateCopy, of group: GroupID, _ isSound: (AggregateRow) -> Bool
-    ) -> SnapshotReader? {
-        guard let file = try? fileSystem.open(copyPath(group), create: false) else { return nil }
-        return try? SnapshotReader.check(
-            file, group: group, position: copy.position, byteCount: copy.byteCount,
-            checksum: copy.checksum, isSound)
+    private func dropCopy() {
+        guard let served = servedCopy.take() else { return }
+        removeFile(snapshotStorage.madePath(group, id: served.id))
     }
 }

@@ -9,10 +9,10 @@ import StateStore
 
 extension ShardHost {
     /// Changes when a snapshot or a repair brings rows of another node; nil meanwhile, and while a
-    /// snapshot is made.
+    /// snapshot is made or received.
     package var stateGeneration: UInt64? {
-        if case .making = snapshots.making { return nil }
-        return snapshots.isInstalling ? nil : snapshots.generation
+        if case .making = snapshots.delivery.state { return nil }
+        return snapshots.isInstalling || snapshots.reception != nil ? nil : snapshots.generation
     }
 
     /// Visits all stored rows, and tells how many of each page are under an older key. A damaged
@@ -46,7 +46,7 @@ extension ShardHost {
                 (last, total) = (next, total + count)
             case .success:
                 // It has the rows as they were.
-                if total > 0 { dropMadeSnapshot() }
+                if total > 0 { abandonDelivery(.keyRotated) }
                 return true
             // The page is sealed again under new numbers: its rows may have changed.
             case .failure(.full): await loop.sleep(for: StateWriter.fullPause)

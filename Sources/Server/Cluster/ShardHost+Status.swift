@@ -38,6 +38,8 @@ public struct ShardStatus: Hashable, Sendable {
     /// Proposals in flight, and changed rows that wait for the store.
     public let proposalCount: Int
     public let unwrittenCount: Int
+    /// The snapshots that this node sends or receives.
+    public let snapshots: [SnapshotProgress]
 }
 
 /// Reasons to reject a transfer of a shard's leadership.
@@ -68,7 +70,11 @@ extension ShardHost {
             lastDifference: comparison.lastDifference,
             checksumAskCount: comparison.askCount, isBehind: isBehind, lags: raft.lags,
             leaderChangeCount: leaderChangeCount, proposalCount: proposals.count + gathered.count,
-            unwrittenCount: table.unwrittenCount)
+            unwrittenCount: table.unwrittenCount, snapshots: snapshotProgress)
+    }
+
+    private var snapshotProgress: [SnapshotProgress] {
+        snapshots.delivery.progress + (snapshots.receptionProgress.map { [$0] } ?? [])
     }
 
     /// The log's entries that are not applied here. Some may never be committed.

@@ -64,8 +64,6 @@ extension ShardHost {
     /// The largest number of portions, so that it takes three of the ten seconds between two
     /// checkpoints: all members do this at the same time, and commits wait for the slowest but few.
     private static let compactionPortionCount: LogIndex = 750
-    /// The log is in memory. This is minutes of a shard's highest load.
-    private static let logBehindSnapshotMax = 1 << 30
 
     /// Compacts the log through an entry that the store has synced, and then the journal.
     func compactLog(through stored: LogIndex) {
@@ -82,10 +80,10 @@ extension ShardHost {
         // The mark of the snapshot that is being installed goes further.
         guard !snapshots.isInstalling else { return }
         let step = min(index, raft.firstIndex - 1 + portion)
-        let base = raft.compact(
-            through: step, isKept: isLogKept(),
-            snapshotByteCount: min(snapshots.madeByteCount, Self.logBehindSnapshotMax),
-            node.moment())
+        let entries =
+            snapshots.delivery.log == nil ? [] : raft.entries(from: raft.firstIndex, through: step)
+        let base = raft.compact(through: step, isKept: isLogKept(), node.moment())
+        keepBehindSnapshot(Array(entries.prefix { $0.index <= base.index }))
         if base.index == step, step < index {
             loop.schedule(after: Self.compactionPause) { [self] in
                 onLoop { $0.compactLog(through: index, by: portion) }
@@ -95,7 +93,6 @@ extension ShardHost {
         guard base.index > compactedIndex else { return }
         compactedIndex = base.index
         journal.compact(group, upTo: base.index, term: base.term)
-        dropUselessSnapshot()
     }
 
     /// Applied entries behind `index`, or from the log's start if that is later.

@@ -103,8 +103,8 @@ public actor ShardHost: LoopActor {
     var isRepairing = false
     /// The leader sends a snapshot, which replaces the state anyway.
     var isRepairOvertaken = false
-    /// Copies of the state for other members, by id.
-    var copies: Set<UInt64> = []
+    /// The copy of the state for members that repair theirs.
+    var servedCopy: ServedCopy?
     var retention: LogRetention
     /// Later entries are not in the archive yet, and stay while there is room; nil without one.
     package var archivedIndex: LogIndex?
@@ -130,7 +130,7 @@ public actor ShardHost: LoopActor {
         self.reader = reader
         self.halt = halt
         snapshotStorage = snapshots
-        self.snapshots = SnapshotShelf(seed: seed)
+        self.snapshots = SnapshotShelf(seed: seed, resuming: snapshots.resumed[group])
         appliedIndex = stored?.index ?? 0
         appliedTerm = stored?.term ?? 0
         committedIndex = appliedIndex
@@ -144,7 +144,8 @@ public actor ShardHost: LoopActor {
         raft = Instance(
             cluster: node.seat.cluster, group: group, member: node.seat.member, start: start,
             options: Self.options(
-                shardCount: max(node.seat.founding.shards.count, Self.rank(group))), seed: seed)
+                shardCount: max(node.seat.founding.shards.count, Self.rank(group)),
+                pieceByteCount: snapshots.pieceByteCount), seed: seed)
         storedConfiguration = configuration
         retention = LogRetention(awayMax: node.keepsLogFor)
         leaderlessSince = node.loop.now
@@ -164,14 +165,17 @@ public actor ShardHost: LoopActor {
         group.rawValue < Topology.shardCountMax ? Int(group.rawValue) + 1 : 0
     }
 
-    private static func options(shardCount: Int) -> Options {
+    private static func options(shardCount: Int, pieceByteCount: Int) -> Options {
         let share = retainedByteCountOfNode / max(1, shardCount)
-        return Options(retainedByteCountMax: min(Options().retainedByteCountMax, share))
+        return Options(
+            retainedByteCountMax: min(Options().retainedByteCountMax, share),
+            snapshotChunkByteCount: pieceByteCount)
     }
 
     /// Joins the group; `observer` is notified when this node serves it, and of its leader.
     public func start(observer: any ShardObserver) async {
         self.observer = observer
+        resumeReception()
         await node.add(self)
         raft.onStart(node.moment(), &directives)
         perform()
@@ -265,6 +269,8 @@ public actor ShardHost: LoopActor {
     public func stop() async {
         isStopped = true
         raft.onStop(&directives)
+        tendDelivery()
+        servedCopy?.making.cancel()
         perform()
         timer?.cancel()
         // Without a quorum, or room to apply them, they do not end: another leader or the next
@@ -318,7 +324,7 @@ public actor ShardHost: LoopActor {
             if member == nil, leader != nil { leaderlessSince = loop.now }
             if member != nil, member != leader { leaderChangeCount += 1 }
             leader = member
-            dropUselessSnapshot()
+            tendDelivery()
             observer?.shardLeaderChanged(group, to: member)
             observer?.shardStandingChanged(group)
         case .readReady(let id, let index):
@@ -338,8 +344,8 @@ public actor ShardHost: LoopActor {
             readSnapshot(for: peer, id: id, offset: offset, byteCount: byteCount)
         case .storeSnapshot(let id, let offset, let bytes):
             storeSnapshot(id: id, offset: offset, bytes: bytes)
-        case .discardSnapshot(let id):
-            discardSnapshot(id: id)
+        case .discardSnapshot:
+            discardSnapshot()
         case .installSnapshot(let descriptor):
             installSnapshot(descriptor)
         }
@@ -403,6 +409,12 @@ extension ShardHost: GroupShell {
     }
 
     private func take(_ message: Message) {
+        switch message.body {
+        case .snapshotOffer, .snapshotChunk: snapshots.offeredAt = loop.now
+        case .snapshotReply(let id, let count): noteStored(count, of: id, at: message.from)
+        case .append where isRepairing && raft.logByteCount > Self.repairLogByteCountMax: return
+        default: break
+        }
         let reception = raft.onMessage(message, node.moment(), &directives)
         if case .refused(let reason) = reception {
             node.noteRefusal()

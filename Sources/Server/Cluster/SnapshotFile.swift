@@ -2,7 +2,7 @@ package import Environment
 package import Primitives
 package import StateStore
 
-// A shard's state as a file, made by one node and installed by another.
+// A shard's state as a file of any size. One node writes it, and another reads it as it arrives.
 //
 //   header   magic "SNYS"; version u16; zero u16; group u32; applied index u64; term u64
 //   block …  byte count u32; row …
@@ -26,15 +26,12 @@ enum SnapshotFormat {
     /// The largest block that a reader accepts: the store's largest payload (64 MiB), and as much
     /// again for the rest.
     static let blockByteCountMax = 128 << 20
-    /// Larger shards are not sent: at a gigabit a second it would take minutes, and such a shard
-    /// should have been split.
-    static let fileByteCountMax = 16 << 30
-    /// The bytes read at a time to verify a file.
-    static let readByteCount = 1 << 20
+    /// Releases without `largeSnapshots` stop receiving there.
+    static let olderFileByteCountMax: UInt64 = 16 << 30
     /// The bytes between two syncs: some ten milliseconds of a disk.
     static let unsyncedByteCountMax = 4 << 20
-    /// The blocks that are installed at full speed: about a second.
-    static let unpacedBlockCount = 64
+    /// The bytes that are stored at full speed: about a second.
+    static let unpacedByteCount = 64 << 20
     /// The bytes of a file that are freed at a time.
     static let freedByteCountMax = 32 << 20
 }
@@ -58,10 +55,9 @@ package enum SnapshotError: Error, Hashable, Sendable {
     /// This node's disk failed.
     case file(FileError)
     case store(StateStoreError)
-    /// This node's file has changed since it was verified.
-    case changed(SnapshotFlaw)
-    /// The shard is beyond `fileByteCountMax`.
-    case tooLarge
+    /// The disk lacks so many bytes, at least.
+    case noRoom(missing: Int)
+    case cancelled
 }
 
 /// The snapshot's position in the log.
@@ -131,7 +127,6 @@ package struct SnapshotWriter {
     }
 
     private mutating func write(_ bytes: [UInt8]) throws(SnapshotError) {
-        guard byteCount + bytes.count <= SnapshotFormat.fileByteCountMax else { throw .tooLarge }
         do throws(FileError) {
             try file.writeEvenly(bytes, at: byteCount)
         } catch {
@@ -164,88 +159,112 @@ extension ByteReader {
 
 // MARK: - Reading
 
-/// Failures of reading: of this node's disk, or of the file's content.
-package enum SnapshotReadError: Error, Hashable, Sendable {
-    case file(FileError)
-    case flawed(SnapshotFlaw)
-}
-
-/// Reads a snapshot block by block. On a worker; a value that one piece of work passes to the next.
+/// Verifies a snapshot as its pieces arrive, and keeps only the block that is incomplete. A value.
 package struct SnapshotReader: Sendable {
-    package let header: SnapshotHeader
-    private let file: any File
-    private let byteCount: Int
-    private var offset = SnapshotFormat.headerByteCount
-    private var lastKey: AggregateKey?
+    /// The end of the last whole block, from which a later process can continue.
+    package struct Bookmark: Hashable, Sendable {
+        package fileprivate(set) var offset = 0
+        fileprivate var checksum: UInt32 = 0
+        fileprivate var lastKey: AggregateKey?
 
-    init(_ file: any File) throws(SnapshotReadError) {
-        self.file = file
-        byteCount = try file.size()
-        let bytes = try file.bytes(at: 0, count: SnapshotFormat.headerByteCount)
-        do throws(SnapshotFlaw) {
-            header = try SnapshotHeader(bytes)
-        } catch {
-            throw .flawed(error)
-        }
+        package init() {}
     }
 
-    /// The rows of the next block, at least one; nil at the end.
-    package mutating func next() throws(SnapshotReadError) -> [AggregateRow]? {
-        guard offset < byteCount else { return nil }
-        let start = offset
-        let length = try file.bytes(at: offset, count: 4)
-        let rest = byteCount - offset - 4
-        guard length.count == 4 else { throw .flawed(.block(offset: start)) }
-        let count = length.reversed().reduce(0) { $0 << 8 | Int($1) }
-        guard count > 0, count <= rest, count <= SnapshotFormat.blockByteCountMax else {
-            throw .flawed(.block(offset: start))
+    package private(set) var bookmark: Bookmark
+    private let header: SnapshotHeader
+    private var rest: [UInt8] = []
+
+    /// - Parameter header: the promised one.
+    package init(_ header: SnapshotHeader, from bookmark: Bookmark = Bookmark()) {
+        self.header = header
+        self.bookmark = bookmark
+    }
+
+    /// The bytes that were taken.
+    package var byteCount: Int { bookmark.offset + rest.count }
+
+    /// Returns the blocks that the next piece completes, after `isSound` has accepted every row.
+    package mutating func take(
+        _ piece: [UInt8], _ isSound: (AggregateRow) -> Bool
+    ) throws(SnapshotFlaw) -> [[AggregateRow]] {
+        rest += piece
+        var unread = rest[...]
+        var blocks: [[AggregateRow]] = []
+        while let count = try unitByteCount(unread), count <= unread.count {
+            let unit = unread.prefix(count)
+            if bookmark.offset == 0 {
+                try verify(SnapshotHeader(Array(unit)))
+            } else {
+                blocks.append(try rows(in: Array(unit.dropFirst(4)), isSound))
+            }
+            bookmark.checksum = CRC32C.checksum(unit, from: bookmark.checksum)
+            bookmark.offset += count
+            unread = unread.dropFirst(count)
         }
-        var reader = ByteReader(try file.bytes(at: offset + 4, count: count))
-        offset += 4 + count
+        if unread.count < rest.count { rest = Array(unread) }
+        return blocks
+    }
+
+    /// Verifies that all of the snapshot was taken, unchanged.
+    package func finish(byteCount promised: UInt64, checksum: UInt32) throws(SnapshotFlaw) {
+        guard UInt64(byteCount) == promised else {
+            throw .byteCount(found: byteCount, promised: promised)
+        }
+        guard CRC32C.checksum(rest, from: bookmark.checksum) == checksum else { throw .checksum }
+        guard bookmark.offset > 0 else { throw .notASnapshot }
+        guard rest.isEmpty else { throw .block(offset: bookmark.offset) }
+    }
+
+    /// The length of the header or block that these bytes begin; nil while it is unknown.
+    private func unitByteCount(_ bytes: ArraySlice<UInt8>) throws(SnapshotFlaw) -> Int? {
+        guard bookmark.offset > 0 else { return SnapshotFormat.headerByteCount }
+        guard bytes.count >= 4 else { return nil }
+        let count = bytes.prefix(4).reversed().reduce(0) { $0 << 8 | Int($1) }
+        guard count > 0, count <= SnapshotFormat.blockByteCountMax else {
+            throw .block(offset: bookmark.offset)
+        }
+        return 4 + count
+    }
+
+    private func verify(_ found: SnapshotHeader) throws(SnapshotFlaw) {
+        guard found.group == header.group else { throw .otherGroup(found.group) }
+        guard found.position == header.position else { throw .otherPosition(found.position) }
+    }
+
+    private mutating func rows(
+        in block: [UInt8], _ isSound: (AggregateRow) -> Bool
+    ) throws(SnapshotFlaw) -> [AggregateRow] {
+        var reader = ByteReader(block)
         var rows: [AggregateRow] = []
         while reader.remainingCount > 0 {
-            guard let row = try? reader.readRow(of: header.group) else {
-                throw .flawed(.block(offset: start))
+            guard let row = try? reader.readRow(of: header.group), isSound(row) else {
+                throw .block(offset: bookmark.offset)
             }
-            if let lastKey, !lastKey.comesBefore(row.key) { throw .flawed(.order(offset: start)) }
-            lastKey = row.key
+            guard bookmark.lastKey?.comesBefore(row.key) != false else {
+                throw .order(offset: bookmark.offset)
+            }
+            bookmark.lastKey = row.key
             rows.append(row)
         }
         return rows
     }
 }
 
-extension SnapshotReader {
-    /// Verifies a received file by its descriptor, and every row by `isSound`.
-    ///
-    /// - Returns: a reader at the first block.
-    package static func check(
-        _ file: any File, group: GroupID, position: LogPosition, byteCount: UInt64,
-        checksum: UInt32, _ isSound: (AggregateRow) -> Bool
-    ) throws(SnapshotReadError) -> SnapshotReader {
-        let size = try file.size()
-        guard UInt64(size) == byteCount else {
-            throw .flawed(.byteCount(found: size, promised: byteCount))
-        }
-        var crc: UInt32 = 0
-        for offset in stride(from: 0, to: size, by: SnapshotFormat.readByteCount) {
-            crc = CRC32C.checksum(
-                try file.bytes(at: offset, count: SnapshotFormat.readByteCount), from: crc)
-        }
-        guard crc == checksum else { throw .flawed(.checksum) }
-        let start = try SnapshotReader(file)
-        guard start.header.group == group else {
-            throw .flawed(.otherGroup(start.header.group))
-        }
-        guard start.header.position == position else {
-            throw .flawed(.otherPosition(start.header.position))
-        }
-        var reader = start
-        while true {
-            let offset = reader.offset
-            guard let rows = try reader.next() else { return start }
-            guard rows.allSatisfy(isSound) else { throw .flawed(.block(offset: offset)) }
-        }
+extension SnapshotReader.Bookmark {
+    package func encode(to writer: inout ByteWriter) {
+        writer.fields(UInt64(offset), lastKey?.kind.rawValue ?? 0, lastKey?.id)
+        writer.writeFixed(checksum)
+    }
+
+    package init(
+        from reader: inout ByteReader, of group: GroupID
+    ) throws(Primitives.DecodingError) {
+        self.init()
+        offset = try reader.readInteger(Int.self)
+        let kind = AggregateKind(rawValue: try reader.readByte())
+        let id: String? = try reader.field()
+        lastKey = id.map { AggregateKey(group: group, kind: kind, id: $0) }
+        checksum = try reader.readFixed(UInt32.self)
     }
 }
 
@@ -263,19 +282,5 @@ extension File {
         try write(bytes, at: offset)
         let step = SnapshotFormat.unsyncedByteCountMax
         if (offset + bytes.count) / step > offset / step { try synchronize() }
-    }
-
-    fileprivate func size() throws(SnapshotReadError) -> Int {
-        do throws(FileError) { return try byteCount() } catch { throw .file(error) }
-    }
-
-    fileprivate func bytes(
-        at offset: Int, count: Int
-    ) throws(SnapshotReadError) -> [UInt8] {
-        do throws(FileError) {
-            return try read(at: offset, count: count)
-        } catch {
-            throw .file(error)
-        }
     }
 }

@@ -75,9 +75,21 @@ extension StateCopy: BinaryCodable {
     }
 }
 
-/// Damage in a stored state, and its repair.
+/// The copy that a peer makes or has made. One serves all askers.
+struct ServedCopy {
+    let id: UInt64
+    let making = SnapshotMaking()
+    /// Nil while it is being made.
+    var made: StateCopy?
+    var askedAt: MonotonicInstant
+    /// An asker that begins again after the last piece has found a flaw.
+    var wasReadToEnd = false
+}
+
+/// Damage in a stored state, its repair, and snapshots.
 public enum StateNotice: Hashable, Sendable {
     /// `what` names the row.
     case damaged(GroupID, what: String)
     case repaired(GroupID, from: MemberID)
+    case snapshot(GroupID, SnapshotNotice)
 }

@@ -246,6 +246,7 @@ public actor Node: LoopActor {
             switch notice {
             case .damaged(let group, let what): onNotice(.stateDamaged(group, what: what))
             case .repaired(let group, let member): onNotice(.stateRepaired(group, from: member))
+            case .snapshot(let group, let notice): onNotice(.snapshot(group, notice))
             }
         }
         await startVault()

@@ -36,6 +36,8 @@ public struct NodeConfiguration: Sendable {
     public var versions = SupportedVersions.current
     /// How long nodes may be away before the log entries that they lack are compacted.
     public var keepsLogFor = ClusterNode.keepsLogForDefault
+    /// The bytes of a snapshot in one message.
+    public var snapshotPieceByteCount = SnapshotStorage.pieceByteCountDefault
     /// The journal's segment size in bytes.
     public var segmentByteCount: Int
     /// The memory for stored aggregates of all shards.

@@ -25,6 +25,7 @@ public enum NodeNotice: Sendable {
     case canaryRolledBack(reason: String)
     /// The shard's state was repaired by a copy from this member.
     case stateRepaired(GroupID, from: MemberID)
+    case snapshot(GroupID, SnapshotNotice)
     /// A processor's notification was not acknowledged.
     case notificationRefused(link: String, NoticeRefusal)
 }

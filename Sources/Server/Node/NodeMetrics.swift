@@ -93,6 +93,19 @@ package actor NodeMetrics: NodePart {
         found.report(
             "sunny_replication_lag_entries", "Entries that a peer lacks, of shards led here.",
             by: "peer", byPeer { peer in sum { Int($0.lags[peer] ?? 0) } })
+        let snapshots = status.groups.flatMap(\.snapshots)
+        func bySide(_ value: (SnapshotProgress) -> UInt64) -> [String: Int] {
+            snapshots.reduce(into: ["sender": 0, "receiver": 0]) { sums, one in
+                // A peer names the size, so the sum is bounded.
+                sums[one.recipient == nil ? "receiver" : "sender"]? += Int(min(value(one), 1 << 48))
+            }
+        }
+        found.report(
+            "sunny_snapshot_remaining_bytes", "Bytes of snapshots that are still to be sent.",
+            by: "side", bySide { $0.remainingByteCount })
+        found.report(
+            "sunny_snapshot_missing_room_bytes", "Room that this disk lacks for snapshots.",
+            by: "side", bySide { UInt64($0.missingByteCount) })
         found.report(
             "sunny_queue_size", "Work that waits.", by: "queue",
             [

@@ -65,13 +65,14 @@ struct NodeRecovery {
     private static func prepareSnapshots(
         _ configuration: NodeConfiguration, _ environment: NodeEnvironment
     ) throws(NodeStartError) -> SnapshotStorage {
-        let storage = SnapshotStorage(
+        var storage = SnapshotStorage(
             fileSystem: environment.fileSystem,
             directory: configuration.dataDirectory + "/snapshots",
             worker: environment.snapshotWorker,
             writer: environment.writeWorker, synchronized: configuration.writing.checkpointed)
+        storage.pieceByteCount = configuration.snapshotPieceByteCount
         do {
-            try storage.prepare()
+            try storage.prepare(resumingIn: environment.store)
         } catch {
             throw .snapshots("\(error)")
         }

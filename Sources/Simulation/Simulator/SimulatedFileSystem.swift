@@ -55,6 +55,10 @@ public final class SimulatedFileSystem: FileSystem {
         try requireAlive("fsync", path)
         try disk.synchronizeDirectory(path)
     }
+
+    public func freeByteCount(at path: String) -> Int? {
+        disk.faults.capacityByteCount.map { max(0, $0 - disk.usedByteCount) }
+    }
 }
 
 /// The user of a disk: a life of its machine's process, or another one on the machine.

@@ -34,6 +34,12 @@ public protocol FileSystem: Sendable {
     func remove(_ path: String) throws(FileError)
     /// Makes names that were created, renamed or removed in the folder durable.
     func synchronizeDirectory(_ path: String) throws(FileError)
+    /// The room on a folder's disk; nil where it is unknown.
+    func freeByteCount(at path: String) -> Int?
+}
+
+extension FileSystem {
+    public func freeByteCount(at path: String) -> Int? { nil }
 }
 
 /// An open file. One owner; closed when the last reference goes, or by `close`.

@@ -61,6 +61,13 @@ public struct PosixFileSystem: FileSystem {
         guard fsync(descriptor) == 0 else { throw FileError("fsync", path, errno) }
     }
 
+    public func freeByteCount(at path: String) -> Int? {
+        var disk = statvfs()
+        // Some file systems report no size at all.
+        guard statvfs(path, &disk) == 0, disk.f_blocks > 0 else { return nil }
+        return Int(clamping: disk.f_bavail &* disk.f_frsize)
+    }
+
     private func isDirectory(_ path: String) throws(FileError) -> Bool {
         var status = stat()
         guard stat(path, &status) == 0 else { throw FileError("stat", path, errno) }

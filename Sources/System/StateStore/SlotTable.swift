@@ -90,6 +90,11 @@ struct SlotTable: Sendable {
         mayHaveStaleRows = true
     }
 
+    mutating func abandon(_ slot: Slot) {
+        unfinished.remove(slot)
+        mayHaveStaleRows = true
+    }
+
     /// The writer has ended.
     mutating func abandonAll() {
         unfinished = []

@@ -55,11 +55,12 @@ enum StateFile {
         return true
     }
 
-    /// Syncs the write-ahead log of the store at `path`, if it can be opened: a checkpoint does not
-    /// need that it was. SQLite takes no locks on it that a descriptor's end could drop.
-    static func synchronizeLog(of path: String) throws(StateStoreError) {
+    /// Syncs the write-ahead log of the store at `path`; false if it cannot be opened. SQLite takes
+    /// no locks on it that a descriptor's end could drop.
+    @discardableResult
+    static func synchronizeLog(of path: String) throws(StateStoreError) -> Bool {
         let descriptor = Glibc.open(path + "-wal", O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { return }
+        guard descriptor >= 0 else { return false }
         defer { Glibc.close(descriptor) }
         let failure = StateStoreError.io(
             operation: "sync the log", code: ResultCode.SQLITE_IOERR_FSYNC.rawValue)
@@ -72,6 +73,7 @@ enum StateFile {
             guard result == 0 || ![EIO, ENOSPC].contains(errno) else { throw failure }
         }
         guard fdatasync(descriptor) == 0 else { throw failure }
+        return true
     }
 
     /// Opening for writing would already change the file, so the look comes first.

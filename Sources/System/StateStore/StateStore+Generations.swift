@@ -5,7 +5,7 @@ import Synchronization
 // A shard's rows as a whole: read at one moment, and replaced by those of another node.
 //
 //   beginGeneration ─▶ write(_:to:) … ─▶ install ─▶ (checkpoint) ─▶ removeStaleRows …
-//                                  └───▶ abandonGenerations ──────▶ removeStaleRows …
+//                                  └───▶ abandon ─────────────────▶ removeStaleRows …
 //
 // The new rows are written beside the old ones, so that neither a transaction nor a lock is as
 // large as a shard; one transaction activates them. An interruption at any step leaves inactive
@@ -15,6 +15,9 @@ import Synchronization
 public struct StateGeneration: Hashable, Sendable {
     public let group: GroupID
     let slot: Slot
+
+    /// See `StateStore.resumeGeneration`.
+    public var number: Int64 { slot.generation }
 }
 
 /// The snapshot that a shard's rows began with.
@@ -49,6 +52,17 @@ extension StateStore {
         let slot = Slot(group, generation: generation)
         slots.withLock { $0.begin(slot) }
         return StateGeneration(group: group, slot: slot)
+    }
+
+    /// Continues a generation that an earlier process has left unfinished, before any stale rows
+    /// are removed. Nil when it has been installed, or a later one.
+    public func resumeGeneration(_ number: Int64, of group: GroupID) -> StateGeneration? {
+        slots.withLock { slots in
+            guard number > slots[group].generation, number < Slot.generationMax else { return nil }
+            let slot = Slot(group, generation: number)
+            slots.begin(slot)
+            return StateGeneration(group: group, slot: slot)
+        }
     }
 
     /// Writes rows of a generation that does not count yet, all in one transaction.
@@ -133,6 +147,11 @@ extension StateStore {
         WHERE shard = ?1 AND applied_index <= ?2
         """
 
+    /// Leaves the rows of an unfinished generation to `removeStaleRows`.
+    public func abandon(_ generation: StateGeneration) {
+        slots.withLock { $0.abandon(generation.slot) }
+    }
+
     /// Abandons every unfinished generation: its writer has ended.
     public func abandonGenerations() {
         slots.withLock { $0.abandonAll() }
@@ -194,8 +213,8 @@ extension StateStore {
 
     /// Reads all rows of a shard as of one moment, by kind and id, in portions.
     ///
-    /// All of it is one read transaction: checkpoints are refused until its end. In memory it has
-    /// exclusive access.
+    /// All of it is one read transaction: the write-ahead log grows until its end. In memory it
+    /// has exclusive access.
     /// - Parameters:
     ///   - countMax: the most rows of a portion.
     ///   - byteCountMax: the most payload of a portion of more than one row.

@@ -8,19 +8,27 @@ extension StateStore {
     /// a loss of power. In memory there is nothing to bring anywhere.
     ///
     /// SQLite syncs the write-ahead log, copies it, syncs the file and empties the log
-    /// (`SQLITE_CHECKPOINT_TRUNCATE`). Reads that are under way are waited for, except exports.
+    /// (`SQLITE_CHECKPOINT_TRUNCATE`). Reads that are under way are waited for, except exports,
+    /// which take minutes: beside one only the log is synced, as `synchronous=FULL` does.
     ///
     /// - Returns: how far each shard's journal may be compacted.
     /// - Throws: `io`, `full`, `busy` when a reader did not end; the journal must then be kept.
     public func checkpoint() throws(StateStoreError) -> [GroupID: LogIndex] {
         guard let writer = connection.writer else { throw .readOnly(operation: "checkpoint") }
-        // Waiting for it would hold up the writes of all shards.
-        guard exportCount.withLock({ $0 == 0 }) else { throw .busy(operation: "checkpoint") }
+        let isExporting = exportCount.withLock { $0 > 0 }
+        // In memory an export has the only connection.
+        if isExporting, writtenPath == nil { throw .busy(operation: "checkpoint") }
         do {
             // On the write connection no commit comes between the look and the checkpoint.
             return try writer.writeWithoutTransaction { database in
                 let applied = try RowReader.applied(database)
-                if case .pool = connection { try database.checkpoint(.truncate) }
+                if isExporting {
+                    guard let writtenPath, try StateFile.synchronizeLog(of: writtenPath) else {
+                        throw StateStoreError.busy(operation: "checkpoint")
+                    }
+                } else if case .pool = connection {
+                    try database.checkpoint(.truncate)
+                }
                 return Dictionary(uniqueKeysWithValues: applied.map { ($0.group, $0.index) })
             }
         } catch {
@@ -50,6 +58,15 @@ extension StateStore {
             case .busy, .full: return
             case let failure: throw failure
             }
+        }
+    }
+
+    /// The bytes of the file's free pages, which new rows fill before the file grows.
+    public func freeByteCount() throws(StateStoreError) -> Int {
+        try view("count the free pages") { database, counts in
+            counts.statements += 2
+            let count = try Int.fetchOne(database, sql: "PRAGMA freelist_count") ?? 0
+            return try count * (Int.fetchOne(database, sql: "PRAGMA page_size") ?? 0)
         }
     }
 

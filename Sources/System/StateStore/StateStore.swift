@@ -22,7 +22,7 @@ public final class StateStore: Sendable {
     let listings = Mutex<[GroupID: ListingRule]>([:])
     private let sweeps = Mutex(ExpirySweeps())
     /// The path of a file on the machine's disk that is written here.
-    private let writtenPath: String?
+    let writtenPath: String?
 
     private init(
         _ connection: StateConnection, writtenPath: String? = nil

@@ -27,6 +27,9 @@ enum ClusterText {
 
     private static func health(_ page: ClusterPage) -> String {
         var lines = (page.health.map { [$0] } ?? []) + (page.splits ?? []).map(line)
+        for shard in page.shards {
+            lines += (shard.snapshots ?? []).map { "shard \(shard.shard): \(line($0))" }
+        }
         for member in page.members where member.health == "replaced" {
             lines.append(
                 "\(member.name) is replaced; key rotations and upgrades wait for its return, "
@@ -37,6 +40,20 @@ enum ClusterText {
 
     static func line(_ split: SplitEntry) -> String {
         "shard \(split.parent) is giving slots \(split.slots) to shard \(split.child)"
+    }
+
+    private static func line(_ snapshot: ClusterPage.Snapshot) -> String {
+        func size(_ count: some BinaryInteger) -> String { ByteProgress.text(Int(clamping: count)) }
+        let work =
+            switch (snapshot.phase, snapshot.to) {
+            case (_, nil): "receiving a snapshot"
+            case ("making", let name?): "making a snapshot for \(name)"
+            case ("catching_up", let name?): "\(name) is catching up after a snapshot"
+            case (_, let name?): "sending a snapshot to \(name)"
+            }
+        let total = snapshot.totalBytes.map { " of \(size($0))" } ?? ""
+        let lack = snapshot.missingRoomBytes.map { "; this disk lacks at least \(size($0))" } ?? ""
+        return "\(work), \(size(snapshot.bytes))\(total)\(lack)"
     }
 
     /// What operators should look at, a line each.

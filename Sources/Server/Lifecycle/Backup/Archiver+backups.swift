@@ -231,6 +231,13 @@ private struct Spool {
             base.index = applied.index
             guard !rows.isEmpty else { return true }
             do {
+                let byteCount = Int(clamping: base.byteCount)
+                guard parts.files.missingByteCount(at: parts.spool, for: 0, of: byteCount) == 0
+                else {
+                    throw ArchiveError(
+                        "the data folder's disk has no room for a copy of the shard, which is "
+                            + "larger than \(byteCount / 1_000_000) MB")
+                }
                 let (part, file) = (
                     ShardArchive.part(of: rows),
                     try parts.files.open(path(base.partCount), create: true)

@@ -1,3 +1,4 @@
+public import Cluster
 import Linearizability
 import Node
 import Primitives
@@ -11,6 +12,9 @@ public enum SnapshotScenario {
         public var crashCount = 0
         /// How long every disk is full from when it comes back.
         public var fullDiskDuration = Duration.zero
+        /// Whether it runs out of room in the middle of a snapshot, and is then killed and stays
+        /// down while further payments are made and compacted.
+        public var interruptsTransfer = false
 
         public init() {}
     }
@@ -27,6 +31,8 @@ public enum SnapshotScenario {
         public let unmarkedStartCount: Int
         /// Whether rows may be left that do not count.
         public let staleRowsRemain: Bool
+        /// Those of all nodes, in their order.
+        public let notices: [SnapshotNotice]
         /// Empty when every promise was kept.
         public let violations: [String]
     }
@@ -42,10 +48,16 @@ public enum SnapshotScenario {
     private static func play(_ world: World, _ options: Options) throws -> Verdict {
         let gateway = try GatewayWorld(world, nodeCount: 3, grows: false)
         gateway.keepsLogFor = .zero
+        var notices: [SnapshotNotice] = []
+        for node in gateway.nodes {
+            if options.interruptsTransfer { node.adjust = { $0.snapshotPieceByteCount = 512 } }
+            node.onNotice = { if case .snapshot(_, let notice) = $0 { notices.append(notice) } }
+        }
         gateway.start()
         let recorder = ClientRecorder(gateway)
-        let clients = gateway.makeClients(3, paymentCount: 25, recorder)
-        world.schedule(after: .seconds(2)) { for client in clients { client.start() } }
+        let clients = gateway.makeClients(
+            options.interruptsTransfer ? 4 : 3, paymentCount: 25, recorder)
+        world.schedule(after: .seconds(2)) { for client in clients.prefix(3) { client.start() } }
         let away = gateway.nodes[Int.random(in: 0..<3, using: &world.random)]
         try world.run(until: .seconds(4))
         away.crash(world.random.chance(1, in: 2) ? .kill : .powerLoss)
@@ -58,6 +70,7 @@ public enum SnapshotScenario {
             }
             fillDisks(of: gateway, for: options.fullDiskDuration)
         }
+        if options.interruptsTransfer { try interrupt(away, gateway, then: clients[3]) }
         for _ in 0..<options.crashCount {
             try runToCrash(of: away, in: world)
             away.crash(world.random.chance(1, in: 2) ? .kill : .powerLoss)
@@ -79,11 +92,36 @@ public enum SnapshotScenario {
             installedShardCount: try away.openStore.installedStates().count,
             unmarkedStartCount: away.unmarkedStartCount,
             staleRowsRemain: try gateway.nodes.contains { try $0.openStore.mayHaveStaleRows },
+            notices: notices,
             violations: checks.violations() + different + halts + unexplained)
     }
 }
 
 extension SnapshotScenario {
+    private static func interrupt(
+        _ node: SimulatedNode, _ gateway: GatewayWorld, then client: SimulatedClient
+    ) throws {
+        let (world, disk) = (gateway.world, node.process.disk)
+        let limit = world.elapsed + .seconds(20)
+        func isUnderWay(_ progress: SnapshotProgress) -> Bool {
+            progress.recipient == nil && progress.byteCount > 4096
+                && progress.remainingByteCount > 4096
+        }
+        while world.elapsed < limit,
+            try gateway.status(of: node)?.shards.flatMap(\.snapshots).contains(where: isUnderWay)
+                != true
+        {
+            try world.run(for: .milliseconds(5))
+        }
+        disk.faults.capacityByteCount = disk.usedByteCount
+        try world.run(for: .seconds(1))
+        node.crash(.kill)
+        disk.faults.capacityByteCount = nil
+        client.start()
+        try world.run(for: .seconds(25))
+        node.restart()
+    }
+
     private static func fillDisks(of gateway: GatewayWorld, for duration: Duration) {
         for node in gateway.nodes { node.process.disk.faults.isFull = true }
         gateway.world.schedule(after: duration) {

@@ -95,10 +95,10 @@ actor BenchMember<Machine: ShardMachine>: BenchMemberService {
         store = try StateStore.open(path: folder + "/state.sqlite")
         let stored = try store.appliedStates().first
         storedIndex = stored?.index ?? 0
-        let snapshots = SnapshotStorage(
+        var snapshots = SnapshotStorage(
             fileSystem: PosixFileSystem(), directory: folder + "/snapshots", worker: workers[3],
             writer: workers[1])
-        try snapshots.prepare()
+        try snapshots.prepare(resumingIn: store)
         let channels = try TLSChannels(files: CredentialFiles(folder: folder)) {
             CivilClock.now
         }
