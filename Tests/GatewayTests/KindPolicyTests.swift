@@ -220,6 +220,7 @@ extension KindPolicy {
         let restore =
             switch restore {
             case .carried: "carried"
+            case .replayed: "replayed"
             case .named: "lost, and named"
             case .rebuilt(let source): "rebuilt from \(source)"
             case .lost(let reason): "lost: \(reason)"

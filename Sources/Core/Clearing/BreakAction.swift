@@ -39,6 +39,7 @@ extension ClearingBreak {
     /// money unexplained.
     public var commands: [BreakCommand] {
         guard kind != .file else { return [.resolve] }
+        guard heldOrder == nil else { return resolution == nil ? [.resend, .fail] : [] }
         // It is the payer's money, which neither a merchant nor the gateway may keep.
         guard !isOfSurplus else { return [.return, .repaid] }
         if detail.hasPrefix(Self.equalRow) {
@@ -63,6 +64,7 @@ extension ClearingBreak {
     /// The fate of its money if it is only resolved; nil for money that has moved and has to be
     /// booked, and where it is about no money.
     public var outlook: String? {
+        guard heldOrder == nil else { return nil }
         let commands = commands
         let endsWait = commands.contains { $0 == .fail || $0 == .resend || $0 == .return }
         if endsWait || orderNumber == 0 || PaymentWait.owns(self) {
@@ -76,6 +78,8 @@ extension ClearingBreak {
         guard money != nil || PaymentID(subject) != nil else { return nil }
         return "if money has moved, a later line books it or gets a break of its own"
     }
+
+    private var heldOrder: HeldOrder? { HeldOrder(breakID: id) }
 
     private var isOfSurplus: Bool { id.contains(":surplus-") }
 
@@ -95,7 +99,7 @@ extension ClearingBreak {
 
     /// The payout that an operator may fail, as the bank has never answered it.
     public var unansweredPayout: PayoutID? {
-        id == subject || orderNumber ?? 0 > 0 ? PayoutID(subject) : nil
+        id == subject || orderNumber ?? 0 > 0 || heldOrder != nil ? PayoutID(subject) : nil
     }
 
     private var orderNumber: Int? { PayoutDelivery.parts(ofName: id)?.1 }
@@ -109,7 +113,10 @@ extension ClearingBreak {
 
     /// The part of its payment that it waits for; nil once that wait has ended.
     public func wait(in payment: Payment) -> PaymentWait.Subject? {
-        payment.waits.first { $0.breakID == id }?.subject
+        if case .refund(_, let number)? = heldOrder {
+            return payment.unansweredRefunds.contains(number) ? .refund(number) : nil
+        }
+        return payment.waits.first { $0.breakID == id }?.subject
     }
 
     /// The same as an item. Old breaks name it only by their id.

@@ -52,6 +52,8 @@ extension PaymentClearing {
             where next.payment.owed(for: own) != nil && !next.payment.isSettled(own) {
                 try next.settleByHand(own)
             }
+        } else if HeldOrder(breakID: found.id) == .deferral(payment.id) {
+            try next.run(.deferral(.end(.restored)))
         } else if case .dispute(let number)? = wait {
             try next.run(.closeDispute(number: number, .lost))
         }

@@ -81,6 +81,16 @@ package struct RestorePage: Codable, Sendable {
         package var conflicts: [String] = []
         /// Later settings that the cluster lacks; nil for other steps, and before version 8.
         package var dropped: [String]?
+        /// Nil for other steps than the summary.
+        package var replay: Replay?
+    }
+
+    package struct Replay: Codable, Sendable {
+        package let payments: Int
+        package let payouts: Int
+        /// In milliseconds since 1970.
+        package let through: Int64
+        package let held: [String]
     }
 
     /// In milliseconds since 1970; nil for a cluster that was never restored.
@@ -167,6 +177,11 @@ package struct AdoptionInput: AdminInput {
             case .tookOver(let count, let conflicts, let dropped):
                 step = RestorePage.Step(
                     count: Int(clamping: count), conflicts: conflicts, dropped: dropped)
+            case .replayed(let payments, let payouts, let stamp, let held):
+                step = RestorePage.Step(
+                    replay: RestorePage.Replay(
+                        payments: payments, payouts: payouts, through: stamp.milliseconds,
+                        held: held))
             case .failed(let reason): throw AdminError(409, reason)
             case .working, .stamp, .restoration, .claims: await node.pause(for: .milliseconds(50))
             }

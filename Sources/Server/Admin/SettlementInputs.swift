@@ -126,6 +126,9 @@ package struct BreakInput: AdminInput {
     }
 
     private func resolve(_ call: AdminCall) async throws(AdminError) -> String {
+        guard HeldOrder(breakID: id) == nil else {
+            throw AdminError(409, "this order waits for sunny settlement resend or fail")
+        }
         let answers = try await call.money { money throws(MoneyObstacle) in
             try await money.ask(.resolve(id: id, note: note))
         }
@@ -178,6 +181,14 @@ package struct BreakInput: AdminInput {
         guard fails == (PayoutBookings.payout(ofName: id) != nil) else { throw unknown }
         let resending = try await call.money { money throws(MoneyObstacle) in
             try await money.resend(id, note: note)
+        }
+        if HeldOrder(breakID: id) != nil {
+            switch resending {
+            case .ordered: return "the order of \(id) is sent"
+            case .repeated: return "the order of \(id) was released before; nothing is changed"
+            case .knownToBank, .failed: throw AdminError(409, "it does not wait any more")
+            case .noSuchBreak: throw unknown
+            }
         }
         if let payment = ClearingBreak.close(ofID: id)?.payment {
             switch resending {

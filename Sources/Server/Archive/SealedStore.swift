@@ -7,10 +7,13 @@ package struct ArchiveError: Error, Hashable, Sendable, CustomStringConvertible 
 
     /// Whether the object is another cluster's, or so old that its key is destroyed.
     let isForeign: Bool
+    /// Whether the object is cut, changed or missing.
+    package let isDamage: Bool
 
-    package init(_ description: String, isForeign: Bool = false) {
+    package init(_ description: String, isForeign: Bool = false, isDamage: Bool = false) {
         self.description = description
         self.isForeign = isForeign
+        self.isDamage = isDamage
     }
 }
 
@@ -63,7 +66,7 @@ package struct SealedStore: Sendable {
     func get(_ name: String) throws -> [UInt8]? {
         let path = "\(cluster)/\(name)"
         guard let bytes = try objects.get(path) else { return nil }
-        let damage = ArchiveError("\(path) is cut or changed")
+        let damage = ArchiveError("\(path) is cut or changed", isDamage: true)
         guard bytes.count >= Self.headerByteCount + Seal.byteCount, bytes.starts(with: Self.magic)
         else { throw damage }
         var header = ByteReader(Array(bytes[Self.magic.count..<Self.headerByteCount]))
@@ -93,7 +96,9 @@ package struct SealedStore: Sendable {
     }
 
     package func require(_ name: String) throws -> [UInt8] {
-        guard let bytes = try get(name) else { throw ArchiveError("\(cluster)/\(name) is missing") }
+        guard let bytes = try get(name) else {
+            throw ArchiveError("\(cluster)/\(name) is missing", isDamage: true)
+        }
         return bytes
     }
 }

@@ -175,6 +175,7 @@ extension Treasury {
                 return await treasury.inLane { await $0.reportMissingBank(of: found) }
             }
             await treasury.inLane { await $0.advance(found.id, at: bank) }
+            if found.state == .pending, await treasury.shard.holds(.payout(found.id)) { return }
             if let profile = bank.profile {
                 return await PayoutCourier(treasury: treasury).advance(found.id, at: bank, profile)
             }
@@ -232,7 +233,8 @@ extension Treasury {
         case .pending:
             guard await !cancelIfRedirected(payout), bank.profile == nil,
                 !shard.window.holdsPayouts(isLive: bank.isLive),
-                terms.departure <= CivilDay(now), await sanctions.allows(payout),
+                terms.departure <= CivilDay(now), await !shard.holds(.payout(id)),
+                await sanctions.allows(payout),
                 case .success(let next) = payout.decide(.send, at: now)
             else { return }
             _ = await shard.proposeCertainly([next.fact(after: payout)])

@@ -164,6 +164,9 @@ package actor Treasury: AnsweringService, TreasuryRole {
             }
         case .resend(let id, let note):
             return await inLane { treasury in
+                if let order = HeldOrder(breakID: id) {
+                    return await HeldOrderDesk(treasury: treasury).release(order, note: note)
+                }
                 guard let (payment, attempt) = ClearingBreak.close(ofID: id) else {
                     return await PayoutCourier(treasury: treasury).resend(id, note: note)
                 }
@@ -268,6 +271,9 @@ package actor Treasury: AnsweringService, TreasuryRole {
         let accounts = hasBooks ? await Bookkeeper(treasury: self).accounts() : []
         let cursors = await standing().cursors + accounts.map(\.cursor)
         let breaks = await replica.openBreaks()
+        for order in breaks.compactMap({ HeldOrder(breakID: $0.id) }) {
+            await inLane { await HeldOrderDesk(treasury: $0).review(order) }
+        }
         let fileCount = breaks.count { $0.kind == .file }
         let obstacleCount = cursors.count { $0.obstacle != nil } + fileCount
         let breakCount = breaks.count - fileCount

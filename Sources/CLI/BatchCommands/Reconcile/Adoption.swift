@@ -19,7 +19,7 @@ import Vault
 struct Adoption {
     struct Report: Encodable {
         /// The period whose idempotency keys are lost.
-        let keysLostFrom: String
+        var keysLostFrom: String
         let keysLostUntil: String
         var revocationsAndErasures = 0
         var payments = 0
@@ -27,6 +27,8 @@ struct Adoption {
         var conflicts: [String] = []
         /// Later fraud rules and settings that the cluster lacks.
         var dropped: [String] = []
+        /// Later refunds and payouts that wait for an operator.
+        var held: [String] = []
         var isOpen = false
         var original: OriginalFence.Report?
         /// The sources whose records have yet to pass the window of doubt.
@@ -47,13 +49,16 @@ struct Adoption {
         var text: String {
             let end =
                 isOpen ? opening : "the cluster stays closed: mend these, or add --accept-conflicts"
+            let remedy = "end each with sunny settlement resend or fail, once the cluster is open"
+            let heldLines = held.map { "held: \($0)" } + (held.isEmpty ? [] : [remedy])
             let conflictLines = conflicts.map { "conflict: \($0)" }
             return
                 ([
                     "adopted \(payments) payments, \(payouts) payouts, "
                         + "and \(revocationsAndErasures) changes of keys, settings and persons",
                     "idempotency keys are lost from \(keysLostFrom) until \(keysLostUntil)",
-                ] + DroppedText.lines(dropped) + conflictLines + (original?.lines ?? []) + [end])
+                ] + DroppedText.lines(dropped) + heldLines + conflictLines + (original?.lines ?? [])
+                + [end])
                 .joined(separator: "\n")
         }
     }
@@ -134,6 +139,7 @@ struct Adoption {
         for journal in acquirers { try adoptPayments(of: journal) }
         try adoptPayments(listed)
         for journal in banks { try adoptPayouts(of: journal) }
+        if page.doubts != nil { try summarize() }
         if report.conflicts.isEmpty, page.doubts == nil { note(try unknown()) }
         guard report.conflicts.isEmpty || acceptsConflicts else { return report }
         try checkSilence(since: last)
@@ -157,6 +163,21 @@ struct Adoption {
         report.isOpen = true
         nameWindow()
         return report
+    }
+
+    /// Adds what the shards have replayed. The journals come first, as they confirm held orders.
+    private mutating func summarize() throws {
+        var ends: [Int64] = []
+        for shard in page.closedShards {
+            guard let replay = try step(.takeOver, .summary, to: shard).replay else { continue }
+            ends.append(replay.through)
+            report.payments += replay.payments
+            report.payouts += replay.payouts
+            report.held += replay.held
+        }
+        if let end = ends.min() {
+            report.keysLostFrom = CivilText.text(Timestamp(milliseconds: end))
+        }
     }
 
     /// The cluster is open by now, so a shard that does not answer is no failure of the command.
@@ -305,6 +326,12 @@ struct Adoption {
     private mutating func send(_ action: AdoptionInput.Action, _ ask: BackupAsk, to shard: Int)
         throws -> Int
     {
+        try step(action, ask, to: shard).count
+    }
+
+    private mutating func step(_ action: AdoptionInput.Action, _ ask: BackupAsk, to shard: Int)
+        throws -> RestorePage.Step
+    {
         let body = Hexadecimal.text(ask.encoded)
         let input = AdoptionInput(shard: shard, digest: AdminCall.digest(of: Array(body.utf8)))
         while true {
@@ -320,7 +347,7 @@ struct Adoption {
                 let unknown = "any later fraud rules, payment links and risk models"
                 report.dropped = DroppedText.merged(report.dropped + (step.dropped ?? [unknown]))
             }
-            return step.count
+            return step
         }
     }
 

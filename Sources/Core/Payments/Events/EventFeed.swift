@@ -115,6 +115,11 @@ public struct EventID: Hashable, Sendable, CustomStringConvertible {
         self.number = number
     }
 
+    /// Whether a restore lies between the two. Events are kept for far less than half of the eras.
+    public func follows(eraOf other: EventID) -> Bool {
+        (1...Self.eraCount / 2).contains((era + Self.eraCount - other.era) % Self.eraCount)
+    }
+
     fileprivate var eraAndMode: UInt8 { era * 2 + (isLive ? 1 : 0) }
 
     public var description: String {

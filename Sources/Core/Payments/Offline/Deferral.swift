@@ -75,6 +75,8 @@ public enum DeferralInput: Hashable, Sendable {
     case end(Deferral.End)
     /// A processor has confirmed the close of an attempt after that was given up.
     case proveClose(attempt: Int)
+    /// Wait for another day in place of expiring.
+    case extend
 }
 
 public enum DeferralEvent: Hashable, Sendable {
@@ -86,7 +88,7 @@ public enum DeferralEvent: Hashable, Sendable {
     case closeProven(effect: Int, at: Timestamp)
     /// An operator has found nothing at the processor, and has the payment sent again.
     case closeWaived(effect: Int, at: Timestamp)
-    /// Its time is over while an attempt's close is in doubt: it waits for another day.
+    /// Its time is over while a close or a restore is in doubt: it waits for another day.
     case extended(at: Timestamp)
 }
 
@@ -135,6 +137,7 @@ extension DeferralInput: BinaryCodable {
         case .send(let law): writer.fields(1, law)
         case .end(let end): writer.fields(2, end.rawValue)
         case .proveClose(let attempt): writer.fields(3, attempt)
+        case .extend: writer.fields(4)
         }
     }
 
@@ -148,6 +151,7 @@ extension DeferralInput: BinaryCodable {
         case 1: self = .send(try reader.field())
         case 2: self = .end(try reader.readEnum())
         case 3: self = .proveClose(attempt: try reader.readIndex())
+        case 4: self = .extend
         default: throw .invalid(what: "deferral input", offset: start)
         }
     }

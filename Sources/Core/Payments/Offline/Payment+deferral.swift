@@ -62,6 +62,10 @@ extension Payment {
         case .send(let law): decideSend(law, context, &traces)
         case .end(let end): .success(isDeferred ? [.deferral(.ended(end, at: context.now))] : [])
         case .proveClose(let attempt): .success(decideProof(of: attempt, context))
+        case .extend:
+            .success(
+                isDeferred && deferral.map { $0.expires <= context.now } == true
+                    ? [.deferral(.extended(at: context.now))] : [])
         }
     }
 

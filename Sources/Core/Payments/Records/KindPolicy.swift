@@ -20,6 +20,8 @@ package struct KindPolicy: Sendable {
     package enum Restore: Hashable, Sendable {
         /// Archived at once, and taken from the later log.
         case carried
+        /// Taken from the later log, as far as that has no gap.
+        case replayed
         /// Lost, and named in the restore's report.
         case named
         case rebuilt(from: String)

@@ -116,27 +116,26 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
     package var policy: KindPolicy {
         let setting = KindPolicy.Retention.forever(because: "a setting")
         let catalog = KindPolicy.Retention.forever(because: "the catalog")
-        let unknown = KindPolicy.Restore.lost(because: "the API does not know it")
         return switch self {
         case .customer:
             .init(
-                .followsMerchant, unknown, .period(.customers, .customers),
+                .followsMerchant, .replayed, .period(.customers, .customers),
                 .erased(.owner, object: "customer", prefix: CustomerKind.prefix), .searched)
         case .method:
             .init(
-                .followsMerchant, unknown, .period(.guestCards, .cards),
+                .followsMerchant, .replayed, .period(.guestCards, .cards),
                 .erased(.owner, object: "payment_method", prefix: "pm_"), .searched)
         case .session:
             .init(
-                .followsMerchant, unknown, .period(.personalData, .sessions),
+                .followsMerchant, .replayed, .period(.personalData, .sessions),
                 .erased(.objects, object: "checkout.session", prefix: "cs_"), .searched)
         case .setupIntent:
             .init(
-                .followsMerchant, unknown, .period(.personalData, .intents),
+                .followsMerchant, .replayed, .period(.personalData, .intents),
                 .erased(.objects, object: "setup_intent", prefix: "seti_"), .searched)
         case .file:
             .init(
-                .followsMerchant, unknown, .period(.payments, .others),
+                .followsMerchant, .replayed, .period(.payments, .others),
                 .erased(.objects, object: "file", prefix: "file_"), .searched)
         case .listItem:
             .init(
@@ -163,17 +162,17 @@ public enum RecordKind: UInt8, CaseIterable, Sendable {
                 .followsMerchant, .lost(because: "its price is named"), catalog, .noPerson, .absent)
         case .payout:
             .init(
-                .followsMerchant, .rebuilt(from: "banks"), .period(.payments, .intents),
+                .followsMerchant, .replayed, .period(.payments, .intents),
                 .kept(because: "staff"), .searched)
         case .reportRun:
-            .init(.followsMerchant, unknown, .period(.payments, .others), .derived, .absent)
+            .init(.followsMerchant, .replayed, .period(.payments, .others), .derived, .absent)
         case .privacyJob:
-            .init(.followsMerchant, unknown, .period(.payments, .others), .noPerson, .absent)
+            .init(.followsMerchant, .replayed, .period(.payments, .others), .noPerson, .absent)
         case .deviceSale:
             .init(.followsMerchant, .carried, .period(.payments, .others), .noPerson, .absent)
         case .adjustment:
             .init(
-                .followsMerchant, .rebuilt(from: "operators' decisions"),
+                .followsMerchant, .replayed,
                 .period(.payments, .others), .noPerson, .screened(by: "the readers of files"))
         case .balance:
             .init(
@@ -227,11 +226,7 @@ public enum RowKind: UInt8, CaseIterable, Sendable {
 
     package var policy: KindPolicy {
         let (minute, hour, day): (Int64, Int64, Int64) = (60_000, 3_600_000, 86_400_000)
-        let adopted = KindPolicy.Restore.rebuilt(from: "acquirers and banks")
-        let reread = KindPolicy.Restore.rebuilt(from: "settlement files")
-        let untold = KindPolicy.Restore.lost(because: "new events get new ids")
         let learned = KindPolicy.Restore.lost(because: "screening learns again")
-        let unkeyed = KindPolicy.Restore.lost(because: "adopted payments refuse duplicates")
         // The margins protect decisions that have just read a row.
         let events = KindPolicy.Retention.expires(after: RecordedPayment.historyMilliseconds + day)
         let keys = IdempotencyRecord.lifetimeMilliseconds + hour
@@ -243,27 +238,29 @@ public enum RowKind: UInt8, CaseIterable, Sendable {
         return switch self {
         case .payment:
             .init(
-                .followsMerchant, adopted, .period(.personalData, .payments),
+                .followsMerchant, .replayed, .period(.personalData, .payments),
                 .erased(.objects, object: "payment_intent", prefix: "pi_"),
                 .screened(by: "the API"))
-        case .idempotency: .init(.followsMerchant, unkeyed, .expires(after: keys), .copies, copied)
+        case .idempotency:
+            .init(.followsMerchant, .replayed, .expires(after: keys), .copies, copied)
         case .mintedIdempotency:
-            .init(.followsMerchant, unkeyed, .expires(after: mintedKeys), .copies, copied)
-        case .eventCopy: .init(.followsMerchant, untold, events, .copies, copied)
-        case .feedPage: .init(.followsMerchant, untold, events, .noPerson, .absent)
-        case .feed, .delivery: .init(.followsMerchant, untold, position, .noPerson, .absent)
+            .init(.followsMerchant, .replayed, .expires(after: mintedKeys), .copies, copied)
+        case .eventCopy: .init(.followsMerchant, .replayed, events, .copies, copied)
+        case .feedPage: .init(.followsMerchant, .replayed, events, .noPerson, .absent)
+        case .feed, .delivery: .init(.followsMerchant, .replayed, position, .noPerson, .absent)
         case .attempt, .refundPlace, .customerPayment, .disputePlace, .warningPlace, .reviewPlace,
             .transaction, .share, .submission:
-            .init(.followsMerchant, adopted, .withParent, .noPerson, .absent)
+            .init(.followsMerchant, .replayed, .withParent, .noPerson, .absent)
         case .due, .setupDue, .fileDue, .sessionDue:
             .init(.followsMerchant, .rebuilt(from: "its object"), .untilEmptied, .noPerson, .absent)
         case .piece:
             .init(
-                .followsMerchant, .lost(because: "with its file"), .untilEmptied, .derived, .absent)
-        case .purse, .totals: .init(.followsMerchant, adopted, sums, .noPerson, .absent)
-        case .books: .init(.byRow, adopted, sums, .noPerson, .absent)
-        case .cursor, .progress: .init(.byRow, reread, position, .noPerson, masked)
-        case .clearingBreak: .init(.byRow, reread, .period(.payments, .others), .noPerson, masked)
+                .followsMerchant, .replayed, .untilEmptied, .derived, .absent)
+        case .purse, .totals: .init(.followsMerchant, .replayed, sums, .noPerson, .absent)
+        case .books: .init(.byRow, .replayed, sums, .noPerson, .absent)
+        case .cursor, .progress: .init(.byRow, .replayed, position, .noPerson, masked)
+        case .clearingBreak:
+            .init(.byRow, .replayed, .period(.payments, .others), .noPerson, masked)
         case .backup:
             .init(
                 .byRow, .rebuilt(from: "the restore"), .period(.payments, .others), .noPerson,

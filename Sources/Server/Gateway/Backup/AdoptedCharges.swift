@@ -1,3 +1,4 @@
+import Clearing
 import Cluster
 package import Payments
 import Primitives
@@ -41,7 +42,12 @@ package struct AdoptedCharges {
         var doubtful: PaymentID?
         // A processor's books have no digits of the card, which adoption fills with zeros.
         for digits in [lastFour, "0000"] {
-            var key = "head \(AdoptedRequests.likeness(of: amount, digits, owner))"
+            let likeness = AdoptedRequests.likeness(of: amount, digits, owner)
+            var key = "head \(likeness)"
+            // An open shard lists no charges.
+            if await find(key) == nil, let id = await AdoptedRequests(shard: shard).find(likeness) {
+                doubtful = id
+            }
             while let id = await find(key) {
                 key = "after \(id)"
                 // Skips those of earlier restores. The day covers an acquirer's time zone.
@@ -64,8 +70,11 @@ package struct AdoptedCharges {
                 if await find("claim \(id) \(card)") == nil { doubtful = id }
             }
         }
-        // A split may have taken the rows away.
-        return shard.hasEnded ? .failure(.unavailable) : doubtful.map { .failure(.adopted($0)) }
+        // A split may have taken the rows away, or the link has yet to tell of the charge.
+        if shard.hasEnded || shard.window.mayLackAttempts(of: owner) {
+            return .failure(.unavailable)
+        }
+        return doubtful.map { .failure(.adopted($0)) }
     }
 
     private func find(_ key: String) async -> PaymentID? {

@@ -17,6 +17,7 @@ public enum BackupRow: Hashable, Sendable {
     case adopted(request: String, PaymentID)
     /// From version 21 on.
     case doubt(Doubt)
+    case replay(ReplayPosition)
 }
 
 /// The backups of a shard's present history.
@@ -83,6 +84,7 @@ extension BackupRow {
         case .catalog: .backup("catalog", in: group)
         case .archivedFirst: .backup("archived-first", in: group)
         case .restoration: .backup("restoration", in: group)
+        case .replay: .backup("replay", in: group)
         case .adopted(let request, _): .backup(request, in: group)
         case .doubt(let doubt): .backup("doubt \(doubt.source)", in: group)
         }
@@ -145,6 +147,7 @@ extension BackupRow: BinaryCodable {
         case .restoration(let restoration): writer.fields(1, restoration)
         case .adopted(let request, let payment): writer.fields(2, request, payment)
         case .doubt(let doubt): writer.fields(10, doubt)
+        case .replay(let position): writer.fields(30, position)
         }
     }
 
@@ -156,6 +159,7 @@ extension BackupRow: BinaryCodable {
         case 1: self = .restoration(try reader.field())
         case 2: self = .adopted(request: try reader.field(), try reader.field())
         case 10: self = .doubt(try reader.field())
+        case 30: self = .replay(try reader.field())
         default: throw .invalid(what: "row about backups", offset: start)
         }
     }

@@ -17,6 +17,8 @@ struct EntryContext {
     let requestID: String?
     /// Nil before version 5 of the cluster.
     private(set) var testLead: Int64?
+    /// The shard's stamp, for an entry of an earlier time.
+    var replayedAt: Timestamp?
 
     init(_ entry: ShardEntry, _ group: GroupID) {
         self.group = group
@@ -32,6 +34,14 @@ struct EntryContext {
         }
         requestID = entry.requestID
         if case .testClock(let lead)? = entry.events.dropFirst().first { testLead = lead }
+    }
+
+    /// False for a key that another replica may have removed before a replay.
+    func hasKept(_ record: IdempotencyRecord) -> Bool {
+        guard let replayedAt else { return true }
+        return !record.isExpired(at: replayedAt)
+            && replayedAt.milliseconds - record.created.milliseconds
+                <= IdempotencyRecord.lifetimeMilliseconds
     }
 
     /// The entry's time by the clock of a mode.

@@ -1,3 +1,4 @@
+import Clearing
 import Cluster
 import Environment
 import Links
@@ -154,7 +155,7 @@ actor DeferralQueue: LoopActor {
                     inFlight.count >= Self.inFlightCountMax || shard.host.isMovingNow
                 { await loop.sleep(for: Self.pace) }
                 guard self.shard != nil, entries[id]?.turn != nil,
-                    shard.wasRestored(after: turn.stamp) || shard.hasLink(for: owner),
+                    shard.endsDeferral(from: turn.stamp) || shard.hasLink(for: owner),
                     inFlight.insert(id).inserted
                 else { continue }
                 _ = Task { await send(id, in: shard) }
@@ -173,8 +174,10 @@ actor DeferralQueue: LoopActor {
         for (id, entry) in entries {
             guard let turn = entry.turn, stalled[id]?.end ?? loop.now <= loop.now else { continue }
             let now = entry.owner.isLive ? live : test
-            let isReady = served.contains(entry.owner) && turn.notBefore ?? now <= now
-            if isReady || shard.wasRestored(after: turn.stamp) {
+            let isReady =
+                served.contains(entry.owner) && turn.notBefore ?? now <= now
+                && !shard.doubtsDeferral(from: turn.stamp, of: entry.owner)
+            if isReady || shard.endsDeferral(from: turn.stamp) {
                 due.append((id, entry.owner, turn))
             }
         }
@@ -195,13 +198,23 @@ actor DeferralQueue: LoopActor {
 }
 
 extension Payment {
-    fileprivate var mode: MerchantMode { MerchantMode(merchant: merchant, isLive: isLive) }
+    var mode: MerchantMode { MerchantMode(merchant: merchant, isLive: isLive) }
 }
 
 extension ShardGateway {
     /// Whether a restore has dropped what followed a stamp. Loop only.
     nonisolated func wasRestored(after stamp: Timestamp) -> Bool {
         onLoop { $0.openedAt }.map { stamp <= $0 } ?? false
+    }
+
+    /// Whether a restore has lost the later fate of a deferral, which the original may have sent.
+    nonisolated func endsDeferral(from stamp: Timestamp) -> Bool {
+        wasRestored(after: stamp) && !onLoop { $0.hasReplayed }
+    }
+
+    /// Whether a deferral waits, as the original may have sent it after the archive's end.
+    nonisolated func doubtsDeferral(from stamp: Timestamp, of owner: MerchantMode) -> Bool {
+        wasRestored(after: stamp) && window.mayLackAttempts(of: owner)
     }
 
     fileprivate nonisolated func hasLink(for owner: MerchantMode) -> Bool {

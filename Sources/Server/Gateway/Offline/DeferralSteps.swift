@@ -1,3 +1,4 @@
+import Clearing
 package import Cluster
 import Environment
 import Links
@@ -63,11 +64,47 @@ struct DeferralSteps {
         return decision
     }
 
+    /// The command for a payment whose time is over. A deferral in doubt does not fail by a guess.
+    func expiry(of id: PaymentID) async -> PaymentCommand {
+        guard shard.onLoop({ $0.hasReplayed }), let payment = await shard.replica.payment(id),
+            payment.isDeferred, let deferral = payment.deferral,
+            shard.wasRestored(after: deferral.stamp)
+        else { return .expire }
+        if shard.doubtsDeferral(from: deferral.stamp, of: payment.mode) {
+            return .deferral(.extend)
+        }
+        return await awaitsOperator(payment, deferral) ? .deferral(.extend) : .expire
+    }
+
+    /// Opens a break where a charge that was adopted without its payment may be this deferral's.
+    private func awaitsOperator(_ payment: Payment, _ deferral: Deferral) async -> Bool {
+        let id = HeldOrder.deferral(payment.id).breakID
+        if let found = await shard.replica.clearingBreak(id) { return found.resolution == nil }
+        // A processor's books have no digits of the card, which adoption fills with zeros.
+        for digits in [deferral.method.instrument.lastFour, "0000"] {
+            let likeness = AdoptedRequests.likeness(of: payment, digits)
+            guard let other = await AdoptedRequests(shard: shard).find(likeness),
+                let adopted = await shard.replica.payment(other), adopted.deferral == nil,
+                let link = adopted.attempts.last?.trace.link
+            else { continue }
+            let found = ClearingBreak(
+                id: id, kind: .unproven, source: link, subject: "\(payment.id)",
+                detail:
+                    "the offline payment waits, as the adopted payment \(other) may be its charge",
+                since: shard.clock.now(isLive: payment.isLive))
+            _ = await shard.proposeCertainly([.stored([.break(found)])])
+            return true
+        }
+        return false
+    }
+
     /// The command for a deferred payment whose turn has come; nil while it has to wait on.
     func turn(of payment: Payment) async -> PaymentCommand? {
         guard payment.isDeferred, let deferral = payment.deferral else { return nil }
-        if shard.wasRestored(after: deferral.stamp) { return .deferral(.end(.restored)) }
-        if await AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) {
+        if shard.endsDeferral(from: deferral.stamp) { return .deferral(.end(.restored)) }
+        if shard.wasRestored(after: deferral.stamp) {
+            if await awaitsOperator(payment, deferral) { return nil }
+        } else if await AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) {
             return .deferral(.end(.restored))
         }
         // A rule may have come into force while it waited.

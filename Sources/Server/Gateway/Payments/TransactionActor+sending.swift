@@ -368,6 +368,9 @@ extension TransactionActor {
         if shard.window.openCount > 0, shard.window.holds(effect, of: payment, at: now) {
             return nil
         }
+        if case .refund(let number) = effect.kind, await shard.holds(.refund(id, number: number)) {
+            return nil
+        }
         if case .refund = effect.kind, let command = await refusedRefund(effect) {
             return PaymentInput(command)
         }

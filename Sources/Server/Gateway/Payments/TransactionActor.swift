@@ -537,7 +537,7 @@ package actor TransactionActor: LoopActor {
 
     /// Expires the parts of the payment that are due.
     func expire() async {
-        await advance(.expire)
+        await advance(DeferralSteps(shard: shard).expiry(of: id))
     }
 
     func approvedLate(_ request: AcquirerRequest) async {

@@ -77,6 +77,7 @@ package actor ListKeeper: LoopActor {
             switch fact {
             case .recordChanged(let record, _), .recordCarried(let record):
                 if record.kind == .valueList || record.kind == .listItem { put(record) }
+            case .replayed(let entries): for entry in entries { committed(entry.events) }
             case .erased(let rows):
                 for key in rows.map({ $0.key(in: replica.group) })
                 where key.kind == AggregateKind(RecordKind.listItem) {

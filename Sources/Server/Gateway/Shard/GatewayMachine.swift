@@ -81,6 +81,13 @@ public enum GatewayMachine: ShardMachine {
                 keys.known += SplitRules.keys(of: event, in: group)
             case .removed(let rows):
                 keys.known += RetentionRows.aliases(among: rows, in: group)
+            case .replayed(let entries):
+                // A restore may have carried a row that such an entry creates.
+                for inner in entries.map({ Self.keys(of: $0, in: group) }) {
+                    keys.known += inner.known + inner.created
+                }
+            case .recordTold(let record, _):
+                keys.known += [.record(record, in: group), .feed(record.owner, in: group)]
             case .changesKept:
                 keys.known.append(ChangeLog.head(in: group))
             case .clockCorrected, .eventsKept, .testClock, .stored, .backup, .idRangesSkipped,
@@ -190,7 +197,8 @@ public enum GatewayMachine: ShardMachine {
             .answersByVersion, .balanceAvailable, .backup, .recordCarried, .idRangesSkipped,
             .countsInTotals,
             .auditPlaced, .opaque,
-            .allChangesTold, .dueOwnersNamed, .changesKept, .split, .removed:
+            .allChangesTold, .dueOwnersNamed, .changesKept, .split, .removed, .replayed,
+            .recordTold:
             return nil
         }
     }
@@ -199,7 +207,42 @@ public enum GatewayMachine: ShardMachine {
         aggregate?.record?.version ?? 0
     }
 
+    /// The same for a replayed fact, which must not end the node if its line of descent is another.
+    /// Keys may have expired here, and other records may have been carried or changed.
+    private static func fits(_ event: ShardEvent, _ group: GroupID, _ table: Table) -> Bool {
+        switch event {
+        case .payment(let scope, let base, let events):
+            guard var payment = payment(.payment(scope.payment, in: group), table) else {
+                return base == 0
+            }
+            return payment.version == base && events.allSatisfy { (try? payment.evolve($0)) != nil }
+        case .recordChanged(let record, _)
+        where record.kind == .payout || record.kind == .adjustment:
+            return version(of: table[.record(record, in: group)]) + 1 == record.version
+        default: return true
+        }
+    }
+
     // MARK: Evolving
+
+    private static func replay(
+        _ entry: ShardEntry, in group: GroupID, _ table: inout Table, _ facts: inout ShardFacts
+    ) {
+        var context = EntryContext(entry, group)
+        context.replayedAt = facts.stamp
+        for event in entry.events {
+            switch event {
+            case .testClock(let lead): facts.testLead = max(facts.testLead ?? 0, lead)
+            case .methodCreated(let method) where table[.method(method.id, in: group)] != nil: break
+            case .recordChanged(let record, let type)
+            where record.version < version(of: table[.record(record, in: group)]):
+                if let type { tell(type, of: record, nil, context, &table) }
+            default: evolve(event, context, &table, &facts)
+            }
+        }
+        // The next entry's events need the era.
+        table.set(.shard(group), .shard(facts))
+    }
 
     private static func evolve(
         _ event: ShardEvent, _ context: EntryContext,
@@ -221,7 +264,9 @@ public enum GatewayMachine: ShardMachine {
             let shown = paymentID.flatMap { payment(.payment($0, in: group), table) }
             let outcome = outcome(reference, shown, group, table)
             let rowKey = AggregateKey.idempotency(key.claim, in: group)
-            let begun = record(rowKey, table).flatMap { $0.isExpired(at: stamp) ? nil : $0.created }
+            let begun = record(rowKey, table).flatMap {
+                context.hasKept($0) && !$0.isExpired(at: stamp) ? $0.created : nil
+            }
             let record = IdempotencyRecord(
                 keyDigest: key.claim.keyDigest, fingerprint: key.claim.fingerprint,
                 requestID: key.requestID, created: begun ?? stamp, state: .completed(outcome))
@@ -265,6 +310,13 @@ public enum GatewayMachine: ShardMachine {
             for row in rows { table.set(row.key(in: group), .opaque(row)) }
         case .split(let event):
             SplitRules.evolve(event, group, &table, &facts)
+        case .replayed(let entries):
+            for entry in entries {
+                guard entry.events.allSatisfy({ fits($0, group, table) }) else { break }
+                replay(entry, in: group, &table, &facts)
+            }
+        case .recordTold(let record, let type):
+            tell(type, of: record, table[.record(record, in: group)]?.record, context, &table)
         case .clockCorrected, .eventsKept, .countsInTotals, .allChangesTold, .dueOwnersNamed,
             .answersByVersion,
             .changesKept:

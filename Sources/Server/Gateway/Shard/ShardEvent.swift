@@ -92,6 +92,11 @@ public enum ShardEvent: Hashable, Sendable {
     case removed([RowName])
     /// The entry's due rows name their records' kinds and owners. From version 19 on.
     case dueOwnersNamed
+    /// Entries of the original's later log with their own stamps, which are applied up to the first
+    /// that does not fit. This and the next case need version 21.
+    case replayed([ShardEntry])
+    /// The event about a change that a restore undoes: later events keep their ids.
+    case recordTold(MerchantRecord, EventType)
 }
 
 /// A row within its shard.
@@ -163,7 +168,7 @@ public struct ShardEntry: Hashable, Sendable {
                 .delivered, .cardsResealed, .erased, .testClock, .stored, .balanceAvailable,
                 .backup,
                 .recordCarried, .idRangesSkipped, .countsInTotals, .auditPlaced, .opaque,
-                .allChangesTold, .dueOwnersNamed, .split:
+                .allChangesTold, .dueOwnersNamed, .split, .replayed, .recordTold:
                 continue
             }
         }
@@ -263,6 +268,23 @@ extension OutcomeReference: BinaryCodable {
 }
 
 extension ShardEvent: BinaryCodable {
+    private static let replayedTag: UInt8 = 60
+
+    /// Refuses a further level, which would let bytes exhaust the stack.
+    private static func readReplayed(_ reader: inout ByteReader) throws(DecodingError) -> ShardEntry
+    {
+        try reader.readVersion(ShardEntry.formatVersion)
+        return ShardEntry(
+            stamp: try reader.field(),
+            events: try reader.readArray { (reader) throws(DecodingError) in
+                var ahead = reader
+                guard try ahead.readByte() != replayedTag else {
+                    throw .invalid(what: "replayed entry", offset: reader.offset)
+                }
+                return try reader.field(ShardEvent.self)
+            })
+    }
+
     public func encode(to writer: inout ByteWriter) {
         switch self {
         case .payment(let scope, let base, let events): writer.fields(0, scope, base, events)
@@ -286,6 +308,8 @@ extension ShardEvent: BinaryCodable {
         case .changesKept: writer.fields(227 as UInt8)
         case .removed(let rows): writer.fields(240 as UInt8, rows)
         case .dueOwnersNamed: writer.fields(120)
+        case .replayed(let entries): writer.fields(Self.replayedTag, entries)
+        case .recordTold(let record, let type): writer.fields(61, record, type.rawValue)
         case .allChangesTold: writer.fields(56)
         case .answersByVersion: writer.fields(185 as UInt8)
         case .auditPlaced(let place): writer.fields(41, place)
@@ -321,6 +345,8 @@ extension ShardEvent: BinaryCodable {
         case 227: self = .changesKept
         case 240: self = .removed(try reader.field())
         case 120: self = .dueOwnersNamed
+        case Self.replayedTag: self = .replayed(try reader.readArray(Self.readReplayed))
+        case 61: self = .recordTold(try reader.field(), try reader.readEnum())
         case 56: self = .allChangesTold
         case 185: self = .answersByVersion
         case 41: self = .auditPlaced(try reader.field())

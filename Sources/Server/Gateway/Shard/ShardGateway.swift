@@ -77,6 +77,8 @@ package actor ShardGateway: LoopActor {
     package private(set) var isClosed = false
     /// The end of the last restore.
     package private(set) var openedAt: Timestamp?
+    /// Whether that restore has replayed the archive's later log.
+    private(set) var hasReplayed = false
     private var doubts = WindowOfDoubt()
     package nonisolated var window: WindowOfDoubt { onLoop { $0.doubts } }
     /// Whether entries add to the log of changes, which the first export to the lake begins.
@@ -164,6 +166,7 @@ package actor ShardGateway: LoopActor {
             host.noteInUse(.backups)
             (isClosed, openedAt) = (true, restoration.openedAt)
             doubts = await replica.windowOfDoubt()
+            hasReplayed = await replica.replayPosition() != nil
             guard openedAt != nil else { return }
             await decider.heedRestore(of: self)
         }

@@ -82,8 +82,9 @@ package enum RowFate: Hashable, Sendable {
         }
     }
 
-    private init(_ row: BackupRow) {
+    package init(_ row: BackupRow) {
         switch row {
+        case .replay: self = .shared(.backup(row))
         case .catalog, .archivedFirst: self = .stays
         case .adopted(_, let payment): self.init(payment.stem)
         case .doubt(let doubt): self.init(doubt.merchant?.stem, else: .shared(.backup(row)))

@@ -85,12 +85,14 @@ enum SplitRules {
         case .methodCreated(let method): return serves(method.merchant.stem.slot)
         case .keyClaimed(let key, _), .keyCompleted(let key, _, _):
             return serves(key.merchant.stem.slot)
-        case .recordChanged(let record, _), .recordCarried(let record):
+        case .recordChanged(let record, _), .recordCarried(let record), .recordTold(let record, _):
             return serves(record.merchant.stem.slot)
         case .delivered(let progress): return progress.allSatisfy { serves($0.endpoint.stem.slot) }
         case .cardsResealed(let cards): return cards.allSatisfy { serves($0.method.stem.slot) }
         case .balanceAvailable(let balance): return serves(balance.owner.merchant.stem.slot)
         case .stored(let rows): return slots != nil && rows.allSatisfy { serves(RowFate($0).slot) }
+        case .replayed(let entries):
+            return entries.allSatisfy { $0.events.allSatisfy { admits($0, under: tenure) } }
         case .erased, .removed, .opaque, .auditPlaced: return slots != nil
         case .clockCorrected, .eventsKept, .testClock, .backup, .idRangesSkipped, .countsInTotals,
             .allChangesTold, .dueOwnersNamed, .answersByVersion, .changesKept, .split:

@@ -1,16 +1,16 @@
-package import Archive
+import Archive
 import Clearing
 import Cluster
 import Environment
-package import Gateway
+import Gateway
 import Payments
-package import Primitives
+import Primitives
 import StateStore
 import Topology
 
 /// Returns a restored shard to service, for one term. No payment's actor runs while it is closed.
 ///
-///     take over   the original is silent ─▶ its later revocations and erasures
+///     take over   the original is silent ─▶ its later log is replayed
 ///     adopt       the records of acquirers and processors, and the banks' payouts
 ///     open        the original is shut out ─▶ the window of doubt, traces jump ─▶ the work begins
 actor Adopter: LoopActor {
@@ -24,13 +24,18 @@ actor Adopter: LoopActor {
     private let archiver: Archiver?
     /// Those with an account, or with events.
     private(set) var merchants: [MerchantID] = []
-    /// The attempts of the original's later log that have an assigned terminal, by their link and
-    /// name: a merchant number may be that of several merchants.
+    /// `LaterLogReader.attempts`.
     private(set) var laterAttempts: [String: [(merchant: MerchantID, trace: AcquirerTrace)]] = [:]
     /// Nil until this term has read the later log.
     var named: NamedPayments?
+    private var tally: ReplayTally?
+    /// Whether the later log was replayed to its end.
+    private var isWhole = false
     private var takeover: BackupAnswer?
     private var lane = Mailbox()
+
+    /// The held orders of one answer; each also gets a break.
+    private static let namedCountMax = 1000
 
     init(_ shard: ShardGateway, exchange: ExchangeParts?, archiver: Archiver?) {
         (directory, self.exchange) = (shard.place.directory, exchange)
@@ -63,6 +68,7 @@ actor Adopter: LoopActor {
             _ = try await Succession(shard, archiver, restoration).silentHistories()
             try await checkLayout(since: restoration.stamp)
         case (.takeOver, _): return pollTakeover(restoration)
+        case (.summary, .adopting): return await summary(since: restoration.stamp)
         case (.adopt(let records, let payouts), .adopting):
             return try await adopt(records.map { HostRecord($0) }, payouts)
         case (.adoptNamed(let records), .adopting): return try await adopt(records, [])
@@ -82,11 +88,15 @@ actor Adopter: LoopActor {
     }
 
     private func open(_ restoration: Restoration, covered: [String]) async throws {
-        try await Succession(shard, archiver, restoration).shutOut()
+        let succession = Succession(shard, archiver, restoration)
+        try await succession.shutOut()
         try await cancelUnsent()
+        try await HeldOrders(shard: shard).hold()
+        let replayed = await replica.replayPosition()?.stamp
         let now = shard.clock.nextStamp()
         let jump = try await WindowOpening(shard: shard, exchange: exchange).begin(
-            from: restoration.stamp, until: now, covered: Set(covered), archivedFirst: [])
+            from: replayed ?? restoration.stamp, until: now, covered: Set(covered),
+            archivedFirst: isWhole ? succession.linksArchivedFirst() : [])
         var opened = restoration
         opened.phase = .open(since: now)
         try await shard.commit([jump, .backup(.restoration(opened))])
@@ -100,6 +110,16 @@ actor Adopter: LoopActor {
             found.insert(account.id)
         }
         merchants = found.sorted()
+    }
+
+    private func summary(since moment: Timestamp) async -> BackupAnswer {
+        let held = await HeldOrders(shard: shard).breaks().map { "\($0.id): \($0.detail)" }
+        let rest = held.count - Self.namedCountMax
+        return .replayed(
+            payments: tally?.paymentCount ?? 0, payouts: tally?.payoutCount ?? 0,
+            through: await replica.replayPosition()?.stamp ?? moment,
+            held: held.prefix(Self.namedCountMax)
+                + (rest > 0 ? ["\(rest) more in shard \(replica.group.rawValue)"] : []))
     }
 
     private func pollTakeover(_ restoration: Restoration) -> BackupAnswer {
@@ -152,11 +172,7 @@ actor Adopter: LoopActor {
 
     private func takeOver(_ restoration: Restoration) async throws -> BackupAnswer {
         let histories = try await Succession(shard, archiver, restoration).begin()
-        var (count, conflicts) = (0, [String]())
-        var dropped = DroppedSettings(of: replica.group, slots: shard.slots)
-        var payments = NamedPayments()
-        laterAttempts = [:]
-        var logs: [LaterLog] = []
+        var (logs, conflicts) = ([LaterLog](), [String]())
         if let archiver { logs = try await ancestors(restoration, archiver) }
         let eraCount = Dictionary(grouping: logs, by: \.group).values.map { $0.count - 1 }.max()
         if let archiver, !histories.isEmpty {
@@ -167,20 +183,21 @@ actor Adopter: LoopActor {
             }
             logs += histories.map { LaterLog(replica.group, $0, after: restoration) }
         }
-        for log in logs {
-            guard let archiver, try await !carry(log, archiver, &count, &dropped, &payments) else {
-                continue
-            }
-            conflicts.append("the archived log has a gap: revocations and erasures in it are lost")
-        }
-        named = payments
+        let reader = try await LaterLogReader(shard, restoration, of: logs, archiver)
+        let (count, dropped) = (reader.changeCount, reader.dropped)
+        conflicts += reader.conflicts
+        (named, laterAttempts) = (reader.named, reader.attempts)
+        (tally, isWhole) = (reader.replay?.tally, reader.replay != nil && conflicts.isEmpty)
         if restoration.phase == .restored {
             var next = restoration
             next.phase = .adopting
-            try await shard.commit([
-                .idRangesSkipped(eras: max(1, histories.count, eraCount ?? 0), traces: 0),
-                .backup(.restoration(next)),
-            ])
+            // A later copy finds its fork by this position.
+            let end = reader.replay.map { [ShardEvent.backup(.replay($0.position))] } ?? []
+            try await shard.commit(
+                end + [
+                    .idRangesSkipped(eras: max(1, histories.count, eraCount ?? 0), traces: 0),
+                    .backup(.restoration(next)),
+                ])
         }
         merchants = []
         guard case .done(_, let more) = try await adopt([], try await readFolders()) else {
@@ -194,88 +211,6 @@ actor Adopter: LoopActor {
         return .tookOver(
             count: UInt64(count), conflicts: conflicts + more,
             dropped: dropped.lines(against: restored))
-    }
-
-    /// False when a part of the log is missing.
-    private func carry(
-        _ log: LaterLog, _ archiver: Archiver, _ count: inout Int,
-        _ dropped: inout DroppedSettings, _ payments: inout NamedPayments
-    ) async throws -> Bool {
-        let (group, history, start) = (log.group, log.history, log.start)
-        var (index, isWhole) = (start, true)
-        let end = try await archiver.run(of: group) { try $0.head(of: history)?.index ?? 0 }
-        for segment in try await archiver.run(
-            of: group, isLong: true, { try $0.segments(of: history, after: start) })
-        {
-            if segment.indexes.lowerBound > index + 1 { isWhole = false }
-            let entries = try await archiver.run(of: group, isLong: true) { [index] archive in
-                try archive.commands(in: segment, after: index).map {
-                    try ShardEntry(encoded: $0.payload).events
-                }
-            }
-            for entry in entries { payments.note(entry, in: shard) }
-            let events = Array(entries.joined())
-            dropped.note(events)
-            for case .payment(let scope, _, let facts) in events {
-                for case .attemptStarted(let start) in facts where start.trace.assigned != nil {
-                    let key = "\(start.trace.link) \(MessageName(start.trace).key)"
-                    if shard.serves(scope.merchant.stem.slot) {
-                        laterAttempts[key, default: []].append((scope.merchant, start.trace))
-                    }
-                    // An adopted attempt without a reference must not get this one's.
-                    shard.traces.use { $0.next = max($0.next, start.trace.sequence + 1) }
-                }
-            }
-            for event in events where event.outlivesRestore {
-                guard await isOwn(event, of: log) else { continue }
-                var facts = [await carried(event)]
-                if case .erased(let rows) = event { facts += await shard.screener.forgetting(rows) }
-                try await shard.commit(facts)
-                count += 1
-            }
-            index = max(index, segment.indexes.upperBound)
-        }
-        return isWhole && index >= end
-    }
-
-    /// The restore has lost the entries of operators' bookings, so they are due again. A line that
-    /// has not been read yet may fit its payment this time: its booking waits for it to break.
-    private func carried(_ event: ShardEvent) async -> ShardEvent {
-        if case .recordChanged(let record, _) = event { return .recordCarried(record) }
-        guard case .stored(let rows) = event else { return event }
-        var carried: [ClearingBreak] = []
-        var spared: [IdentifierStem] = []
-        for case .break(var found) in rows where found.booking != nil {
-            let known = await replica.clearingBreak(found.id)
-            // It follows from a capture's failure, which is lost too, and has to come again.
-            if known == nil, let own = found.booking?.adjustment, own.from == .acquirerReceivable {
-                if let stem = own.undone { spared.append(stem) }
-                continue
-            }
-            let isDue = !found.isOfLine || known != nil && known?.booking?.isDue != false
-            found.booking?.isDue = isDue
-            carried.append(found)
-        }
-        carried.removeAll { found in spared.contains { $0 == found.booking?.adjustment.stem } }
-        return .stored(carried.map(MoneyRow.break))
-    }
-
-    private func isOwn(_ event: ShardEvent, of log: LaterLog) async -> Bool {
-        if case .recordChanged(let record, _) = event {
-            return shard.holds(record.merchant.stem.slot)
-        }
-        if case .stored(let rows) = event {
-            // The break of a line stays in the shard that has read the line.
-            return rows.filter(\.hasBooking).allSatisfy {
-                RowFate($0).slot.map(shard.holds) ?? (log.group == replica.group)
-            }
-        }
-        if case .opaque(let rows) = event {
-            return rows.compactMap { RetentionRows.fate(of: $0).slot }.allSatisfy(shard.holds)
-        }
-        guard case .erased(let rows) = event, log.group != replica.group else { return true }
-        for row in rows where await replica.fetch(row.key(in: replica.group)) != nil { return true }
-        return false
     }
 
     /// Sets the test clock, and returns the orders that lie or are recorded in the banks' folders:
@@ -306,51 +241,5 @@ actor Adopter: LoopActor {
             orders += lines.map { BankOrder(bank: source.name, line: $0) }
         }
         return orders
-    }
-}
-
-/// A part of an archived log that follows a restored moment.
-package struct LaterLog: Sendable {
-    package let group: GroupID
-    package let history: String
-    /// The entry before it.
-    package let start: LogIndex
-
-    init(_ group: GroupID, _ history: String, after restoration: Restoration) {
-        (self.group, self.history) = (group, history)
-        // The log of a copy begins behind its restored state, and no first entry is a command.
-        start = history == restoration.history ? max(1, restoration.index) : 1
-    }
-
-    /// Of the original, and of the copies that have succeeded it. Blocks.
-    package static func all(after restoration: Restoration, in archive: ShardArchive) throws
-        -> [LaterLog]
-    {
-        var (logs, next) = ([LaterLog](), Optional(restoration.history))
-        while let history = next, !history.isEmpty, !logs.contains(where: { $0.history == history })
-        {
-            logs.append(LaterLog(archive.group, history, after: restoration))
-            next = try archive.successor(of: history)
-        }
-        return logs
-    }
-}
-
-extension ShardEvent {
-    /// Whether a restore must not undo it.
-    package var outlivesRestore: Bool {
-        switch self {
-        case .erased: true
-        case .opaque(let rows): rows.contains(where: RetentionRows.outlivesRestore)
-        case .recordChanged(let record, _): record.outlivesRestore
-        case .stored(let rows): rows.contains(where: \.hasBooking)
-        default: false
-        }
-    }
-}
-
-extension MoneyRow {
-    fileprivate var hasBooking: Bool {
-        if case .break(let found) = self { found.booking != nil } else { false }
     }
 }

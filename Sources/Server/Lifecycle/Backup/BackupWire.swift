@@ -27,6 +27,8 @@ package enum BackupAsk: Hashable, Sendable {
     case claim([HostRecord], [ProcessorRecord])
     /// `open`, with the sources whose journals or lists were adopted. From version 21 on.
     case openCovered([String])
+    /// The outcome of the takeover's replay. From version 21 on.
+    case summary
     /// Marks the original's archive, as `open` does too. This and the next case need version 21.
     case shutOut
     /// Takes that back, while no shard is open.
@@ -34,7 +36,7 @@ package enum BackupAsk: Hashable, Sendable {
 
     package var isOfAdoption: Bool {
         switch self {
-        case .shutOut, .withdraw: true
+        case .shutOut, .withdraw, .summary: true
         case .checkOriginal, .takeOver, .adopt, .adoptListed, .adoptNamed, .keepSTANs, .open,
             .claim, .openCovered:
             true
@@ -64,6 +66,8 @@ package enum BackupAnswer: Hashable, Sendable {
     /// `done` for a takeover, with the lines of `DroppedSettings`. From version 8 on.
     case tookOver(count: UInt64, conflicts: [String], dropped: [String])
     case claims([AdoptionClaim])
+    /// With a line for each `HeldOrder`.
+    case replayed(payments: Int, payouts: Int, through: Timestamp, held: [String])
 }
 
 extension BackupAsk: ServiceAsk {
@@ -79,6 +83,7 @@ extension BackupAsk: ServiceAsk {
         case .claim(let named, let listed): writer.fields(33, named, listed)
         case .shutOut: writer.fields(50)
         case .withdraw: writer.fields(51)
+        case .summary: writer.fields(60)
         case .restoration: writer.fields(3)
         case .checkOriginal: writer.fields(4)
         case .takeOver: writer.fields(5)
@@ -101,6 +106,7 @@ extension BackupAsk: ServiceAsk {
         case 2: self = .finish(id: try reader.field(), stamp: try reader.field())
         case 50: self = .shutOut
         case 51: self = .withdraw
+        case 60: self = .summary
         case 3: self = .restoration
         case 4: self = .checkOriginal
         case 5: self = .takeOver
@@ -142,6 +148,9 @@ extension BackupAnswer: BinaryCodable {
         case .tookOver(let count, let conflicts, let dropped):
             writer.fields(5, count, conflicts, dropped)
         case .claims(let claims): writer.fields(6, claims)
+        case .replayed(let payments, let payouts, let stamp, let held):
+            writer.fields(30, payments, payouts, stamp)
+            writer.fields(held)
         }
     }
 
@@ -158,6 +167,10 @@ extension BackupAnswer: BinaryCodable {
                 count: try reader.field(), conflicts: try reader.field(),
                 dropped: try reader.field())
         case 6: self = .claims(try reader.field())
+        case 30:
+            self = .replayed(
+                payments: try reader.field(), payouts: try reader.field(),
+                through: try reader.field(), held: try reader.field())
         default: throw .invalid(what: "answer about backups", offset: start)
         }
     }

@@ -37,13 +37,33 @@ package struct DroppedSettings: Sendable {
             case .recordChanged(let record, _)
             where slots?.contains(record.merchant.stem.slot) ?? true:
                 let key = AggregateKey.record(record, in: group)
-                // A device has deleted such a sale, and adoption finds only those that were sent.
-                if case .deviceSale(let sale) = record, record.version == 1, let id = sale.payment {
-                    later[.payment(id, in: group)] = .record(record)
-                }
                 if record.kind.policy.restore == .named {
                     later[key] = record.outlivesRestore ? nil : .record(record)
                 }
+            case .opaque(let rows):
+                for row in rows where row.kind.policy.restore == .named {
+                    // The other rows of these kinds are pieces of packs, and measured rates.
+                    guard row.isOfModels || row.shelvedKind != nil && group == GroupID(0) else {
+                        continue
+                    }
+                    later[row.key(in: group)] = .opaque(row)
+                }
+            default: continue
+            }
+        }
+    }
+
+    /// Takes the events that are not replayed: a device has deleted its sales, and adoption then
+    /// finds only those that were sent.
+    package mutating func noteSales(_ events: [ShardEvent]) {
+        for event in events {
+            switch event {
+            case .recordChanged(.deviceSale(let sale), _):
+                let record = MerchantRecord.deviceSale(sale)
+                guard slots?.contains(record.merchant.stem.slot) ?? true, record.version == 1,
+                    let id = sale.payment
+                else { continue }
+                later[.payment(id, in: group)] = .record(record)
             case .payment(let scope, _, let facts):
                 for fact in facts {
                     switch fact {
@@ -53,14 +73,6 @@ package struct DroppedSettings: Sendable {
                         later[.payment(scope.payment, in: group)] = nil
                     default: continue
                     }
-                }
-            case .opaque(let rows):
-                for row in rows where row.kind.policy.restore == .named {
-                    // The other rows of these kinds are pieces of packs, and measured rates.
-                    guard row.isOfModels || row.shelvedKind != nil && group == GroupID(0) else {
-                        continue
-                    }
-                    later[row.key(in: group)] = .opaque(row)
                 }
             default: continue
             }

@@ -39,7 +39,8 @@ struct FamilyAdoption {
         case .adoptListed(let records):
             return try await send(
                 divide(records, by: .claim([], records)).own.map { .adoptListed($0) })
-        case .lastBackup, .prepare, .finish, .restoration, .checkOriginal, .takeOver, .open, .claim,
+        case .summary, .lastBackup, .prepare, .finish, .restoration, .checkOriginal, .takeOver,
+            .open, .claim,
             .openCovered:
             return await router.ask(ask, of: family[0])
         }

@@ -2,8 +2,8 @@ import Gateway
 import Payments
 import Primitives
 
-/// The payments of the original's later log that began in one entry with a carried record, such as
-/// a device's sale. The record names their ids, so adoption keeps those.
+/// The payments that began in one entry with a carried record, such as a device's sale, in a part
+/// of the later log that is not replayed. The record names their ids, so adoption keeps those.
 struct NamedPayments {
     /// Without personal data, which the later log may erase.
     private(set) var creations: [PaymentID: PaymentCreated] = [:]

@@ -22,8 +22,14 @@ enum EventRoutes {
     }
 
     private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
-        let page = try call.parameters.eventPage(of: call.caller)
+        var (page, cursor) = try call.parameters.eventPage(of: call.caller)
         try call.parameters.finish()
+        if let cursor, let last = try await call.reader.lastEvent(beforeLost: cursor) {
+            page = EventPage(
+                limit: page.limit, cursor: page.isBefore ? .before(last) : .after(last + 1),
+                types: page.types, createdFrom: page.createdFrom,
+                createdThrough: page.createdThrough)
+        }
         let (events, hasMore) = try await call.reader.events(page, in: call.viewer.version)
         return Answer(for: call.viewer, list: events, url: "/v1/events", hasMore: hasMore) {
             writer, event in
@@ -71,6 +77,35 @@ extension MerchantReader {
         return event
     }
 
+    /// The number of the last event before a restore that has lost this one, and given its number
+    /// to another; nil for any other event.
+    fileprivate func lastEvent(beforeLost id: EventID) async throws(APIError) -> UInt64? {
+        guard let newest = try await newestEvent(through: nil), newest.follows(eraOf: id),
+            var later = try await newestEvent(through: min(id.number, newest.number)),
+            later.follows(eraOf: id)
+        else { return nil }
+        var last: UInt64 = service.gateway.clusterVersion.supports(.laterMoney) ? 0 : 1
+        while last + 1 < later.number {
+            let middle = (last + later.number) / 2
+            if let found = try await newestEvent(through: middle), found.follows(eraOf: id) {
+                later = found
+            } else {
+                last = middle
+            }
+        }
+        return last
+    }
+
+    private func newestEvent(through number: UInt64?) async throws(APIError) -> EventID? {
+        let page = EventPage(
+            limit: 1, cursor: number.map { .after($0 + 1) }, types: [], createdFrom: nil,
+            createdThrough: nil)
+        guard case .events(let found, _) = try await ask(.events(page), requiring: .events) else {
+            throw .unavailable
+        }
+        return found.first?.id
+    }
+
     /// A page without the events that the version does not have, filled up from the next ones.
     fileprivate func events(
         _ page: EventPage, in version: APIVersion
@@ -100,11 +135,13 @@ extension MerchantReader {
 }
 
 extension Parameters {
-    fileprivate mutating func eventPage(of caller: Caller) throws(APIError) -> EventPage {
+    fileprivate mutating func eventPage(of caller: Caller) throws(APIError) -> (
+        EventPage, cursor: EventID?
+    ) {
         let limit = try limit()
         let (after, before) = try cursor("event") { text in
             EventID(text).flatMap { id in
-                id.merchant == caller.merchant && id.isLive == caller.isLive ? id.number : nil
+                id.merchant == caller.merchant && id.isLive == caller.isLive ? id : nil
             }
         }
         let (from, through) = try creationRange()
@@ -116,8 +153,9 @@ extension Parameters {
         guard types.count <= 20 else {
             throw .invalid("You can filter by up to 20 types.", param: "types")
         }
-        return EventPage(
-            limit: limit, cursor: .init(after: after, before: before),
+        let page = EventPage(
+            limit: limit, cursor: .init(after: after?.number, before: before?.number),
             types: type.map { [$0] } ?? types, createdFrom: from, createdThrough: through)
+        return (page, after ?? before)
     }
 }

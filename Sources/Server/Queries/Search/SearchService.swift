@@ -87,7 +87,9 @@ package actor SearchService: ShardService {
                 where key.kind == .payment || key.kind == .customer || key.kind == .session {
                     noteChange(of: key)
                 }
-            case .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected, .eventsKept,
+            case .replayed(let entries): for entry in entries { noteChanges(in: entry.events) }
+            case .recordTold, .methodCreated, .keyClaimed, .keyCompleted, .clockCorrected,
+                .eventsKept,
                 .delivered, .cardsResealed, .testClock, .stored, .balanceAvailable, .backup,
                 .idRangesSkipped, .changesKept, .removed,
                 .countsInTotals, .auditPlaced, .opaque, .allChangesTold, .dueOwnersNamed,

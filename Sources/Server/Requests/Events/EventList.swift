@@ -18,11 +18,11 @@ public struct EventList: PagedList {
         writer.fields(number)
     }
 
-    /// Numbers count from 1, and leave room to count on.
+    /// Numbers count from 1, and leave room to count on. 0 needs version 21 of the cluster.
     public static func readPosition(from reader: inout ByteReader) throws(DecodingError) -> UInt64 {
         let start = reader.offset
         let number: UInt64 = try reader.field()
-        guard (1..<(1 << 62)).contains(number) else {
+        guard number < 1 << 62 else {
             throw .invalid(what: "number of an event", offset: start)
         }
         return number

@@ -280,6 +280,11 @@ struct BreakDesk {
         }
         var found = await completed(stored)
         guard found.commands.contains(.fail) else { return .refused("\(found.refusal)") }
+        if let order = HeldOrder(breakID: id),
+            let reason = await HeldOrderDesk(treasury: treasury).obstacleToFailing(order, found)
+        {
+            return .refused(reason)
+        }
         let resolution = Self.failed + note
         found.resolution = resolution
         let done = BreakAnswer.done(isTrial ? "\(found.subject) stops waiting for it" : resolution)

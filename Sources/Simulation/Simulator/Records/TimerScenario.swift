@@ -190,7 +190,7 @@ package final class TimerScenario {
             let group = AcquirerTrace.shard(ofReference: sale.key.reference) ?? 0
             try ask(.adopt([record(of: sale)], payouts: []), of: Int(group))
         }
-        for group in groups.reversed() { try ask(.open, of: group) }
+        for group in groups.reversed() { try ask(.openCovered([gateway.link().name]), of: group) }
     }
 
     private func ask(_ ask: BackupAsk, of group: Int) throws {

@@ -1,0 +1,59 @@
+import Clearing
+import Cluster
+import Gateway
+import Payments
+import Primitives
+
+/// Ends the breaks of `HeldOrder`s. Its calls run in the treasury's lane.
+struct HeldOrderDesk {
+    let treasury: Treasury
+    private var shard: ShardGateway { treasury.shard }
+    private var replica: Replica<GatewayMachine> { treasury.replica }
+
+    private static let released = "sent: "
+
+    /// Lets the outbox or the chores send the order. Nil when that was not committed.
+    func release(_ order: HeldOrder, note: String) async -> Resending? {
+        guard var found = await replica.clearingBreak(order.breakID) else { return .noSuchBreak }
+        if let resolution = found.resolution {
+            return resolution.hasPrefix(Self.released) ? .repeated : .knownToBank
+        }
+        guard await waits(order) else { return .knownToBank }
+        found.resolution = Self.released + note
+        guard await treasury.store([.break(found)]) else { return nil }
+        await treasury.wake()
+        return .ordered
+    }
+
+    /// The reason why an operator cannot fail the order now.
+    func obstacleToFailing(_ order: HeldOrder, _ found: ClearingBreak) async -> String? {
+        guard await waits(order) else { return "it does not wait any more" }
+        var source = found.source
+        if case .refund(let id, _) = order, let payment = await replica.payment(id),
+            payment.isPaidToMerchant
+        {
+            source = "\(BookSource(link: source, merchant: payment.merchant))"
+        }
+        guard shard.window[source]?.isOpen == true else { return nil }
+        return "the original may have sent it: wait for the records of \(source), "
+            + "see sunny backup window"
+    }
+
+    /// Resolves the break of an order that a counterpart has confirmed, or a merchant has canceled.
+    func review(_ order: HeldOrder) async {
+        guard await !waits(order), var found = await replica.clearingBreak(order.breakID),
+            found.resolution == nil
+        else { return }
+        found.resolution = "it was sent before the restore, or is canceled"
+        await treasury.store([.break(found)])
+    }
+
+    private func waits(_ order: HeldOrder) async -> Bool {
+        switch order {
+        case .refund(let id, let number):
+            await replica.payment(id)?.unansweredRefunds.contains(number) == true
+        case .deferral(let id): await replica.payment(id)?.isDeferred == true
+        case .payout(let id): await replica.payout(id)?.state == .pending
+        }
+    }
+}
