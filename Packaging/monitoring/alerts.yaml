@@ -38,6 +38,76 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.peer }} lacks entries. Restart no other node."
+      - alert: SunnyReplicasMissing
+        # A node that is cut off misses all the others, so every node has to agree.
+        expr: min by (job) (sunny_groups_under_replicated) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Shards lack a replica. Run sunny cluster status."
+      - alert: SunnyMoveStuck
+        expr: max by (job) (sunny_groups_moving) > 0
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "Replicas have been moving for six hours. Run sunny cluster status."
+      - alert: SunnySplitStuck
+        # A series of splits is not stuck while it adds shards.
+        expr: |
+          max by (job) (sunny_cluster_splits) > 0
+          unless max by (job) (changes(sunny_cluster_shards[1h])) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "A split does not end. Run sunny cluster status."
+      - alert: SunnyReleaseStuck
+        expr: max by (job) (sunny_release_under_way) == 1
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "A release holds the version and the splits. Run sunny release status."
+      - alert: SunnyEdgeDisconnected
+        expr: sunny_edge_members{state="connected"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The edge {{ $labels.instance }} reaches no member. /healthz says why."
+      - alert: SunnyEdgeFailing
+        expr: |
+          sum by (job, instance) (rate(sunny_edge_answers_total{
+            outcome=~"disconnected|outcome_unknown|revoked|other_jurisdiction|overloaded"}[1m]))
+          / sum by (job, instance) (rate(sunny_edge_answers_total[1m])) > 0.01
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "More than 1 % of requests fail at the edge {{ $labels.instance }}."
+      - alert: SunnyRequestsShed
+        expr: sum by (job, mode) (rate(sunny_requests_shed_total[1m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Requests in {{ $labels.mode }} mode are refused under overload. Run sunny top."
+      # No other rule fires without its metric. One that was never there cannot vanish.
+      - alert: SunnyMetricVanished
+        expr: |
+          group by (job, metric) (label_replace(last_over_time({__name__=~
+            "sunny_(ready|edge_members|backup_age_seconds|lake_lag_seconds|crowdsec_up|pack_feed_up|reconcile_completed_seconds)"
+          }[3d]), "metric", "$1", "__name__", "(.+)"))
+          unless group by (job, metric) (label_replace({__name__=~
+            "sunny_(ready|edge_members|backup_age_seconds|lake_lag_seconds|crowdsec_up|pack_feed_up|reconcile_completed_seconds)"
+          }, "metric", "$1", "__name__", "(.+)"))
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "No target has {{ $labels.metric }} any more. Look at the nodes' files."
+      - alert: SunnyNodeWithoutBackups
+        expr: |
+          (last_over_time(sunny_backup_age_seconds[3d]) unless sunny_backup_age_seconds)
+          and on (job, instance) sunny_ready
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has lost backup.destination, and archives nothing."
       - alert: SunnyRequestsFailing
         expr: |
           sum by (job) (rate(sunny_api_requests_total{status_class="5xx"}[1m]))

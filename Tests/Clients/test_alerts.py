@@ -32,6 +32,13 @@ SCENARIO_ALERTS = {
 NOT_AFTER = 'sunny_certificate_not_after_seconds{certificate="%s"}'
 # No fault of the harness causes these: a series that is well, and one that is not.
 SERIES_ALERTS = {
+    "ReplicasMissing": ("sunny_groups_under_replicated", "0+0", "1+0"),
+    "MoveStuck": ("sunny_groups_moving", "0+0", "1+0"),
+    "SplitStuck": ("sunny_cluster_splits", "0+0", "1+0"),
+    "ReleaseStuck": ("sunny_release_under_way", "0+0", "1+0"),
+    "EdgeDisconnected": ('sunny_edge_members{state="connected"}', "1+0", "0+0"),
+    "EdgeFailing": ('sunny_edge_answers_total{outcome="disconnected"}', "1+0", "0+1"),
+    "RequestsShed": ('sunny_requests_shed_total{mode="live"}', "1+0", "0+1"),
     "DiskLow": ("sunny_disk_free_bytes", "50+0", "10+0"),
     "SnapshotLacksRoom": ('sunny_snapshot_missing_room_bytes{side="sender"}', "0+0", "9+0"),
     "BackupOld": ("sunny_backup_age_seconds", "86400+0", "100000+0"),
@@ -70,6 +77,30 @@ SERIES_ALERTS = {
     "RulePackWaiting": ("sunny_rule_packs_in_shadow", "0+0", "1+0"),
     "CrowdSecDown": ("sunny_crowdsec_up", "1+0", "0+0"),
     "ReconciliationOld": ("sunny_reconcile_completed_seconds", "0+15", "-9000+0"),
+}
+
+
+GONE = "1+0x40 stale"
+STAYS = "1+0x200"
+COMES = "_x40 1+0x160"
+READY, BACKUP = 'sunny_ready{instance="%s"}', 'sunny_backup_age_seconds{instance="%s"}'
+# Series by node, and the alerts that they raise.
+VANISHING = {
+    "never configured": ({READY % "a": STAYS}, []),
+    "a node replaced": (
+        {READY % "a": GONE, BACKUP % "a": GONE, READY % "b": COMES, BACKUP % "b": COMES},
+        [],
+    ),
+    "green without backups": (
+        {READY % "a": GONE, BACKUP % "a": GONE, READY % "b": COMES},
+        ["MetricVanished"],
+    ),
+    "one node without backups": (
+        {READY % "a": STAYS, BACKUP % "a": GONE, READY % "b": STAYS, BACKUP % "b": STAYS},
+        ["NodeWithoutBackups"],
+    ),
+    "no target left": ({READY % "a": GONE}, ["MetricVanished"]),
+    "no edge left": ({READY % "a": STAYS, "sunny_edge_members": GONE}, ["MetricVanished"]),
 }
 
 
@@ -146,7 +177,19 @@ def test_the_other_alerts_fire_by_their_series(tmp_path):
         )
 
 
+@pytest.mark.parametrize("case", VANISHING)
+def test_only_a_metric_that_was_there_can_vanish(case: str, tmp_path: Path) -> None:
+    series, names = VANISHING[case]
+    assert_fired(names, ".*", series, 3000, tmp_path, "1m")
+
+
+def test_splits_that_go_on_are_not_stuck(tmp_path: Path) -> None:
+    series = {"sunny_cluster_splits": "1+0x1000", "sunny_cluster_shards": "4+1x1000"}
+    assert_fired([], ".*", series, 15_000, tmp_path, "10m")
+
+
 def test_every_alert_has_a_test():
     [group] = yaml.safe_load(RULES.read_text())["groups"]
     tested = set(SERIES_ALERTS).union(*SCENARIO_ALERTS.values())
+    tested = tested.union(*(names for _, names in VANISHING.values()))
     assert {rule["alert"].removeprefix("Sunny") for rule in group["rules"]} == tested
