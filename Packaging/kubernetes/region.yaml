@@ -51,13 +51,23 @@ spec:
       initContainers:
         - name: files
           image: $IMAGE
-          # Renewed certificates and keyrings are newer than the secret's. The mark of a first
-          # start must never reach a lost disk, so it needs the ConfigMap first-start.
+          # Files follow the secret, except newer ones that the node renews: its data, its vault,
+          # and with a signer its certificates. The mark of a first start must never reach a lost
+          # disk, so it needs the ConfigMap first-start.
           command:
             - sh
             - -ec
             - |
-              tar -xf "/run/sunny/nodes/$POD" --keep-newer-files --warning=none
+              unpack() { tar -xf "/run/sunny/nodes/$POD" --warning=none "$@"; }
+              unpack node.yaml
+              set -- --anchored --exclude=data --exclude=vault
+              while read -r line || [ "$line" ]; do
+                case ${line%%#*} in
+                *signer*) set -- "$@" '--exclude=*.crt' '--exclude=*.key' '--exclude=*.pem' ;;
+                esac
+              done <node.yaml
+              unpack "$@"
+              unpack --keep-newer-files
               if [ -e /run/sunny/first-start/yes ] && [ ! -e data/seat ]; then
                 : >data/first-start
               fi
