@@ -57,6 +57,28 @@ private func failure(replacing part: String, by other: String) -> CommandFailure
     failure(of: sound.replacing(part, with: other))
 }
 
+@Test(
+    "A word for no value is no path", arguments: ["null", "~", "", "None", "off", "false", "<nil>"])
+func unsetPaths(word: String) throws {
+    for section in ["backup", "lake"] {
+        let found = failure(of: sound + "\n\(section):\n  destination: \(word)\n")
+        #expect(found?.what.contains("\(section).destination") == true)
+    }
+    let link = "    mode: test\n"
+    let text =
+        sound.replacing(link, with: link + "    folder: \(word)\n")
+        + "\nwebhooks:\n  authorities: \(word)\n"
+    let file = try NodeFile(path: "etc/node.yaml", text: text)
+    #expect(file.webhooks.authorities == nil && file.configuration.gateway.sources.isEmpty)
+}
+
+@Test("A path is neither true nor in typographic quotes, and ./null is one")
+func mistakenPaths() {
+    for (path, isRight) in [("true", false), ("“/backups”", false), ("./null", true)] {
+        #expect((failure(of: sound + "\nbackup:\n  destination: \(path)\n") == nil) == isRight)
+    }
+}
+
 @Test("A configuration is read as it is written")
 func readsSoundFile() throws {
     let file = try NodeFile(path: "etc/node.yaml", text: sound)

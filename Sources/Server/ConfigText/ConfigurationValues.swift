@@ -20,24 +20,51 @@ extension ConfigurationSection {
         }
     }
 
+    /// YAML's words for no value and for false, and those that templates write for an unset value.
+    private static let unsetWords: Set = [
+        "", "~", "null", "nil", "none", "undefined", "<nil>", "<no value>", "off", "false", "no",
+    ]
+
+    /// Whether a key is there, with another value than `null`, `off` or the like.
+    package func hasPath(_ key: String) -> Bool {
+        guard has(key) else { return false }
+        let text = try? value(key, expecting: "a path") { $0.lowercased() }
+        return text.map(Self.unsetWords.contains) != true
+    }
+
     /// A path, relative to the folder of its file.
-    package func path(_ key: String, from folder: String) throws(CommandFailure) -> String {
+    ///
+    /// - Parameter isInUse: true for a path that is taken although it looks like a mistake.
+    package func path(
+        _ key: String, from folder: String, isInUse: (String) -> Bool = { _ in false }
+    ) throws(CommandFailure) -> String {
         let text = try value(key, expecting: "a path") { text in
             text.isEmpty || text.utf8.contains(0) ? nil : text
         }
         // A shell would put something else there; a service has no home.
-        let isOfHome = text == "~" || text.hasPrefix("~")
+        let isOfHome = text.hasPrefix("~")
         guard !isOfHome, !Self.namesVariable(text) else {
             throw failure(
                 key, "\(isOfHome ? "~" : "a variable") is not replaced here",
                 remedy: "write the whole path from /, or one that counts from the file's folder")
         }
-        return text.hasPrefix("/") ? text : "\(folder)/\(text)"
+        let path = text.hasPrefix("/") ? text : "\(folder)/\(text)"
+        if !hasPath(key) || ["true", "yes", "on"].contains(text.lowercased()), !isInUse(path) {
+            throw failure(
+                key, "\(text) is no path, and one is needed",
+                remedy: "name one, or leave out what needs it; ./\(text) is a file of that name")
+        }
+        if "“”„‘’‚«»".contains(text[text.startIndex]), !isInUse(path) {
+            throw failure(
+                key, "typographic quotes would be a part of the path",
+                remedy: "leave them out, or write straight ones")
+        }
+        return path
     }
 
     package func optionalPath(_ key: String, from folder: String) throws(CommandFailure) -> String?
     {
-        has(key) ? try path(key, from: folder) : nil
+        hasPath(key) ? try path(key, from: folder) : nil
     }
 
     /// `$HOME`, `${HOME}`.

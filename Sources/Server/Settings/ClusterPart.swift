@@ -204,7 +204,7 @@ struct ClusterPart {
             "tls", keys: ["folder", "certificate", "key", "authorities", "signer"])
         let place = section.place(of: "tls")
         let signer = try readSigner(tls)
-        guard tls.has("folder") else {
+        guard tls.hasPath("folder") else {
             return NodeFile.Credentials(
                 files: CredentialFiles(
                     certificate: try tls.path("certificate", from: folder),
@@ -212,7 +212,7 @@ struct ClusterPart {
                     authorities: try tls.path("authorities", from: folder)), place: place,
                 signer: signer)
         }
-        for key in ["certificate", "key", "authorities"] where tls.has(key) {
+        for key in ["certificate", "key", "authorities"] where tls.hasPath(key) {
             throw tls.failure(
                 key, "the folder says already where it is",
                 remedy: "leave folder out, or all of certificate, key and authorities")

@@ -27,9 +27,10 @@ package struct FirewallPart: Hashable, Sendable {
         mode = try section.choice("mode", else: mode)
         if section.has("core_rule_set") {
             let isOff = try section.value("core_rule_set", expecting: "a folder, or off") {
-                $0 == "off"
+                ["off", "false", "no", "none"].contains($0.lowercased())
             }
-            coreRuleSet = isOff ? nil : try section.path("core_rule_set", from: folder)
+            coreRuleSet =
+                isOff ? nil : try section.optionalPath("core_rule_set", from: folder) ?? coreRuleSet
         }
         countries = try section.optionalPath("countries", from: folder)
         networks = try section.optionalPath("networks", from: folder)

@@ -71,7 +71,7 @@ enum HostLinkPart {
         let tls = try link.section(
             "tls", keys: ["authorities", "server_name", "certificate", "key"])
         for (key, other) in [("certificate", "key"), ("key", "certificate")]
-        where tls.has(key) && !tls.has(other) {
+        where tls.hasPath(key) && !tls.hasPath(other) {
             throw tls.failure(key, "\(other) is missing beside it", remedy: "name both files")
         }
         var name: String?
@@ -91,7 +91,7 @@ enum HostLinkPart {
         _ section: ConfigurationSection, of link: LinkOptions, folder: String,
         _ environment: DeploymentEnvironment, _ vault: VaultSetting
     ) throws(CommandFailure) -> HostLinkOptions.KeyPlace? {
-        let given = ["mac_key", "mac_key_file"].filter(section.has)
+        let given = ["mac_key"].filter(section.has) + ["mac_key_file"].filter(section.hasPath)
         guard link.dialect?.mac != nil else {
             guard let key = given.first else { return nil }
             throw section.failure(

@@ -47,7 +47,7 @@ enum LinkPart {
             }
             let mapping = try SettlementPart.mapping(
                 of: section, currencies(section, else: .standard))
-            guard isBank || section.has("folder") else { continue }
+            guard isBank || section.hasPath("folder") else { continue }
             var source = ClearingSource(
                 name: name, isBank: isBank,
                 isLive: try section.choice("mode") == NodeFile.Mode.live,

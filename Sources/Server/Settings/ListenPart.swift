@@ -84,7 +84,7 @@ package struct ListenPart: Sendable {
         _ listen: ConfigurationSection, _ folder: String, besides others: [SocketAddress]
     ) throws(CommandFailure) -> NodeFile.HTTPS? {
         guard listen.has("https") else {
-            for key in ["certificate", "key", "minimum_tls"] where listen.has(key) {
+            for key in ["certificate", "key", "minimum_tls"] where listen.hasPath(key) {
                 throw listen.failure(
                     key, "there is no listener that it would be for",
                     remedy: "name its address under listen.https, or leave \(key) out")

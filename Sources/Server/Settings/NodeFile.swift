@@ -221,8 +221,7 @@ public struct NodeFile: Sendable {
             "webhooks", keys: ["allow_private_addresses", "authorities"])
         return Webhooks(
             allowsPrivateAddresses: try section.flag("allow_private_addresses", else: false),
-            authorities: section.has("authorities")
-                ? try section.path("authorities", from: folder) : nil)
+            authorities: try section.optionalPath("authorities", from: folder))
     }
 
     private static func readOperators(
@@ -234,8 +233,7 @@ public struct NodeFile: Sendable {
         }
         let section = try root.section(
             "operators", keys: ["required", "signed_reads", "authorities"])
-        let authorities =
-            section.has("authorities") ? try section.path("authorities", from: folder) : usual
+        let authorities = try section.optionalPath("authorities", from: folder) ?? usual
         let areRequired = try section.flag("required", else: false)
         let signReads = try section.flag("signed_reads", else: false)
         guard !(areRequired || signReads) || authorities != nil else {
@@ -274,7 +272,7 @@ public struct NodeFile: Sendable {
         _ environment: DeploymentEnvironment, _ vault: VaultSetting
     ) throws(CommandFailure) -> NodeConfiguration {
         var configuration = NodeConfiguration(
-            plan: plan, dataDirectory: try node.path("data_directory", from: folder),
+            plan: plan, dataDirectory: try node.statePath("data_directory", from: folder),
             shardCount: try readShardCount(node, plan),
             links: try LinkPart.read(root, folder: folder, environment, vault), merchants: merchants
         )

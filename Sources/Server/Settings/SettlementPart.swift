@@ -37,7 +37,7 @@ package enum SettlementPart {
         throws(CommandFailure) -> SettlementMapping?
     {
         guard link.has("settlement") else { return nil }
-        guard link.has("folder") else {
+        guard link.hasPath("folder") else {
             throw link.failure(
                 "settlement", "the link has no folder", remedy: "name the folder of its files")
         }

@@ -44,7 +44,7 @@ package enum StoreDestination: Hashable, Sendable {
             StoreDestination($0)
         }
         guard case .bucket(let plain) = named else {
-            if let key = Self.bucketKeys.first(where: section.has) {
+            if let key = Self.bucketKeys.first(where: section.hasPath) {
                 throw section.failure(
                     key, "the destination is a folder", remedy: "leave \(key) out")
             }

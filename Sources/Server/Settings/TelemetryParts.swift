@@ -28,7 +28,7 @@ package struct MonitoringPart: Hashable, Sendable {
         self.address = address
         tokenFile = try section.optionalPath("token_file", from: folder)
         clientAuthorities = try section.optionalPath("client_authorities", from: folder)
-        let hasTLS = ["certificate", "key", "client_authorities"].contains(where: section.has)
+        let hasTLS = ["certificate", "key", "client_authorities"].contains(where: section.hasPath)
         certificate = hasTLS ? try section.path("certificate", from: folder) : nil
         key = hasTLS ? try section.path("key", from: folder) : nil
         guard tokenFile != nil || clientAuthorities != nil else {

@@ -33,7 +33,7 @@ struct VaultPart {
                     remedy:
                         "configure vault.pkcs11 (docs/vault.md), or set environment: development")
             }
-            setting = .software(keyFile: try software.path("key_file", from: folder))
+            setting = .software(keyFile: try software.statePath("key_file", from: folder))
             return
         }
         guard !vault.has("software") else {
@@ -48,13 +48,13 @@ struct VaultPart {
                 "timeout",
             ])
         var options = HSMOptions(
-            folder: try hsm.path("folder", from: folder), cluster: cluster,
+            folder: try hsm.statePath("folder", from: folder), cluster: cluster,
             jurisdiction: jurisdiction, node: node)
-        if hsm.has("module") { options.module = try hsm.path("module", from: folder) }
+        if hsm.hasPath("module") { options.module = try hsm.path("module", from: folder) }
         options.token = try hsm.value("token", expecting: "1 to 32 bytes", else: options.token) {
             (1...32).contains($0.utf8.count) ? $0 : nil
         }
-        switch (hsm.has("pin_file"), hsm.has("pin_variable")) {
+        switch (hsm.hasPath("pin_file"), hsm.has("pin_variable")) {
         case (true, true):
             throw hsm.failure("pin_variable", "pin_file is set too", remedy: "remove one of them")
         case (true, false): options.pin = .file(try hsm.path("pin_file", from: folder))
