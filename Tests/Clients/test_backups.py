@@ -75,6 +75,23 @@ def test_damage_is_named_and_nothing_is_restored(original, copy, tmp_path, folde
         assert ["is missing" in it["problem"] for it in listed] == [True, True]
 
 
+def test_verify_reads_the_log_behind_the_last_backup(site: Site) -> None:
+    cluster = SiteCluster(site).start()
+    backup, config = cluster.back_up(), ("--config", cluster.files[0])
+    must("cluster", "split", "--to", 5, *cluster.asked)
+    cluster.pay(1000)
+    child = site.backups / "sunny/shard-4"
+    eventually(lambda: list(child.glob("heads/*")) and must("backup", "verify", *config)["latest"])
+    cluster.processes["eu-1"].terminate()
+    cluster.processes["eu-1"].wait()
+    for segment in child.glob("log/*"):
+        segment.write_bytes(segment.read_bytes()[:-1])
+    assert "cut or changed" in refused(1, "backup", "verify", *config)
+    shutil.rmtree(site.backups / "sunny/layouts")
+    assert "missing in the layout" in refused(1, "backup", "verify", *config)
+    must("backup", "verify", backup, *config)
+
+
 def test_an_object_does_not_open_under_another_name(original, copy, tmp_path):
     first, second = (
         next(tmp_path.glob(f"sunny/shard-{it}/backups/{original.last}.*")) for it in (0, 1)

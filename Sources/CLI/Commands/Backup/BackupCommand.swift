@@ -118,6 +118,8 @@ private struct BackupReport: Encodable {
     /// Of its base copies, which backups share.
     let bytes: Int
     let problem: String?
+    /// The moment that `--latest` would restore; only of a verification without an id.
+    var latest: String?
 
     init(_ backup: BackupShelf.Backup) {
         id = backup.id
@@ -158,12 +160,14 @@ struct BackupListCommand: ParsableCommand {
 
 struct BackupVerifyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "verify", abstract: "Read and decrypt all of a backup.",
+        commandName: "verify", abstract: "Read and decrypt all that a restore needs.",
         discussion: """
             EXAMPLE:
               sunny backup verify --config /etc/sunny/node.yaml
 
-            Exit code 1 names the first object that is missing, cut or changed.
+            Without an id it reads the newest backup, and the log behind it as restore --latest \
+            would; the cluster may run. Exit code 1 names the first object that is missing, cut \
+            or changed.
             """)
 
     @Argument(help: "The backup. [default: the newest]")
@@ -173,15 +177,22 @@ struct BackupVerifyCommand: ParsableCommand {
 
     func run() throws {
         var progress = ByteProgress()
-        let backup = try shelf.read { shelf in
+        let report = try shelf.read { shelf in
             let backup = try shelf.backup(id: id ?? shelf.list().last?.id ?? "")
+            var report = BackupReport(backup)
+            guard id != nil else {
+                let end = try shelf.verifyLatest(with: backup) { progress.add($0, "reading") }
+                report.latest = end.map(CivilText.text)
+                return report
+            }
             for group in backup.manifests.keys.sorted() {
                 try shelf.verify(backup, group) { progress.add($0, "reading") }
             }
-            return backup
+            return report
         }
         output.tell(
-            BackupReport(backup),
-            "backup \(backup.id) is whole: \(ByteProgress.text(progress.count))")
+            report,
+            "backup \(report.id) is whole: \(ByteProgress.text(progress.count))"
+                + (report.latest.map { "; so is the log behind it, up to \($0)" } ?? ""))
     }
 }

@@ -36,8 +36,10 @@ package struct BackupShelf {
     private let store: SealedStore
     private let configuration: NodeConfiguration
     private let vault: NodeVault
-    private let now: Timestamp
+    let now: Timestamp
     private var resting = RestingHeads()
+    /// Whether the latest state is that of a cluster which has stopped.
+    private var needsSilence = true
 
     package init(
         _ objects: any ObjectStore, _ configuration: NodeConfiguration, _ vault: NodeVault,
@@ -152,9 +154,33 @@ package struct BackupShelf {
 
     /// Opens every row and entry of a shard's part.
     package func verify(_ backup: Backup, _ group: GroupID, progress: (Int) -> Void) throws {
-        var sealing = RowSealing(group, vault.keys, life: 0)
         let route = RestoreRoute(backup.manifests[group]!)
-        _ = try read(route, group, to: .backup(id: backup.id), progress: progress) { rows in
+        _ = try verify(route, group, to: .backup(id: backup.id), progress: progress) { _ in false }
+    }
+
+    /// Opens a backup, and all that a restore to the latest state reads. The cluster may run.
+    ///
+    /// - Returns: the moment that every shard reaches.
+    package func verifyLatest(with backup: Backup, progress: (Int) -> Void) throws -> Timestamp? {
+        var shelf = self
+        shelf.needsSilence = false
+        let plan = try shelf.plan(to: .latest)
+        for group in backup.manifests.keys.sorted()
+        where plan.routes[group]?.manifest.record.id != backup.id
+            || plan.routes[group]?.copies.isEmpty != true
+        {
+            try verify(backup, group, progress: progress)
+        }
+        return try plan.verify(progress: progress)
+    }
+
+    /// - Parameter endsBefore: true for an entry that ends the shard earlier.
+    func verify(
+        _ route: RestoreRoute, _ group: GroupID, to point: RestorePoint, progress: (Int) -> Void,
+        endsBefore: (ShardEntry) throws -> Bool
+    ) throws -> Restoration {
+        var sealing = RowSealing(group, vault.keys, life: 0)
+        return try read(route, group, to: point, progress: progress) { rows in
             for row in rows {
                 guard let clear = sealing.open(row) else {
                     throw ArchiveError("a row of shard \(group.rawValue) does not open")
@@ -162,7 +188,10 @@ package struct BackupShelf {
                 _ = try GatewayAggregate(row: clear)
             }
         } entry: {
-            _ = try ShardEntry(encoded: $0)
+            // The entries of the route's last history are decoded below.
+            if !route.copies.isEmpty { _ = try ShardEntry(encoded: $0) }
+        } endsBefore: {
+            try endsBefore(ShardEntry(encoded: $0))
         }
     }
 
@@ -218,7 +247,7 @@ package struct BackupShelf {
         if case .backup = point { return (route.manifest.record.stamp, route.manifest.lastIndex) }
         guard let head = try archive.head(of: route.history) else { throw archive.missingHead }
         guard case .time(let time) = point else {
-            guard now >= head.silentFrom else {
+            guard !needsSilence || now >= head.silentFrom else {
                 throw ArchiveError(
                     "the original has just written to the archive: stop it, or name a time")
             }

@@ -47,7 +47,7 @@ package struct RestorePlan: RestoreSource {
             let restoration = try shelf.read(
                 route, group, to: point, progress: progress, rows: shard.replay.add,
                 entry: shard.replay.apply
-            ) { try mayFence && isFenceWithoutChild($0) }
+            ) { try mayFence && isFenceWithoutChild(ShardEntry(encoded: $0)) }
             return (restoration, restoration.index)
         } catch let error as ArchiveError {
             // A child needs its own log only if its parent has fenced by then.
@@ -59,10 +59,36 @@ package struct RestorePlan: RestoreSource {
         }
     }
 
+    /// Opens what `fill` would pass for each shard.
+    ///
+    /// - Returns: the earliest end of a shard.
+    func verify(progress: (Int) -> Void) throws -> Timestamp? {
+        try routes.sorted { $0.key < $1.key }.map { group, route in
+            try shelf.verify(route, group, to: point, progress: progress) { entry in
+                guard try !isFenceWithoutChild(entry) else { return true }
+                try checkChildren(of: entry, in: group)
+                return false
+            }.stamp
+        }.min()
+    }
+
+    /// Throws for a fence that gives rows to a child which the archive does not have.
+    private func checkChildren(of entry: ShardEntry, in parent: GroupID) throws {
+        // A running cluster may have split since the plan was made.
+        for case .split(.fenced(let holding, _)) in entry.events where entry.stamp < shelf.now {
+            guard let child = holding.handover?.child else { continue }
+            guard layout.slots.parent(of: child) != nil else {
+                throw ArchiveError("a split of shard \(parent.rawValue) is missing in the layout")
+            }
+            if layout.newJurisdiction(of: child) == nil, routes[child] == nil {
+                throw lack(of: child)
+            }
+        }
+    }
+
     /// Each shard archives by itself, so a disaster may leave a fence without the child's last
     /// rows. The parent then ends before it, and still has them.
-    private func isFenceWithoutChild(_ payload: [UInt8]) throws -> Bool {
-        let entry = try ShardEntry(encoded: payload)
+    private func isFenceWithoutChild(_ entry: ShardEntry) throws -> Bool {
         for case .split(.fenced(let holding, _)) in entry.events {
             guard let child = holding.handover?.child else { continue }
             if layout.newJurisdiction(of: child) != nil {
