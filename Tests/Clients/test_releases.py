@@ -4,6 +4,7 @@ import json
 import os
 import re
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 
@@ -17,11 +18,13 @@ from support.edges import issued_edge
 from support.made_cluster import MadeCluster
 from support.operator_console import running_console
 from support.releases import Document, GreenSet
+from support.site import Site, SiteCluster, must
 from support.waiting import eventually
 
 pytestmark = pytest.mark.long
 
 RELEASED = os.environ.get("SUNNY_RELEASED")
+SPARE_LINK = {"name": "spare", "mode": "live", "address": "127.0.0.1:1"}
 
 
 @pytest.fixture
@@ -127,6 +130,47 @@ def test_a_bad_canary_goes_back_and_the_mended_set_takes_over(blue: Cluster) -> 
         assert left == {node["id"] for node in green.nodes}
         assert pay(green.client).status == "succeeded"
         green.assert_reconciled()
+
+
+def join_green(blue: SiteCluster, **sections: object) -> list[object]:
+    """Starts eu-2 with other sections than blue's; returns the options that ask it."""
+    name = blue.join("eu-2@eu")
+    blue.kill(name)
+    blue.configure(blue.files[-1], **sections)
+    blue.start_node(name)
+    blue.await_all_ready()
+    return ["--admin", blue.node_called(name)["admin"], "--operator", blue.operator]
+
+
+def test_green_needs_what_blue_has_and_blue_answers_its_last_request(site: Site) -> None:
+    blue = SiteCluster(site)
+    blue.configure(blue.files[0], links=[*blue.sections["links"], SPARE_LINK])
+    blue.start()
+    for step in ("begin", "abort", "abort"):
+        must("release", step, *blue.asked)
+    assert "was aborted" in refusal(1, "finish", *blue.asked)
+
+    must("release", "begin", *blue.asked)
+    green = join_green(blue, backup=None, banks=None, links=blue.sections["links"])
+    without = [word for it in ("backups", "bank", "spare") for word in ("--without", it)]
+    for asked in (blue.asked, green):
+        assert " ".join(without) in refusal(78, "switch", *asked)
+    assert "the link spare" in refusal(78, "switch", *without[:4], *green)
+    must("release", "switch", *without, *green)
+    assert "backups" in refusal(78, "finish", *green)
+
+    eventually(lambda: blue.pay(1000).status == "succeeded")
+    assert blue.read("/healthz") == "healthy\n"
+    site.tell_acquirer("delay authorization 3000")
+    with ThreadPoolExecutor() as pool:
+        payment = pool.submit(blue.pay, 2000)
+        eventually(lambda: "sunny_api_requests_in_flight 1" in blue.read("/metrics"))
+        must("release", "finish", "--no-wait", *without, *green)
+        eventually(lambda: "removed from the cluster" in blue.read("/healthz"))
+        assert payment.result().status == "succeeded"
+    assert blue.processes["eu-1"].wait(START_SECONDS) == 70
+    must("release", "finish", *green)
+    assert "was finished" in refusal(1, "abort", *green)
 
 
 @pytest.mark.skipif(not RELEASED, reason="needs an older release: make upgrade")

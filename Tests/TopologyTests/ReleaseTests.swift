@@ -112,6 +112,32 @@ extension Driven {
         )
     }
 
+    @Test("the step that ended a release is retried, and its opposite is refused") func ended() {
+        var driven = Driven()
+        driven.take(promote)
+        driven.settle()
+        driven.take(.finish)
+        // Below version 21, while blue is leaving and afterwards.
+        for _ in 0..<2 {
+            #expect(driven.take(.finish) == nil && driven.take(.abort) == .release(.noRelease))
+            driven.settle()
+        }
+        #expect(driven.perform(.raise(ClusterFeature.largeSnapshots.version)) == nil)
+        #expect(driven.take(.begin) == nil && driven.topology.keptSet == nil)
+        driven.settle()
+        #expect(driven.take(.abort) == nil && driven.topology.keptSet == .blue)
+        #expect(driven.take(.abort) == nil && driven.take(.finish) == .release(.noRelease))
+    }
+
+    @Test("a removed node departs once it has drained") func draining() {
+        var driven = Driven()
+        driven.take(.abort)
+        let all = Set(driven.topology.nodes.map(\.id))
+        #expect(driven.topology.nextStep(reachable: all, drained: []) == nil)
+        let step = driven.topology.nextStep(reachable: all, drained: [MemberID(1), MemberID(5)])
+        #expect(step == .departed(MemberID(5)))
+    }
+
     @Test("new disks, splits and removals keep the sets apart") func membership() {
         var driven = Driven(green: "g1@a g2@b g3@c g4@d")
         driven.join("b2@b", token: 9)

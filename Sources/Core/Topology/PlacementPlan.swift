@@ -39,12 +39,14 @@ extension Topology {
     /// - lost: nodes that have been down for longer than a restart: replicas that were moving to
     ///   one go elsewhere. A replica that has arrived stays, as its node may return with it.
     /// - overdue: nodes that have been down for `GrowthPolicy.replaceAfter`.
+    /// - drained: nodes that have answered their last request: only they depart. Nil for all.
     public func nextStep(
         reachable: Set<MemberID>, present: Set<MemberID>? = nil, lost: Set<MemberID> = [],
-        overdue: Set<MemberID> = []
+        overdue: Set<MemberID> = [], drained: Set<MemberID>? = nil
     ) -> TopologyEvent? {
         guard isFounded else { return nil }
-        if let gone = nodes.first(where: { $0.standing == .leaving && !holdsReplicas($0.id) }) {
+        if let gone = nodes.first(where: { drained?.contains($0.id) != false && isDeparting($0.id) }
+        ) {
             return .departed(gone.id)
         }
         let present = present ?? reachable
@@ -52,6 +54,11 @@ extension Topology {
         if let new = withoutStandby.newLinkShards(present) { return .extended(new) }
         var plan = PlacementPlan(self, reachable: reachable.subtracting(dead), lost: lost)
         return plan.event()
+    }
+
+    /// Whether a node is being removed, and no group needs it any more.
+    public func isDeparting(_ id: MemberID) -> Bool {
+        self[id]?.standing == .leaving && !holdsReplicas(id)
     }
 
     /// Link shards for regions that have none, once a majority of each is there to begin it.

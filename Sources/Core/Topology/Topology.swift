@@ -83,6 +83,8 @@ public struct Topology: Hashable, Sendable {
     public internal(set) var revoked = Revocations()
     /// Nil unless one is under way.
     public internal(set) var release: Release?
+    /// The set that the last release has kept; recorded from version 21 on.
+    var recordedSet: NodeSet?
 
     public init() {}
 
@@ -207,7 +209,10 @@ extension Topology {
             dead = members
             return version.supports(.healing)
         case .released(let next):
-            if next == nil { nodes = withoutStandby.nodes }
+            if next == nil {
+                nodes = withoutStandby.nodes
+                if version.supports(.largeSnapshots) { recordedSet = release?.serving }
+            }
             release = next
             return version.supports(.releases)
         case .edgeRevoked(let name):
@@ -391,8 +396,11 @@ extension Topology: BinaryCodable {
     private static let grownForm: UInt8 = 5
     /// With a release or revoked edges, which exist from version 17 on.
     private static let releaseForm: UInt8 = 6
+    /// With the end of the last release, from version 21 on.
+    private static let releasedForm: UInt8 = 7
 
     private var form: UInt8 {
+        if recordedSet != nil { return Self.releasedForm }
         if release != nil || !revoked.edges.isEmpty { return Self.releaseForm }
         if let founding, !laterFounders.isEmpty || rules != founding.rules || !dead.isEmpty {
             return Self.grownForm
@@ -409,12 +417,13 @@ extension Topology: BinaryCodable {
         if form >= Self.revokingForm { writer.fields(revoked) }
         if form >= Self.grownForm { writer.fields(slots, rules, laterFounders, dead) }
         if form >= Self.releaseForm { writer.fields(release, revoked.edges) }
+        if form >= Self.releasedForm { writer.fields(recordedSet) }
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         let start = reader.offset
         let form = try reader.readByte()
-        guard (Self.firstForm...Self.releaseForm).contains(form) else {
+        guard (Self.firstForm...Self.releasedForm).contains(form) else {
             throw .unsupportedVersion(found: UInt64(form), offset: start)
         }
         epoch = try reader.field()
@@ -442,6 +451,7 @@ extension Topology: BinaryCodable {
             release = try reader.field()
             revoked.edges = try reader.field()
         }
+        if form >= Self.releasedForm { recordedSet = try reader.field(NodeSet?.self) }
         guard shardSets == founding?.shardSets ?? [], isFounded ? isSound : self == Topology()
         else {
             throw .invalid(what: "topology", offset: start)

@@ -67,6 +67,7 @@ struct ReleaseCommand: ParsableCommand {
         var maxDeclines = CanaryLimits().declinePoints
         @Option(help: "The factor on the usual p90 at which a payment is slow.")
         var maxSlowdown = CanaryLimits().slowdown
+        @OptionGroup var green: GreenCheck
         @OptionGroup var waiting: ReleaseWaiting
         @OptionGroup var node: AdminOption
         @OptionGroup var output: OutputOption
@@ -80,6 +81,7 @@ struct ReleaseCommand: ParsableCommand {
         func run() throws {
             let driver = ReleaseDriver(node: node, output: output)
             let shards = shard.map { "\($0)" }.joined(separator: ",")
+            try green.run(driver.page(), at: node)
             try driver.take(
                 .canary,
                 ReleaseInput(
@@ -107,17 +109,20 @@ struct ReleaseCommand: ParsableCommand {
                 EXAMPLE:
                   sunny release switch --admin 127.0.0.1:8081
 
-                Refused unless green can keep every placement. Blue stays, and passes requests on.
+                Refused unless green can keep every placement, and has blue's backups, links and \
+                banks. Blue stays, and passes requests on.
                 """)
 
         @Flag(help: "Also when the last canary went back.")
         var force = false
+        @OptionGroup var green: GreenCheck
         @OptionGroup var waiting: ReleaseWaiting
         @OptionGroup var node: AdminOption
         @OptionGroup var output: OutputOption
 
         func run() throws {
             let driver = ReleaseDriver(node: node, output: output)
+            try green.run(driver.page(), at: node)
             try driver.take(.switch, ReleaseInput(force: force))
             try driver.conclude(driver.settle(.green, waiting), .green)
         }
@@ -152,15 +157,18 @@ struct ReleaseCommand: ParsableCommand {
                   sunny release finish --admin 127.0.0.1:8091
 
                 There is no way back afterwards. The blue processes end: take them out of your \
-                load balancer first, and ask a green node.
+                load balancer first, and ask a green node. Exit code 1 after an abort.
                 """)
 
+        @OptionGroup var green: GreenCheck
         @OptionGroup var waiting: ReleaseWaiting
         @OptionGroup var node: AdminOption
         @OptionGroup var output: OutputOption
 
         func run() throws {
-            try ReleaseDriver(node: node, output: output).end(removing: .blue, waiting)
+            let driver = ReleaseDriver(node: node, output: output)
+            try green.run(driver.page(), at: node)
+            try driver.end(removing: .blue, waiting)
         }
     }
 
@@ -171,7 +179,7 @@ struct ReleaseCommand: ParsableCommand {
                 EXAMPLE:
                   sunny release abort --admin 127.0.0.1:8081
 
-                The green processes end, so ask a blue node.
+                The green processes end, so ask a blue node. Exit code 1 after a finish.
                 """)
 
         @OptionGroup var waiting: ReleaseWaiting

@@ -73,6 +73,14 @@ struct ReleaseDriver {
     /// Finishes or aborts.
     func end(removing set: NodeSet, _ waiting: ReleaseWaiting) throws {
         let before = try page()
+        guard before.kept != set.rawValue else {
+            throw CommandFailure(
+                .failed,
+                set == .green
+                    ? "no release is under way: the last one was finished, and blue is gone"
+                    : "no release is under way: the last one was aborted, and green is gone",
+                remedy: "other nodes take over by a new release: sunny release begin")
+        }
         if before.stage != .idle {
             try before.refuseAskedNode(in: set)
             if set == .green {

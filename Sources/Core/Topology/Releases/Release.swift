@@ -105,6 +105,20 @@ extension Topology {
 
     public var isReleaseSettled: Bool { pendingReleaseCount == 0 }
 
+    /// The set that the last release has kept; nil during one, and where that is not known.
+    public var keptSet: NodeSet? {
+        guard release == nil else { return nil }
+        if let recordedSet { return recordedSet }
+        // Below version 21 nothing is recorded. But a finish removes nodes that are older than all
+        // which stay, and an abort never does.
+        let removed =
+            nodes.first { $0.standing == .leaving }?.id ?? departed.last { $0.successor == nil }?.id
+        guard let removed, let oldest = nodes.first(where: { $0.standing != .leaving }) else {
+            return nil
+        }
+        return removed < oldest.id ? .green : nil
+    }
+
     /// Whether an upgrade or a release keeps the version from rising.
     public var holdsVersion: Bool { isUpgrading || release != nil }
 

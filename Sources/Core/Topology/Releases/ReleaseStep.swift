@@ -81,7 +81,11 @@ extension Topology {
         case .begin:
             guard !isUpgrading else { return .failure(.release(.upgrading)) }
             return .success(.change(.released(Release(blue: nodes.map(\.id), stage: .blue(nil)))))
-        case .reject, .finish, .abort: return .success(.done)
+        case .reject: return .success(.done)
+        case .finish, .abort:
+            // The step that ended the release may be retried; its opposite comes too late.
+            let isLate = keptSet == (step == .finish ? NodeSet.blue : .green)
+            return isLate ? .failure(.release(.noRelease)) : .success(.done)
         case .canary, .promote, .rollBack: return .failure(.release(.noRelease))
         }
     }

@@ -64,6 +64,8 @@ package struct ReleasePage: Codable, Sendable {
     package private(set) var canary: Trial?
     /// Why the last canary went back by itself.
     package private(set) var verdict: Verdict?
+    /// The set that the last release has kept, `blue` or `green`; left out during one.
+    package private(set) var kept: String?
 
     /// An election, and a round trip to another region.
     static let readTimeout = Duration.seconds(5)
@@ -98,6 +100,7 @@ package struct ReleasePage: Codable, Sendable {
         let ledCount = members.filter { $0.set == NodeSet.green.rawValue }.map(\.leads).reduce(0, +)
         pending = max(
             topology.pendingReleaseCount, (release?.canary?.leaders.count ?? 0) - ledCount)
+        kept = topology.keptSet?.rawValue
         guard let release else { return }
         let other: NodeSet = release.serving == .blue ? .green : .blue
         obstacle = topology.shortage(of: topology.isReleaseSettled ? other : release.serving, up)

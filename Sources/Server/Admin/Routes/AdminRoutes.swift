@@ -90,6 +90,7 @@ package enum AdminRoutes {
     private static let peerPages = [
         PeerPage("activity", .closed) { $0.node.service.activity.page("activity/" + $1) },
         PeerPage("cluster", .open) { host, _ in JSON.line(await ClusterPage(host.served)) },
+        PeerPage("duties", .open) { host, _ in JSON.line(DutiesPage(host)) },
         PeerPage("edges", .closed) { host, _ in
             JSON.line(await EdgesPage.part(of: host.node, called: host.served.name))
         },
@@ -101,6 +102,9 @@ package enum AdminRoutes {
             JSON.line(await RoutingPage.Member(host.node, host.file.configuration))
         },
         PeerPage("safeguards", .open) { host, _ in JSON.line(await host.safeguards()) },
+        PeerPage("sources", .open) { host, _ in
+            await DutiesPage.sourcesOfLeaders(host.node).map(JSON.line)
+        },
         PeerPage("traces", .closed) {
             JSON.line(TraceStory.all(of: $1, in: $0.tracer, node: $0.served.name))
         },
