@@ -463,7 +463,8 @@ let commandLine = layer(
             [
                 "Admin", "Archive", "Cluster", "CommandKit", "ConfigText", "Connectors", "Edge",
                 "Environment", "Firewall", "Gateway", "HSM", "HTTPClient", "ISO8583",
-                "ISO8583Link", "Ingress", "Insight", "Inspection", "Journal", "Lake", "Links",
+                "ISO8583Link", "Ingress", "Insight", "Inspection", "Journal", "Keyring", "Lake",
+                "Links",
                 "MAC", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Packs", "Payments",
                 "PostQuantum", "Primitives", "Remote", "Renewal", "Resilience", "Settings",
                 "Signing", "StateStore", "Telemetry", "Tokens", "Topology", "Transport", "Vault",

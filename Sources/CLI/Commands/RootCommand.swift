@@ -15,7 +15,8 @@ package protocol RootCommand: ParsableCommand {}
 extension RootCommand {
     /// The commands of other libraries are passed in, so that all of them compile side by side.
     package static func configure(
-        node: any ParsableCommand.Type, console: any ParsableCommand.Type,
+        node: any ParsableCommand.Type, config: any ParsableCommand.Type,
+        console: any ParsableCommand.Type,
         laboratory: [any ParsableCommand.Type]
     ) -> CommandConfiguration {
         let ofOperators: [any ParsableCommand.Type] = [
@@ -26,7 +27,7 @@ extension RootCommand {
             PaymentLinksCommand.self, MerchantsCommand.self, KeysCommand.self, AuditCommand.self,
             LinksCommand.self, SettlementCommand.self, PayoutsCommand.self, ClockCommand.self,
             VaultCommand.self, BackupCommand.self, LogsCommand.self, TopCommand.self, console,
-            MerchantTeamCommand.self, ConfigCommand.self, BatchCommand.reconcile,
+            MerchantTeamCommand.self, config, BatchCommand.reconcile,
             BatchCommand.journal, BatchCommand.routing, RulesCommand.self, BatchCommand.risk,
             BatchCommand.lake, ReleaseCommand.self, EdgeCommand.self,
             BatchCommand.ranges, BatchCommand.rates, BatchCommand.packs, OAuthCommand.self,

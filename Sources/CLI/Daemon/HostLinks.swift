@@ -19,7 +19,7 @@ import Vault
 /// The certificates and MAC keys of a node's ISO 8583 links.
 final class HostLinks: Sendable {
     /// By the links' names.
-    private let channels: [String: LinkChannels]
+    let channels: [String: LinkChannels]
     private let softwareKeys: [String: SoftwareMACKey]
     private let file: NodeFile
     private let logger: Logger

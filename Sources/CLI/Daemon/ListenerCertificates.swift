@@ -1,3 +1,4 @@
+import CommandKit
 import ConfigText
 import Ingress
 import Logging
@@ -9,10 +10,13 @@ import Settings
 struct ListenerCertificates: Sendable {
     let https: IngressCertificate?
     let monitoring: IngressCertificate?
+    /// The token that monitoring asks of its callers.
+    let monitoringToken: [UInt8]?
 
     init(_ listen: ListenPart, _ part: MonitoringPart?) throws(CommandFailure) {
         https = try Self.readCertificate(listen)
         monitoring = try Self.readCertificate(monitoring: part)
+        monitoringToken = try part?.tokenFile.map(Files.token).map { Array($0.utf8) }
     }
 
     /// By the names that metrics and log use.

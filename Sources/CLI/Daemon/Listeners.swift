@@ -24,7 +24,7 @@ struct Listeners: Sendable {
         self.logger = logger
         let https = listen.https
         var names: Set = https == nil ? ["http", "admin"] : ["http", "https", "admin"]
-        let monitoring = try Self.monitoringListener(part, certificates)
+        let monitoring = Self.monitoringListener(part, certificates)
         if monitoring != nil { names.insert("monitoring") }
         let addresses = BoundAddresses(names: names) { bound in
             for (name, address) in bound.sorted(by: { $0.key > $1.key }) {
@@ -107,11 +107,11 @@ struct Listeners: Sendable {
 
     private static func monitoringListener(
         _ part: MonitoringPart?, _ certificates: ListenerCertificates
-    ) throws(CommandFailure) -> (options: IngressOptions, token: [UInt8]?)? {
+    ) -> (options: IngressOptions, token: [UInt8]?)? {
         guard let part else { return nil }
         var options = IngressOptions.forOperators(part.address)
         options.certificate = certificates.monitoring
-        return (options, try part.tokenFile.map(Files.token).map { Array($0.utf8) })
+        return (options, certificates.monitoringToken)
     }
 
     /// The lifecycle library logs each step; the important ones are logged here.

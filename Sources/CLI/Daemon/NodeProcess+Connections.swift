@@ -72,7 +72,7 @@ extension NodeProcess {
         await node.start()
         // For as long as the loop runs.
         Task { await StandingWarnings.repeatedly(self) }
-        Task { await hostLinks.watch(node) }
+        Task { await files.hostLinks.watch(node) }
     }
 
     private static func listen(
@@ -89,13 +89,13 @@ extension NodeProcess {
     /// Reads the certificates anew, for the connections that are made from now on. On a mistake the
     /// old ones stay in use.
     func reloadCertificate() {
-        hostLinks.reload()
-        listenerCertificates.reload(logger)
-        guard let channels, let files = file.credentials?.files else {
-            if hostLinks.lives.isEmpty { logger.info("no certificate to reload") }
+        files.hostLinks.reload()
+        files.listenerCertificates.reload(logger)
+        guard let channels, let credentials = file.credentials?.files else {
+            if files.hostLinks.lives.isEmpty { logger.info("no certificate to reload") }
             return
         }
-        channels.reload(files, logger)
+        channels.reload(credentials, logger)
     }
 }
 

@@ -59,12 +59,8 @@ extension NodeProcess {
 
     /// Exports kept traces on a thread of its own. A collector that is down costs traces, and no
     /// time.
-    func startExport() throws(CommandFailure) {
-        guard let tracer, let settings = file.traces, let endpoint = settings.endpoint else {
-            return
-        }
-        let exporter = try settings.exporter(
-            to: endpoint, cluster: file.clusterName, node: file.configuration.name)
+    func startExport() {
+        guard let tracer, let exporter = files.exporter else { return }
         let counts = metrics.counter(
             "sunny_traces_total", "Kept traces, by whether the collector got them.",
             labels: "outcome")

@@ -34,17 +34,15 @@ struct NodeProcess: Sendable {
     let tracer: Tracer?
     let logger: Logger
     let started = CivilClock.now
+    let files: StartFiles
+    let halt: ProcessHalt
     /// Nil for a node that is alone, as `connections`.
-    let channels: TLSChannels?
+    var channels: TLSChannels? { files.channels }
     let connections: PeerConnections?
     /// For keys and certificates; nil without a signer.
     let certificateWorker: WorkerThread?
-    let listenerCertificates: ListenerCertificates
     let certificates: CertificateWatch
     let assessments = AssessmentCache()
-    let hostLinks: HostLinks
-    let proxy: WebProxy?
-    let firewallParts: FirewallParts
     /// The subject of the admin pages.
     var served: ServedNode {
         ServedNode(
@@ -65,12 +63,11 @@ struct NodeProcess: Sendable {
     ) throws(CommandFailure) {
         self.file = file
         self.logger = logger
-        channels = try NodeCertificate.channels(of: file) { CivilClock.now }
-        listenerCertificates = try ListenerCertificates(file.listen, file.monitoring)
-        proxy = try file.proxy?.open()
-        hostLinks = try HostLinks(file, logger: logger)
-        firewallParts = try FirewallParts(file, logger: logger)
-        certificates = CertificateWatch(file, channels, hostLinks, listenerCertificates)
+        self.halt = halt
+        let files = try StartFiles(file, logger: logger)
+        self.files = files
+        certificates = CertificateWatch(
+            file, files.channels, files.hostLinks, files.listenerCertificates)
         let folder = file.configuration.dataDirectory
         try Files.makeFolder(folder)
         lock = try Self.takeLock(of: folder)
@@ -103,7 +100,7 @@ struct NodeProcess: Sendable {
             archivists = try (objects == nil ? [] : ["archive", "backup"]).map {
                 try WorkerThread(name: $0, loop: loop, yields: $0 == "backup")
             }
-            configuration = try hostLinks.configuration(on: loop)
+            configuration = try files.hostLinks.configuration(on: loop)
             certificateWorker =
                 file.credentials?.signer == nil
                 ? nil : try WorkerThread(name: "certificates", loop: loop)
@@ -113,7 +110,7 @@ struct NodeProcess: Sendable {
                 remedy: "look at the limits of this process (ulimit -a)")
         }
         let network = UVNetwork(loop: loop)
-        let peerChannels = channels.map { [loop] in PostQuantumChannels($0) { loop.now } }
+        let peerChannels = files.channels.map { [loop] in PostQuantumChannels($0) { loop.now } }
         let seat = try NodeJoining(
             file: file, loop: loop, network: network, channels: peerChannels, logger: logger
         ).seat(signals)
@@ -121,7 +118,6 @@ struct NodeProcess: Sendable {
             seat, file.plan, peerChannels, loop: loop, network: network, random: SystemRandom(),
             logger: logger)
         let notices = NoticeLog(logger, loop: loop)
-        let webhooks = try Self.makeWebhookSender(file, proxy)
         lake = try LakeEngine(file, loop: loop, metrics: metrics, logger: logger)
         var environment = NodeEnvironment(
             loop: loop, network: network, connections: connections, fileSystem: PosixFileSystem(),
@@ -129,17 +125,17 @@ struct NodeProcess: Sendable {
             snapshotWorker: workers[4],
             random: SystemRandom(), vault: vault, vaultWorker: workers[3], sealer: vault.keys,
             store: store,
-            halt: halt, webhooks: webhooks,
+            halt: halt, webhooks: files.webhooks,
             exchange: ExchangeParts(files: PosixExchange(), worker: workers[5], loop: loop),
             onNotice: { notices.tell($0) })
         environment.archive = objects.map { ($0, archivists[0], archivists[1]) }
         environment.tracer = tracer
-        if let proxy {
+        if let proxy = files.proxy {
             environment.linkNetwork = ProxiedNetwork(network, through: proxy, loop: loop)
         }
         environment.signatures = JWTSignatures()
-        environment.atlas = firewallParts.atlas
-        environment.inspector = firewallParts.inspector(
+        environment.atlas = files.firewallParts.atlas
+        environment.inspector = files.firewallParts.inspector(
             on: loop, worker: workers[7], metrics: metrics)
         do throws(NodeStartError) {
             node = try Node(configuration, seat, in: environment, metrics: metrics)
@@ -150,7 +146,7 @@ struct NodeProcess: Sendable {
         }
         let ledger = JurisdictionLedger(node)
         console = ConsoleService(
-            api: node.service, peers: node.pages, worker: workers[6], web: webhooks,
+            api: node.service, peers: node.pages, worker: workers[6], web: files.webhooks,
             passkeyDomain: file.passkeyDomain, lake: lake, statutes: { await ledger.statutes() },
             revokedOperators: { [node] freshness in
                 if freshness == .local { return await node.revokedOperators }
@@ -165,22 +161,6 @@ struct NodeProcess: Sendable {
                 remedy: "end it first, or give this node a folder of its own")
         }
         return lock
-    }
-
-    private static func makeWebhookSender(
-        _ file: NodeFile, _ proxy: WebProxy?
-    ) throws(CommandFailure) -> HTTPWebhookSender {
-        var options = HTTPWebhookSender.Options()
-        options.allowsPrivateAddresses = file.webhooks.allowsPrivateAddresses
-        (options.authorities, options.proxy) = (file.webhooks.authorities, proxy)
-        do {
-            return try HTTPWebhookSender(options)
-        } catch {
-            throw CommandFailure(
-                .badConfiguration, "the authorities for webhooks cannot be read",
-                at: file.webhooks.authorities,
-                remedy: "name a file of certificates in PEM, or leave webhooks.authorities out")
-        }
     }
 
     private static func openStore(_ folder: String) throws(CommandFailure) -> StateStore {

@@ -16,6 +16,27 @@ import WebWire
 /// Polls the address of one pack. The server is not trusted: the signature covers content and date,
 /// so a server that withholds new packs makes the feed stale.
 struct PackFeed: Sendable {
+    /// A feed's server, with its authorities read.
+    struct Source: Sendable {
+        let part: PackFeedPart
+        let origin: HTTPOrigin
+
+        init(_ part: PackFeedPart, _ proxy: WebProxy?) throws(CommandFailure) {
+            var options = HTTPOrigin.Options(
+                connectTimeout: .seconds(5), answerTimeout: .total(.seconds(600)),
+                bodyByteCountMax: PackHead.byteCountMax + PackHead.pieceByteCount)
+            (options.idleCountMax, options.proxy) = (0, proxy)
+            let url = HTTPURL(part.url)
+            if url?.isSecure == true { options.tls = try? ClientTLS(authorities: part.authorities) }
+            guard let url, url.isSecure == (options.tls != nil) else {
+                throw CommandFailure(
+                    .badConfiguration, "the authorities of the feed of \(part.pack) cannot be read",
+                    at: part.authorities, remedy: "look at pack_feeds")
+            }
+            (self.part, origin) = (part, HTTPOrigin(url, options))
+        }
+    }
+
     private let part: PackFeedPart
     private let origin: HTTPOrigin
     private let installer: PackInstaller
@@ -23,15 +44,15 @@ struct PackFeed: Sendable {
     private var accepted: (date: CivilDay, tag: String?)?
 
     /// Starts the feeds of a node's file.
-    static func startAll(_ process: NodeProcess) throws(CommandFailure) {
+    static func startAll(_ process: NodeProcess) {
         guard !process.file.packFeeds.isEmpty else { return }
         let up = process.metrics.gauge(
             "sunny_pack_feed_up", "Whether the last poll gave an acceptable pack.", labels: "pack")
         let stale = process.metrics.gauge(
             "sunny_pack_feed_stale", "Whether no such pack is of the last stale_days.",
             labels: "pack")
-        for part in process.file.packFeeds {
-            let feed = try PackFeed(part, PackInstaller(process.adminHost), process.proxy)
+        for source in process.files.feeds {
+            let (feed, part) = (PackFeed(source, PackInstaller(process.adminHost)), source.part)
             stale.set(1, part.pack)
             Task {
                 var feed = feed
@@ -43,21 +64,8 @@ struct PackFeed: Sendable {
         }
     }
 
-    private init(_ part: PackFeedPart, _ installer: PackInstaller, _ proxy: WebProxy?)
-        throws(CommandFailure)
-    {
-        var options = HTTPOrigin.Options(
-            connectTimeout: .seconds(5), answerTimeout: .total(.seconds(600)),
-            bodyByteCountMax: PackHead.byteCountMax + PackHead.pieceByteCount)
-        (options.idleCountMax, options.proxy) = (0, proxy)
-        let url = HTTPURL(part.url)
-        if url?.isSecure == true { options.tls = try? ClientTLS(authorities: part.authorities) }
-        guard let url, url.isSecure == (options.tls != nil) else {
-            throw CommandFailure(
-                .badConfiguration, "the authorities of the feed of \(part.pack) cannot be read",
-                at: part.authorities, remedy: "look at pack_feeds")
-        }
-        (self.part, self.installer, origin) = (part, installer, HTTPOrigin(url, options))
+    private init(_ source: Source, _ installer: PackInstaller) {
+        (part, origin, self.installer) = (source.part, source.origin, installer)
     }
 
     private mutating func follow(

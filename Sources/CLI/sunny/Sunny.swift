@@ -11,7 +11,7 @@ import OperatorConsole
 @main
 struct Sunny: RootCommand {
     static let configuration = configure(
-        node: NodeCommand.self, console: OperatorConsoleCommand.self,
+        node: NodeCommand.self, config: ConfigCommand.self, console: OperatorConsoleCommand.self,
         laboratory: [Simulate.self, Chaos.self, Bench.self])
 
     static func main() {

@@ -112,7 +112,8 @@ extension TopologyKeeper {
         return Look(
             epoch: topology.epoch, reachable: reachable, present: present,
             lost: absent(from: reachable, &downSince, for: Self.lostAfter),
-            overdue: absent(from: present, &unheardSince, for: replaceAfter))
+            overdue: absent(from: present, &unheardSince, for: replaceAfter),
+            drained: drains?.onLoop { $0.drained(in: topology, present: present) })
     }
 
     /// Checks a topology that a peer has told with the group, if the replica stays behind it for

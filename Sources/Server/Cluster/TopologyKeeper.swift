@@ -53,6 +53,8 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
     var downSince: [MemberID: MonotonicInstant] = [:]
     /// The same for nodes that no node has a connection to.
     var unheardSince: [MemberID: MonotonicInstant] = [:]
+    /// Nil where nodes have no listeners, and so depart at once.
+    var drains: DrainWatch?
     /// The last state that needed no change.
     var idleLook: Look?
     /// The last time at which every group led here was in its intended place, by which topology.
@@ -65,9 +67,12 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
         let present: Set<MemberID>
         let lost: Set<MemberID>
         let overdue: Set<MemberID>
+        let drained: Set<MemberID>?
 
         func nextStep(of topology: Topology) -> TopologyEvent? {
-            topology.nextStep(reachable: reachable, present: present, lost: lost, overdue: overdue)
+            topology.nextStep(
+                reachable: reachable, present: present, lost: lost, overdue: overdue,
+                drained: drained)
         }
     }
 
@@ -109,6 +114,11 @@ public actor TopologyKeeper: LoopActor, ShardObserver, AskHandler {
         await host.start(observer: self)
         scheduleConduct(isResting: false)
         _ = Task { await self.announce() }
+    }
+
+    /// - Parameter isDraining: asks a removed node, by its name, whether it still has requests.
+    package func awaitDrains(_ isDraining: @escaping @Sendable (String) async -> Bool) {
+        drains = DrainWatch(node, isDraining: isDraining)
     }
 
     public func stop() {

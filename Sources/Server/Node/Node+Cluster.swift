@@ -97,6 +97,14 @@ extension Node {
         }
     }
 
+    /// Lets removed nodes, this one among them, answer their requests before they lose their peers.
+    ///
+    /// - Parameter drain: begins to end this node's requests, and is true until all have ended.
+    package func drainWhenRemoved(by drain: @escaping @Sendable () -> Bool) async {
+        await pages.use(drain: drain)
+        await keeper.awaitDrains { [pages] in await pages.page(PeerPages.drainPage, of: $0) != nil }
+    }
+
     /// The names of revoked operators, as far as this node has heard.
     package var revokedOperators: [String] { cluster.topology.revoked.operators }
 

@@ -2,6 +2,7 @@ package import Cluster
 package import Environment
 import MerchantConsole
 package import Primitives
+import Topology
 
 /// Passes pages for operators between nodes, whose admin ports are on their loopbacks.
 package actor PeerPages: LoopActor, AskHandler, ConsolePeers {
@@ -14,6 +15,10 @@ package actor PeerPages: LoopActor, AskHandler, ConsolePeers {
     private let cluster: ClusterNode
     private let mark: RestoreMark?
     private var source: Source?
+    private var drain: (@Sendable () -> Bool)?
+
+    /// A node has this page until it has drained; older releases never have it.
+    static let drainPage = "drain"
 
     /// A peer may itself wait a second for a leader.
     private static let timeout = Duration.seconds(3)
@@ -27,6 +32,8 @@ package actor PeerPages: LoopActor, AskHandler, ConsolePeers {
     }
 
     package func use(_ source: @escaping Source) { self.source = source }
+
+    func use(drain: @escaping @Sendable () -> Bool) { self.drain = drain }
 
     /// The names of all nodes, this one among them.
     package var nodes: [String] { cluster.members.all.map(\.name) }
@@ -43,7 +50,14 @@ package actor PeerPages: LoopActor, AskHandler, ConsolePeers {
     }
 
     private func ownPage(_ name: String) async -> [UInt8]? {
-        name == RestoreMark.fact ? mark?.encoded ?? [] : await source?(name)
+        if name == Self.drainPage { return isDraining() ? [] : nil }
+        return name == RestoreMark.fact ? mark?.encoded ?? [] : await source?(name)
+    }
+
+    /// The asker may be ahead of this node's replica, which alone can begin the drain.
+    private func isDraining() -> Bool {
+        guard let drain else { return false }
+        return cluster.confirmedTopology.isDeparting(cluster.seat.member) ? drain() : true
     }
 
     package nonisolated func answer(

@@ -103,7 +103,7 @@ package enum Files {
     }
 
     /// The last of the folders to a path that is there.
-    private static func nearestFolder(above path: String) -> String {
+    package static func nearestFolder(above path: String) -> String {
         var folder = path
         while !exists(folder), let slash = folder.lastIndex(of: "/"), slash > folder.startIndex {
             folder = String(folder[..<slash])

@@ -66,7 +66,7 @@ package actor EdgeDesk: LoopActor, EdgeAcceptor {
     func start() async { await connections?.serveEdges(by: self) }
 
     /// Sends the edges elsewhere, and waits for their requests in flight.
-    func stop() async {
+    package func stop() async {
         isStopping = true
         guard !sessions.isEmpty else { return }
         for session in sessions { session.onLoop { $0.send(.dismissed(.stopping)) } }

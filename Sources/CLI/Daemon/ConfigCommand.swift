@@ -1,21 +1,20 @@
 import Admin
-import ArgumentParser
+package import ArgumentParser
 import Cluster
 import CommandKit
 import ConfigText
 import Gateway
-import HSM
 import Links
+import Logging
 import MerchantAPI
 import Node
 import NodeTLS
 import Settings
 import Topology
 import Transport
-import Vault
 
-struct ConfigCommand: ParsableCommand {
-    static let configuration = CommandConfiguration(
+package struct ConfigCommand: ParsableCommand {
+    package static let configuration = CommandConfiguration(
         commandName: "config", abstract: "Check and show configuration files.",
         discussion: """
             EXAMPLE:
@@ -23,6 +22,8 @@ struct ConfigCommand: ParsableCommand {
               sunny config show ClusterConfigs/single.yaml
             """,
         subcommands: [ConfigCheckCommand.self, ConfigShowCommand.self, ConfigExampleCommand.self])
+
+    package init() {}
 }
 
 struct ConfigCheckCommand: ParsableCommand {
@@ -33,15 +34,14 @@ struct ConfigCheckCommand: ParsableCommand {
               sunny config check ClusterConfigs/single.yaml
               sunny config check ClusterConfigs/demo.yaml --without-certificate
 
-            Reads the node's key and certificate too, where they are there, and says until when \
-            the certificate is valid. Starts nothing and makes nothing. Exit code 78 when \
-            something is wrong.
+            Reads every file that a start reads, and says until when the node's certificate is \
+            valid. Starts nothing and makes nothing. Exit code 78 when something is wrong.
             """)
 
     @Argument(help: "The file, or - for standard input.", completion: .file())
     var file: String
 
-    @Flag(help: "Skip certificates and links' keys, on another machine than the node's.")
+    @Flag(help: "Skip the files that it names, on another machine than the node's.")
     var withoutCertificate = false
 
     @OptionGroup var output: OutputOption
@@ -79,6 +79,7 @@ struct ConfigCheckCommand: ParsableCommand {
     private func check(_ edge: EdgeFile) throws {
         let channels =
             withoutCertificate ? nil : try NodeCertificate.channels(of: edge) { CivilClock.now }
+        if !withoutCertificate { _ = try ListenerCertificates(edge.listen, edge.monitoring) }
         let found = EdgeFindings(
             file: file, node: edge.name, cluster: edge.clusterName, jurisdiction: edge.jurisdiction,
             nodes: edge.members.map(\.name),
@@ -91,15 +92,15 @@ struct ConfigCheckCommand: ParsableCommand {
     }
 
     private func check(_ node: NodeFile) throws {
-        try Self.checkFiles(node)
-        let channels =
-            withoutCertificate ? nil : try NodeCertificate.channels(of: node) { CivilClock.now }
-        let configuration = node.configuration
-        var warnings: [String] = []
+        let stores = StoreCheck(file: node)
+        try stores.checkPresentFiles()
+        let files =
+            withoutCertificate ? nil : try StartFiles(node, logger: Logger(label: "config"))
+        var warnings = withoutCertificate ? [] : try stores.checkForStart()
+        let (configuration, channels) = (node.configuration, files?.channels)
         for link in configuration.links {
-            let channels = withoutCertificate ? nil : try HostLinkFiles.channels(of: link)
-            if !withoutCertificate { _ = try HostLinkFiles.softwareKey(of: link) }
-            warnings += HostLinkFiles.warnings(of: link, channels, now: CivilClock.now)
+            warnings += HostLinkFiles.warnings(
+                of: link, files?.hostLinks.channels[link.name], now: CivilClock.now)
         }
         let findings = Findings(
             file: file, node: configuration.name, cluster: node.clusterName,
@@ -109,36 +110,6 @@ struct ConfigCheckCommand: ParsableCommand {
             warnings: warnings.isEmpty ? nil : warnings)
         output.tell(
             findings, Self.text(findings), warning: findings.warnings?.joined(separator: "; "))
-    }
-
-    /// Checks the files that a start would open, where they are there already.
-    private static func checkFiles(_ node: NodeFile) throws(CommandFailure) {
-        func require(_ use: Permissions.Use, _ path: String) throws(CommandFailure) {
-            guard let missing = Permissions.missing(use, path) else { return }
-            throw CommandFailure(.badConfiguration, missing.what, at: path, remedy: missing.remedy)
-        }
-        switch node.vault {
-        case .software(let keyFile):
-            try require(.read, keyFile)
-            guard Files.exists(keyFile) else { break }
-            do throws(VaultError) {
-                _ = try SoftwareKeyVault(environment: node.environment, keyFile: keyFile)
-            } catch {
-                throw CommandFailure(
-                    .badConfiguration, "vault.software.key_file: \(error)", at: keyFile,
-                    remedy: "put back the file that the node was started with")
-            }
-        case .pkcs11(let options):
-            // No login: a wrong PIN would use up a try.
-            try require(.write, options.folder)
-            try VaultFiles.explained { () throws(VaultError) in
-                _ = try VaultFiles.keyring(in: options.folder).read()
-                guard case .file(let path) = options.pin, Files.exists(path) else { return }
-                do throws(HSMFailure) { try PINGuard(options).check() } catch { throw .hsm(error) }
-            }
-        }
-        try require(.write, node.configuration.dataDirectory)
-        _ = try node.monitoring?.tokenFile.flatMap { Files.exists($0) ? $0 : nil }.map(Files.token)
     }
 
     private static func text(_ found: Findings) -> String {
