@@ -311,7 +311,7 @@ def test_a_processors_line_is_booked_to_a_payment(site: Site, tmp_path: Path) ->
         assert differences(copy) == []
 
 
-def test_a_restore_charges_a_line_only_if_it_breaks_again(site: Site, tmp_path: Path) -> None:
+def test_a_restore_keeps_an_operators_failures_and_charges(site: Site, tmp_path: Path) -> None:
     with running_processor("adyen", tmp_path / "adyen") as adyen:
         original = cluster_at(site, adyen)
         sales = [original.pay(amount) for amount in (5000, 6000)]
@@ -348,6 +348,5 @@ def test_a_restore_charges_a_line_only_if_it_breaks_again(site: Site, tmp_path: 
         copy = SiteCluster(site, like=original).restore("--backup", backup)
         must("reconcile", *copy.asked, "--adopt", "--accept-conflicts", "--original-is-off")
         eventually(lambda: (total(copy), differences(copy)) == (before, []))
-        assert [it.net for it in copy.v1.balance_transactions.list({"type": "adjustment"})] == [
-            -500
-        ]
+        adjustments = copy.v1.balance_transactions.list({"type": "adjustment"})
+        assert sorted(it.net for it in adjustments) == [-600, -500]

@@ -532,5 +532,5 @@ def test_a_restore_opens_no_session_and_no_link_again(site):
         assert fetch(send_form(url, form, copy.base)).status == 200
     assert [len(copy.journal.movements(n * 1000)) for n in (5, 6, 7, 8)] == [1, 0, 1, 0]
     restored = copy.v1.checkout.sessions.retrieve(paid.id, {"expand": ["payment_intent"]})
-    assert restored.payment_status == "paid"
+    assert (restored.payment_status, restored.payment_intent.status) == ("paid", "succeeded")
     copy.assert_reconciled()

@@ -213,7 +213,7 @@ def test_one_batch_at_three_nodes_and_after_a_split(site: Site) -> None:
 
 
 @pytest.mark.long
-def test_a_restore_names_an_uploaded_sale_that_was_never_sent(site: Site) -> None:
+def test_a_restore_keeps_an_uploaded_sale_that_was_never_sent(site: Site) -> None:
     original = SiteCluster(site).start()
     device = Device(original.base, original.key).allow()
     backup = original.back_up()
@@ -222,9 +222,9 @@ def test_a_restore_names_an_uploaded_sale_that_was_never_sent(site: Site) -> Non
     assert device.codes(device.sale(450)) == ["accepted"]
     original.back_up()
     original.kill(*original.names)
-    files = SiteCluster(site, like=original).files
-    report = json.dumps(must("backup", "restore", "--backup", backup, *files))
-    assert f"sale 2 of {device.id} over 450 usd" in report and "sale 1 of" not in report
+    copy = SiteCluster(site, like=original).restore("--backup", backup)
+    assert eventually(lambda: must(*copy.reconcile, "--adopt"))["dropped"] == []
+    assert copy.payments()[450].status == "processing"
 
 
 def charge_and_die(cluster: SiteCluster, device: Device, sale: bytes) -> None:

@@ -202,16 +202,20 @@ def test_a_restored_cluster_finds_its_payments_and_repeats_no_stan(original):
     logged = original.pay(1501)
     original.v1.refunds.create({"payment_intent": logged.id, "amount": 1})
     original.back_up()
-    shop.pay(1502, capture_method="manual")
-    with pytest.raises(stripe.CardError):
-        shop.pay(1503, "chargeDeclined")
-    original.kill(*original.names)
+    with original.site.without_archive():
+        shop.pay(1502, capture_method="manual")
+        with pytest.raises(stripe.CardError):
+            shop.pay(1503, "chargeDeclined")
+        original.kill(*original.names)
 
     copy = shop.cluster = SiteCluster(original.site, like=original).restore("--backup", backup)
     report = copy.adopt()
     assert (report["payments"], report["conflicts"]) == (4, [])
     assert copy.payments()[1500].amount_received == 1400
-    copy.v1.refunds.create({"payment_intent": copy.payments()[1501].id})
+    copy.v1.refunds.create({"payment_intent": logged.id})
+    with pytest.raises(stripe.StripeError, match="pi_") as retry:
+        shop.pay(1502, capture_method="manual")
+    assert retry.value.http_status == 409
     [adopted] = [it for it in shop.v1.payment_intents.list() if it.amount == 1502]
     shop.v1.payment_intents.capture(adopted.id)
     assert {copy.pay(1504).status, shop.pay(1505).status} == {"succeeded"}

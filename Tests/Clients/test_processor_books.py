@@ -497,7 +497,7 @@ def test_a_wrong_report_moves_no_money(
 
 
 def restored_behind(site: Site, processor: Processor) -> SiteCluster:
-    """A copy that lacks a refund of 100, a capture of 4,000 and a sale of 7,000."""
+    """A copy whose archive lacks a refund of 100, a capture of 4,000 and a sale of 7,000."""
     original = cluster_at(site, processor)
     sale, hold = original.pay(5000), original.pay(6000, capture_method="manual")
     if processor.kind == "adyen":
@@ -507,11 +507,12 @@ def restored_behind(site: Site, processor: Processor) -> SiteCluster:
         eventually(lambda: charge().balance_transaction, what="the report is read")
     backup = original.back_up()
 
-    original.pay(7000)
-    original.v1.refunds.create({"payment_intent": sale.id, "amount": 100})
-    original.v1.payment_intents.capture(hold.id, {"amount_to_capture": 4000})
-    processor.control("settle")
-    original.kill(*original.names)
+    with site.without_archive():
+        original.pay(7000)
+        original.v1.refunds.create({"payment_intent": sale.id, "amount": 100})
+        original.v1.payment_intents.capture(hold.id, {"amount_to_capture": 4000})
+        processor.control("settle")
+        original.kill(*original.names)
     return SiteCluster(site, like=original).restore("--backup", backup)
 
 

@@ -72,7 +72,7 @@ def test_a_restore_undoes_no_money_no_revocation_and_no_erasure(site):
     sale, hold = original.pay(5000, key="known"), original.pay(6000, capture_method="manual")
     backup = original.back_up()
 
-    original.pay(7000, key="lost")
+    later = original.pay(7000, key="later")
     v1.refunds.create({"payment_intent": sale.id, "amount": 100})
     v1.payment_intents.capture(hold.id, {"amount_to_capture": 4000})
     with pytest.raises(stripe.CardError):
@@ -116,13 +116,8 @@ def test_a_restore_undoes_no_money_no_revocation_and_no_erasure(site):
     assert "Mustermann" not in str(copy.v1.events.list({"limit": 100}))
     assert [it.amount for it in copy.v1.charges.list(options={"api_key": newcomer})] == [900]
     assert copy.pay(5000, key="known").id == sale.id
-    adopted = copy.payments()[7000]
-    with pytest.raises(stripe.StripeError, match=adopted.id) as retry:
-        copy.pay(7000, key="lost")
-    assert retry.value.http_status == 409
-    with pytest.raises(stripe.StripeError, match=sale.id):
-        copy.v1.refunds.create({"payment_intent": sale.id, "amount": 100})
-    copy.v1.refunds.create({"payment_intent": adopted.id, "amount": 41})
+    assert copy.pay(7000, key="later").id == later.id
+    copy.v1.refunds.create({"payment_intent": later.id, "amount": 41})
     must("clock", "advance", "3d", *copy.asked)
     assert [it.amount for it in copy.v1.payouts.list()] == [1000 - 59 - 41, payout.amount]
     copy.assert_reconciled()

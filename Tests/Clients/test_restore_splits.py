@@ -7,7 +7,6 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
-import stripe
 import yaml
 from support.site import THREE, Site, SiteCluster, must, refused
 from support.waiting import eventually
@@ -105,8 +104,7 @@ def test_a_backup_from_before_the_splits_adopts_what_the_children_did(site: Site
     assert pay_all(copy, keys, 1000) == sales
     for key, person in zip(keys, people, strict=True):
         assert copy.v1.customers.retrieve(person, options={"api_key": key}).deleted
-        with pytest.raises(stripe.StripeError, match="pi_"):
-            pay_all(copy, [key], 3000)
+    assert pay_all(copy, keys, 3000) == lost
     # The merchant of the file gets its account within seconds of a start.
     eventually(
         lambda: len(json.loads(copy.read("/admin/merchants"))["merchants"]) == 2 * MERCHANTS + 1,

@@ -7,6 +7,16 @@ import Testing
 struct EventFeedTests {
     private static let hour: Int64 = 3_600_000
 
+    @Test("an era follows the ones before it, also where the count begins again")
+    func eras() {
+        let ids = [29, 30, 0, 2].map {
+            EventID(merchant: Fixture.merchant, isLive: false, number: 1, era: $0)
+        }
+        for (place, id) in ids.enumerated() {
+            #expect(ids.map { id.follows(eraOf: $0) } == ids.indices.map { $0 < place })
+        }
+    }
+
     @Test("an event's id names its merchant, mode and number, and comes back")
     func ids() {
         for number in [1, 61, 62, 3_521_614_606_207] as [UInt64] {

@@ -52,6 +52,13 @@ class Site:
         with (self.folder / f"{name}.log").open("a") as log:
             return subprocess.Popen([binary(), name, *files, *options], stderr=log, cwd=self.folder)
 
+    @contextmanager
+    def without_archive(self) -> Iterator[None]:
+        """The destination's volume is not mounted meanwhile."""
+        volume = self.backups.rename(self.folder / "volume")
+        yield
+        volume.rename(self.backups)
+
     def tell_acquirer(self, line: str) -> None:
         with socket.create_connection(("127.0.0.1", self.control)) as connection:
             connection.sendall(line.encode() + b"\n")

@@ -1,3 +1,4 @@
+import Clearing
 import Cluster
 package import Environment
 import Links
@@ -80,6 +81,8 @@ package actor ExpiryService: ShardService {
         else { return await expire(id) }
         // One merchant's revoked key must not hold up the others.
         let account = attempt.trace.link + (payment.isPaidToMerchant ? "/\(payment.merchant)" : "")
+        // Only the original of a restored cluster may have heard that the payer has paid.
+        if let doubt = shard.window[account], doubt.isOpen, attempt.created < doubt.end { return }
         guard await reserveClose(at: account) else { return }
         await expire(id)
         closes[account]?.committed.append((id, attempt.number))

@@ -1,0 +1,147 @@
+"""A copy that returns to an earlier moment takes the later money from the archive."""
+
+from typing import Any
+
+import pytest
+import stripe
+from support.site import Site, SiteCluster, must, refused
+from support.waiting import eventually
+from test_deferral import opt_in, outcome
+
+pytestmark = pytest.mark.long
+
+
+def adopt(copy: SiteCluster, *options: str) -> dict[str, Any]:
+    """Without any journal."""
+    word = ["--adopt", "--original-is-off", *options]
+    report = eventually(lambda: must("reconcile", *copy.asked, *word))
+    copy.await_all_ready()
+    return report
+
+
+def breaks(cluster: SiteCluster) -> list[str]:
+    return sorted(it["id"] for it in must("settlement", "breaks", *cluster.asked))
+
+
+def events(cluster: SiteCluster, **cursor: str) -> list[stripe.Event]:
+    return cluster.v1.events.list({"limit": 100, **cursor}).data
+
+
+def test_later_money_keeps_its_ids_and_unsent_orders_wait_for_an_operator(site: Site) -> None:
+    original = SiteCluster(site).start()
+    v1, backup = original.v1, original.back_up()
+    person = v1.customers.create({"name": "Ada"}).id
+    card = v1.payment_methods.attach("pm_card_visa", {"customer": person}).id
+    terms = {"customer": person, "payment_method": card, "metadata": {"order": "7"}}
+    sales = [original.pay(5000, key="first", **terms), original.pay(6000)]
+    v1.products.create({"name": "Cap"})
+    sales.append(original.pay(7000, "bypassPending"))
+    payout = v1.payouts.create({"amount": 1000, "currency": "usd"}).id
+    site.tell_acquirer("disconnect before advice count 100000")
+    for sale in sales[:2]:
+        v1.refunds.create({"payment_intent": sale.id, "amount": sale.amount // 10})
+    balance, seen = str(v1.balance.retrieve()), [it.id for it in events(original)]
+    original.back_up()
+    original.kill(*original.names)
+    site.tell_acquirer("reset")
+
+    copy = SiteCluster(site, like=original).restore("--backup", backup)
+    report = adopt(copy)
+    wanted, rogue, paid_out = held = [f"{it.id}:restored-0" for it in sales[:2]] + [
+        f"{payout}:restored"
+    ]
+    assert sorted(it.split(": ")[0] for it in report["held"]) == sorted(held) == breaks(copy)
+    assert (report["payments"], report["payouts"]) == (3, 1)
+    assert (str(copy.v1.balance.retrieve()), [it.id for it in events(copy)]) == (balance, seen)
+    again = copy.pay(5000, key="first", **terms)
+    assert (again.id, again.metadata["order"]) == (sales[0].id, "7")
+    assert copy.pay(800, customer=person, payment_method=card).status == "succeeded"
+    assert copy.v1.products.list().data == []
+
+    def end(action: str, name: str) -> list[object]:
+        return ["settlement", action, name, "--note", "asked the shop", *copy.asked]
+
+    assert "may have sent it" in refused(75, *end("fail", rogue))
+    assert "resend or fail" in refused(75, *end("resolve", rogue))
+    must("clock", "advance", "2d", *copy.asked)
+    eventually(lambda: all(it.get("closed_by") for it in must("backup", "window", *copy.asked)))
+    assert [it.status for it in copy.v1.refunds.list()] == ["pending"] * 2
+    assert copy.v1.payouts.retrieve(payout).status == "pending"
+    for _ in range(2):
+        for action, name in ("resend", wanted), ("fail", rogue), ("fail", paid_out):
+            must(*end(action, name))
+    eventually(lambda: [it.status for it in copy.v1.refunds.list()] == ["failed", "succeeded"])
+    assert copy.v1.payouts.retrieve(payout).status == "canceled"
+    paid_back = site.journal.query("SELECT amount FROM transactions WHERE kind = 'refund'")
+    assert [it["amount"] for it in paid_back] == [500]
+    assert not set(held) & set(breaks(copy))
+
+
+def test_behind_a_cut_object_deferrals_wait_and_a_polling_shop_misses_nothing(site: Site) -> None:
+    original = SiteCluster(site).start()
+    opt_in(original.base, original.key)
+    backup = original.back_up()
+    whole = original.pay(1000)
+    must("links", "drain", "acquirer", *original.asked)
+    deferred = original.pay(2000)
+    original.back_up()
+    archived, known = events(original)[0].id, set(site.backups.glob("sunny/*/log/*"))
+    for _ in range(5):
+        original.v1.customers.create({})
+    lost = events(original)[0].id
+    original.back_up()
+    original.kill(*original.names)
+    for file in set(site.backups.glob("sunny/*/log/*")) - known:
+        file.write_bytes(file.read_bytes()[:-1])
+
+    copy = SiteCluster(site, like=original).restore("--backup", backup)
+    told = eventually(lambda: refused(1, "reconcile", *copy.asked, "--adopt", "--original-is-off"))
+    assert "has a gap" in told
+    adopt(copy, "--accept-conflicts")
+    assert copy.payments()[1000].id == whole.id
+    assert events(copy, ending_before=lost) == []
+    for amount in (3000, 4000, 5000):
+        copy.pay(amount)
+        new = [it.id for it in events(copy, ending_before=archived)]
+        assert [it.id for it in events(copy, ending_before=lost)] == new != []
+    assert events(copy, starting_after=lost)[0].id == archived
+
+    assert copy.v1.payment_intents.retrieve(deferred.id).status == "processing"
+    must("backup", "close-window", "acquirer", "--note", "nothing in its portal", *copy.asked)
+    assert outcome(copy.v1, deferred.id).status == "succeeded"
+
+
+def test_a_second_restore_follows_the_first_copy_and_books_nothing_twice(site: Site) -> None:
+    original = SiteCluster(site).start()
+    cluster, backup, expected = original, original.back_up(), {}
+    for amount in (1000, 2000):
+        expected[amount] = cluster.pay(amount).id
+        cluster.v1.refunds.create({"payment_intent": expected[1000], "amount": 100})
+        must("clock", "advance", "1d", *cluster.asked)
+        cluster.back_up()
+        cluster.kill(*cluster.names)
+        cluster = SiteCluster(site, like=original).restore("--backup", backup)
+        assert adopt(cluster)["conflicts"] == []
+        assert {key: it.id for key, it in cluster.payments().items()} == expected
+    must("clock", "advance", "3d", *cluster.asked)
+    assert breaks(cluster) == []
+    cluster.assert_reconciled()
+
+
+def test_a_deferral_that_an_adopted_charge_resembles_waits_for_an_operator(site: Site) -> None:
+    original = SiteCluster(site).start()
+    opt_in(original.base, original.key)
+    must("links", "drain", "acquirer", *original.asked)
+    sale, backup = original.pay(4321), original.back_up()
+    with site.without_archive():
+        must("links", "undrain", "acquirer", *original.asked)
+        assert outcome(original.v1, sale.id).status == "succeeded"
+        original.kill(*original.names)
+
+    copy = SiteCluster(site, like=original).restore("--backup", backup)
+    eventually(copy.adopt)
+    [name] = eventually(lambda: breaks(copy))
+    assert copy.v1.payment_intents.retrieve(sale.id).status == "processing"
+    must("settlement", "fail", name, "--note", "it is the adopted one", *copy.asked)
+    assert outcome(copy.v1, sale.id).last_payment_error.code == "offline_payment_restored"
+    assert len(site.journal.movements(4321)) == 1
