@@ -70,8 +70,10 @@ struct AdyenEvent {
             case (.refund, _), (.refundFailed, _): !reference.namesAttempt
             default: false
             }
+        let ifLost = fact == .done ? self.fact(ofAttempt: code) : nil
         return fact.map {
-            ProcessorNotice(reference, $0, id: isNamed ? item["pspReference"].text : nil)
+            ProcessorNotice(
+                reference, $0, id: isNamed ? item["pspReference"].text : nil, ifLost: ifLost)
         }
     }
 

@@ -4,6 +4,7 @@ public import Primitives
 /// An operator's way to end a break, by the name of its command.
 public enum BreakCommand: String, Hashable, Sendable, CaseIterable {
     case book, charge, elsewhere, fail, resend, `return`, repaid, correct, skip, resolve
+    case adopt, refund
     case writeOff = "write-off"
 }
 
@@ -19,6 +20,10 @@ public enum BreakAction: Hashable, Sendable {
     case elsewhere
     /// The awaited movement will never be made.
     case fail
+    /// The line is of a payment of this merchant that a restore has lost. From version 21 on.
+    case adopt(MerchantID)
+    /// The payer gets one of two charges back. From version 21 on.
+    case refund
 
     public var command: BreakCommand {
         switch self {
@@ -27,6 +32,8 @@ public enum BreakAction: Hashable, Sendable {
         case .writeOff: .writeOff
         case .elsewhere: .elsewhere
         case .fail: .fail
+        case .adopt: .adopt
+        case .refund: .refund
         }
     }
 }
@@ -51,6 +58,8 @@ extension ClearingBreak {
         } else if money?.difference != nil || lacksAmount {
             found = (isOfLine ? [.book] : []) + [.charge, .writeOff]
         }
+        if line != nil, isOfLine, PaymentID(subject) == nil { found.insert(.adopt, at: 0) }
+        if twin != nil { found.insert(.refund, at: 0) }
         // The notice of that case would take the money from the merchant again.
         if detail.hasPrefix(PaymentClearing.otherCase) { found.removeAll { $0 == .charge } }
         if mayFail { found.insert(.fail, at: 0) }
@@ -65,6 +74,7 @@ extension ClearingBreak {
     /// booked, and where it is about no money.
     public var outlook: String? {
         guard heldOrder == nil else { return nil }
+        if kind == .double, money?.difference == nil { return "resolve leaves both as they are" }
         let commands = commands
         let endsWait = commands.contains { $0 == .fail || $0 == .resend || $0 == .return }
         if endsWait || orderNumber == 0 || PaymentWait.owns(self) {
@@ -138,6 +148,8 @@ extension BreakAction: BinaryCodable {
         case .writeOff: writer.fields(2)
         case .elsewhere: writer.fields(3)
         case .fail: writer.fields(4)
+        case .adopt(let merchant): writer.fields(10, merchant)
+        case .refund: writer.fields(11)
         }
     }
 
@@ -149,6 +161,8 @@ extension BreakAction: BinaryCodable {
         case 2: self = .writeOff
         case 3: self = .elsewhere
         case 4: self = .fail
+        case 10: self = .adopt(try reader.field())
+        case 11: self = .refund
         default: throw .invalid(what: "action on a break", offset: start)
         }
     }

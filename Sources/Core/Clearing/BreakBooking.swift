@@ -42,7 +42,9 @@ public struct BreakBooking: Hashable, Sendable {
         _ action: BreakAction, on found: ClearingBreak, given: Money?, in context: Context,
         random: some RandomSource
     ) throws(ClearingError) {
-        guard action != .fail, found.commands.contains(action.command) else {
+        guard ![.fail, .adopt, .refund].contains(action.command),
+            found.commands.contains(action.command)
+        else {
             throw found.refusal
         }
         guard given == nil || found.lacksAmount else {
@@ -79,7 +81,7 @@ public struct BreakBooking: Hashable, Sendable {
             }
             (merchant, slot, to) = (chosen, chosen.stem.slot, .merchantAvailable)
         case .elsewhere: to = .bank
-        case .writeOff, .fail: break
+        case .writeOff, .fail, .adopt, .refund: break
         }
         var adjustment = Adjustment(
             stem: IdentifierStem(slot: slot, random: random),
@@ -117,7 +119,7 @@ public struct BreakBooking: Hashable, Sendable {
         case .book(let payment): "\(sum) are booked to \(payment)"
         case .charge: "\(entered.owner.merchant) is \(gains ? "credited" : "charged") \(sum)"
         case .elsewhere: "\(sum) are settled by another acquirer"
-        case .writeOff, .fail: "the gateway \(gains ? "keeps" : "loses") \(sum)"
+        case .writeOff, .fail, .adopt, .refund: "the gateway \(gains ? "keeps" : "loses") \(sum)"
         }
     }
 }

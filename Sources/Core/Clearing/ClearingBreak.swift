@@ -13,6 +13,8 @@ public struct ClearingBreak: Hashable, Sendable {
         case unproven
         /// A foreign file is refused, or gone. From version 11 on.
         case file
+        /// A restore has let money move twice. From version 21 on.
+        case double
     }
 
     /// `SOURCE:FILE:LINE`, `PAYMENT:PART`, or the id of the overdue transaction or payout.
@@ -21,7 +23,7 @@ public struct ClearingBreak: Hashable, Sendable {
     public let source: String
     /// The payment, the payout, or the reference that names none.
     public let subject: String
-    public let detail: String
+    public private(set) var detail: String
     /// By the clock of the source's mode.
     public let since: Timestamp
     /// How it ended; nil while it is open.
@@ -30,6 +32,10 @@ public struct ClearingBreak: Hashable, Sendable {
     public private(set) var money: BreakMoney?
     /// Nil until an operator has decided its money.
     public var booking: BreakBooking?
+    /// Set in a restored shard, for a line that can be adopted.
+    public var line: LostLine?
+    /// The charge that was made after a restore, and may repeat this one.
+    public var twin: PaymentID?
 
     /// Masks card numbers: the subject and the detail repeat parts of others' files.
     public init(
@@ -53,6 +59,17 @@ public struct ClearingBreak: Hashable, Sendable {
     /// Ends the break of a line whose money is booked by now, so that no operator books it again.
     public mutating func explain(_ text: String) {
         (resolution, money) = (text, money.map { .noted($0.amount) })
+    }
+
+    /// Says that the money of its line has probably moved twice.
+    public mutating func markDouble(_ reason: String) {
+        (kind, detail) = (.double, "\(detail); \(reason)")
+    }
+
+    /// The detail for a capture, or with a negative amount a refund, that was made twice.
+    public static func text(ofRepeated money: Money) -> String {
+        "a \(money.minorUnits < 0 ? "refund" : "capture") of \(money.minorUnits.magnitude) "
+            + "\(money.currency.code) was made before the restore, and another after it"
     }
 
     /// Its part of the difference between the source and the ledger; nil once it has ended.
@@ -89,7 +106,7 @@ public struct ClearingBreak: Hashable, Sendable {
     /// The party that has to act next.
     public var owner: String {
         switch kind {
-        case .missingWithUs, .state, .unproven: "operator"
+        case .missingWithUs, .state, .unproven, .double: "operator"
         case .missingWithThem, .otherAcquirer, .amount, .currency, .duplicate, .late, .file:
             source
         }
@@ -105,14 +122,20 @@ public enum LineFault: Error, Hashable, Sendable {
 
 extension ClearingBreak: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
-        // No id is empty.
+        // No id is empty, or a question mark.
+        if line != nil || twin != nil { writer.fields("?", line, twin) }
         if money != nil || booking != nil { writer.fields("", money, booking) }
         writer.fields(id, kind, source, subject)
         writer.fields(detail, since, resolution)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        let first: String = try reader.field()
+        var first: String = try reader.field()
+        if first == "?" {
+            line = try reader.field()
+            twin = try reader.field()
+            first = try reader.field()
+        }
         if first.isEmpty {
             money = try reader.field()
             booking = try reader.field()

@@ -125,7 +125,7 @@ extension PaymentClearing {
 
 extension Effect {
     /// The movement that it orders; nil for a close.
-    fileprivate var item: SettlementItem? {
+    var item: SettlementItem? {
         switch kind {
         case .capture(let attempt, let number, _): .capture(attempt: attempt, number: number)
         case .refund(let number): .refund(number: number)

@@ -24,12 +24,15 @@ public struct PaymentAdoption {
     /// With the terminals of the record's messages, and STANs for those that were never sent.
     private var traces: TraceAllocator
 
-    /// - Parameter payment: the one that has the record's reference, or else a new one.
+    /// - Parameters:
+    ///   - payment: the one that has the record's reference, or else a new one.
+    ///   - sent: by sequence, the assigned terminals of its messages.
     public init(
         of payment: Payment, to record: AcquirerRecord, facts: ProcessorFacts? = nil,
-        in context: DecisionContext
+        in context: DecisionContext, sent: [UInt64: AssignedTerminal] = [:]
     ) throws(ClearingError) {
         self.init(payment, record, facts, context)
+        traces.sent = sent
         try adoptMovements()
     }
 
@@ -166,11 +169,7 @@ public struct PaymentAdoption {
     {
         traces.shard = movement.shard ?? AcquirerTrace.shard(ofReference: record.reference) ?? 0
         traces.next = movement.sequence
-        var then = DecisionContext(
-            now: movement.time(near: context.now), link: record.link, fees: context.fees,
-            offer: context.offer, currencies: context.currencies,
-            clusterVersion: context.clusterVersion)
-        then.converter = context.converter
+        let then = context.at(movement.time(near: context.now), link: record.link)
         do {
             for event in try payment.decide(command, in: then, traces: &traces).get() {
                 try payment.evolve(event)

@@ -23,9 +23,14 @@ public struct PaymentClearing: Sendable {
     public let original: Payment
     /// The events that led to `payment`.
     public private(set) var events: [PaymentEvent] = []
-    let context: DecisionContext
+    public let context: DecisionContext
+    /// Empty unless the shard was restored.
+    let window: WindowOfDoubt
 
-    public init(_ payment: Payment, in context: DecisionContext) {
+    public init(
+        _ payment: Payment, in context: DecisionContext, window: WindowOfDoubt = WindowOfDoubt()
+    ) {
+        self.window = window
         self.payment = payment
         original = payment
         self.context = context
@@ -74,7 +79,7 @@ public struct PaymentClearing: Sendable {
             {
                 try run(.processor(.identified(attempt: attempt.number, facts)))
             }
-            try confirmCharge(approvalCode: line.detail)
+            try confirmCharge(approvalCode: line.particulars.code)
             try run(.settle(.capture(attempt: attempt.number, number: 0), amount))
         case .capture:
             guard case .capture(let attempt, let number, _) = try confirmAdvice(line) else {

@@ -249,14 +249,14 @@ extension PaymentClearing {
         // A refund proves its capture, whose notice may be lost.
         if adopts, attempt.captured > 0, attempt.isCalled(told.attemptID) { try confirmCharge() }
         // A refund behind an open effect was never sent.
-        let head = payment.nextEffect
+        let open = [payment.nextEffect].compactMap { $0 } + waitingRefunds
         let refund =
             if let found = try find(told, attempt) { found } else { try adopt(told, attempt) }
         guard refund.amount == told.amount else {
             throw .broken(.amount, "\(refund.amount) with us, \(told.amount) with them")
         }
         let number = refund.number
-        if let head, head.kind == .refund(number: number) {
+        if let head = open.first(where: { $0.kind == .refund(number: number) }) {
             let isPaid = wasPaid || told.state == .done
             try run(.effectAcknowledged(number: head.number, isDeferred: !isPaid))
         }
@@ -286,9 +286,10 @@ extension PaymentClearing {
             }
             switch refund.state {
             // Only the first of the outbox may have been sent. The failure of another's refund
-            // says nothing about it.
+            // says nothing about it. One that waits after a restore may repeat it.
             case .requested:
-                return payment.nextEffect?.kind == .refund(number: refund.number)
+                let open = [payment.nextEffect].compactMap { $0 } + waitingRefunds
+                return open.contains { $0.kind == .refund(number: refund.number) }
                     && told.state != .failed
             case .pending, .succeeded, .failed(.returned, _): return told.mayBe(refund)
             case .canceled, .failed(.refused, _): return false
@@ -314,6 +315,7 @@ extension PaymentClearing {
         guard attempt.collectible > 0 else {
             throw .broken(.state, "they have refunded \(told.amount), and nothing is captured")
         }
+        if told.state != .failed { makeRoom(forRefund: told.amount) }
         let act = UnorderedAct.refund(
             amount: told.amount, id: told.id, hasFailed: told.state == .failed)
         try run(.processor(.unordered(act)))

@@ -10,7 +10,7 @@ public struct ProcessorRecord: Hashable, Sendable {
     public let lines: [BookLine]
 
     /// A merchant writes the references of its own account: they must not use up a shard's.
-    private static let sequenceMax: UInt64 = 1 << 40
+    public static let sequenceMax: UInt64 = 1 << 40
 
     /// The records among an account's lines, by reference.
     public static func all(in lines: [BookLine], of source: BookSource) -> [ProcessorRecord] {
@@ -24,7 +24,7 @@ public struct ProcessorRecord: Hashable, Sendable {
         }
     }
 
-    fileprivate var sequence: UInt64 { Base36.value(reference.attempt.suffix(9)) ?? 0 }
+    public var sequence: UInt64 { Base36.value(reference.attempt.suffix(9)) ?? 0 }
 
     /// Of several credits the first has paid, unless it had a wrong amount and has gone back.
     fileprivate var capture: BookLine? {
@@ -37,20 +37,29 @@ public struct ProcessorRecord: Hashable, Sendable {
         lines.contains { $0.attemptID == credit.attemptID && $0.gross.units == -credit.gross.units }
     }
 
-    /// The merchant of a lost payment, where the processor tells it.
-    public var merchant: MerchantID? { source.merchant ?? capture?.merchant }
+    /// Whether a lost payment is this merchant's, by the account, the reference or the processor.
+    public func isOf(_ merchant: MerchantID) -> Bool {
+        if let own = source.merchant { return own == merchant }
+        return reference.slot == nil ? capture?.merchant == merchant : reference.names(merchant)
+    }
+
+    /// The id that the lost payment had, where the reference tells it.
+    public func payment(of merchant: MerchantID) -> PaymentID? {
+        reference.merchant == merchant ? reference.payment : nil
+    }
 
     /// The lost payment, as a sale of the captured amount with an unknown card. Its id ends as the
     /// lost one did, so that later lines and notices find it.
     public func creation(
-        for owner: MerchantMode, in context: DecisionContext, random: any RandomSource
+        for owner: MerchantMode, in context: DecisionContext, random: any RandomSource,
+        id: PaymentID? = nil, isHold: Bool = false
     ) throws(ClearingError) -> PaymentCreated {
         let fresh = IdentifierStem(slot: owner.merchant.stem.slot, random: random).text
         guard let capture, let currency = Currency(code: capture.gross.currency),
-            let stem = IdentifierStem(fresh.dropLast(5) + reference.salt)
+            let stem = id?.stem ?? IdentifierStem(fresh.dropLast(5) + reference.salt)
         else { throw ClearingError("it has no capture in a known currency") }
         let sale = AcquirerRecord.Movement(
-            kind: .sale, sequence: sequence, amount: capture.gross.units)
+            kind: isHold ? .authorization : .sale, sequence: sequence, amount: capture.gross.units)
         return try AcquirerRecord(
             link: source.link, reference: reference.attempt, merchant: "", maskedNumber: "",
             currency: currency.number, movements: [sale]
@@ -60,7 +69,10 @@ public struct ProcessorRecord: Hashable, Sendable {
 
     /// Brings a restored payment to where the processor has it, as `PaymentAdoption` does. Adopting
     /// twice changes nothing.
-    public func events(adopting restored: Payment, in given: DecisionContext) throws(ClearingError)
+    public func events(
+        adopting restored: Payment, in given: DecisionContext,
+        window: WindowOfDoubt = WindowOfDoubt()
+    ) throws(ClearingError)
         -> (payment: Payment, events: [PaymentEvent])
     {
         var context = given
@@ -68,7 +80,7 @@ public struct ProcessorRecord: Hashable, Sendable {
         if given.clusterVersion.supports(.derivedKeys) {
             context.arrangement?.naming = reference.naming(in: restored.id)
         }
-        var clearing = PaymentClearing(restored, in: context)
+        var clearing = PaymentClearing(restored, in: context, window: window)
         var payment: Payment { clearing.payment }
         guard lines.allSatisfy({ $0.reference?.sequence ?? 0 < Self.sequenceMax }),
             sequence < Self.sequenceMax
@@ -120,7 +132,9 @@ public struct ProcessorRecord: Hashable, Sendable {
             // A capture that is listed under its attempt's reference takes any free sequence.
             let own = named == sequence ? sequence + 1 : named
             if line.kind == .refund {
+                // Beside waiting ones it is found by its id, as it may be one of them.
                 if named != sequence, let amount, payment.refund(withID: line.id) == nil,
+                    clearing.waitingRefunds.isEmpty,
                     !payment.refunds.contains(where: { $0.trace.sequence == named })
                 {
                     try decide(.refund(amount: amount, reason: nil, metadata: []), as: named)

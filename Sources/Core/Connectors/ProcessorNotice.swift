@@ -45,16 +45,34 @@ public struct ProcessorNotice: Hashable, Sendable {
     public let fact: Fact
     /// The processor's id of our refund, or of an unknown event. From version 20 on.
     public let id: String?
+    /// The same news for a shard that lacks the message, as a restore has lost it: with its kind
+    /// and amount. Notices that differ only here are equal. From version 21 on.
+    public let ifLost: Fact?
 
-    public init(_ reference: ProcessorReference, _ fact: Fact, id: String? = nil) {
+    public init(
+        _ reference: ProcessorReference, _ fact: Fact, id: String? = nil, ifLost: Fact? = nil
+    ) {
+        self.ifLost = ifLost
         self.reference = reference
         self.fact = fact
         self.id = id.flatMap { ProcessorFacts(id: $0)?.id }
     }
 
+    public static func == (left: ProcessorNotice, right: ProcessorNotice) -> Bool {
+        left.reference == right.reference && left.fact == right.fact && left.id == right.id
+    }
+
+    public func hash(into hasher: inout Hasher) {
+        hasher.combine(reference)
+        hasher.combine(fact)
+    }
+
     /// The form that all nodes of a cluster can read; nil where it has none.
     public func known(in version: ClusterVersion) -> ProcessorNotice? {
-        guard !version.supports(.processorActs) else { return self }
+        guard !version.supports(.windowOfDoubt) else { return self }
+        guard !version.supports(.processorActs) else {
+            return ProcessorNotice(reference, fact, id: id)
+        }
         switch fact {
         case .captured, .refunded, .unknown: return nil
         case .ended: return ProcessorNotice(reference, .done)
@@ -126,11 +144,33 @@ public enum NoticeFault: String, Error, Hashable, Sendable, CaseIterable {
 extension ProcessorNotice: BinaryCodable {
     /// Stands before the fact, with the id.
     private static let idTag: UInt8 = 8
+    /// Stands before that, with `ifLost`.
+    private static let lostTag: UInt8 = 20
 
     public func encode(to writer: inout ByteWriter) {
         writer.fields(reference)
+        if let ifLost { writer.fields(Self.lostTag, ifLost) }
         if let id { writer.fields(Self.idTag, id) }
-        switch fact {
+        writer.fields(fact)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        func skip(_ tag: UInt8) throws(DecodingError) -> Bool {
+            var ahead = reader
+            guard try ahead.readByte() == tag else { return false }
+            reader = ahead
+            return true
+        }
+        reference = try reader.field()
+        ifLost = try skip(Self.lostTag) ? try reader.field(Fact.self) : nil
+        id = try skip(Self.idTag) ? try reader.field(String.self) : nil
+        fact = try reader.field()
+    }
+}
+
+extension ProcessorNotice.Fact: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        switch self {
         case .approved(let facts, let amount, let currency, let approved):
             writer.fields(0, facts, amount, currency)
             writer.fields(approved.code, approved.check.rawValue)
@@ -149,30 +189,27 @@ extension ProcessorNotice: BinaryCodable {
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
-        reference = try reader.field()
         let start = reader.offset
-        var tag = try reader.readByte()
-        id = tag == Self.idTag ? try reader.field(String.self) : nil
-        if id != nil { tag = try reader.readByte() }
+        let tag = try reader.readByte()
         switch tag {
         case 0:
-            fact = .approved(
+            self = .approved(
                 try reader.field(), amount: try reader.field(), currency: try reader.field(),
-                Approved(code: try reader.field(), check: try reader.readEnum()))
-        case 1: fact = .declined(try reader.field())
-        case 2: fact = .changed
-        case 3: fact = .done
-        case 4: fact = .refused(code: try reader.field())
-        case 5: fact = .returned(code: try reader.field())
+                ProcessorNotice.Approved(code: try reader.field(), check: try reader.readEnum()))
+        case 1: self = .declined(try reader.field())
+        case 2: self = .changed
+        case 3: self = .done
+        case 4: self = .refused(code: try reader.field())
+        case 5: self = .returned(code: try reader.field())
         case 6, 9:
             var dispute: ProcessorDispute = try reader.field()
             dispute.namesCase = tag == 6
-            fact = .disputed(dispute)
-        case 7: fact = .received(try reader.field())
-        case 10: fact = .captured(try reader.field())
-        case 11: fact = .refunded(try reader.field())
-        case 12: fact = .ended(attemptID: try reader.field(), isExpiry: try reader.field())
-        case 13: fact = .unknown(type: try reader.field(), try reader.field())
+            self = .disputed(dispute)
+        case 7: self = .received(try reader.field())
+        case 10: self = .captured(try reader.field())
+        case 11: self = .refunded(try reader.field())
+        case 12: self = .ended(attemptID: try reader.field(), isExpiry: try reader.field())
+        case 13: self = .unknown(type: try reader.field(), try reader.field())
         default: throw .invalid(what: "notice", offset: start)
         }
     }

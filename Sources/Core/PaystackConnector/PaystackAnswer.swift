@@ -126,7 +126,10 @@ extension JSONValue {
             let wasDeducted = self["deducted_amount"].whole ?? 0 > 0
             let failure: ProcessorNotice.Fact =
                 wasDeducted ? .returned(code: "05") : .refused(code: "05")
-            return ProcessorNotice(own, isDone ? .done : failure, id: id)
+            let paid =
+                isDone ? amount().flatMap { ProcessorMovement(id: id ?? "", amount: $0) } : nil
+            return ProcessorNotice(
+                own, isDone ? .done : failure, id: id, ifLost: paid.map { .refunded($0) })
         }
         // One without its note may be ours. A failed one matters once a settlement has adopted it.
         guard self["merchant_note"].text != nil, isDone || self["deducted_amount"].whole ?? 0 > 0,

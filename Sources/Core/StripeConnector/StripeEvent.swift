@@ -52,7 +52,7 @@ struct StripeEvent {
     var notices: [ProcessorNotice] {
         guard let reference = object.reference else { return [] }
         return switch StripeTypes.event(type) {
-        case .change: [ProcessorNotice(reference, .changed)]
+        case .change: [ProcessorNotice(reference, .changed, ifLost: StripeNotices.hold(of: object))]
         case .cancellation: [ProcessorNotice(reference, .changed)] + StripeNotices.end(of: object)
         case .success: StripeNotices.end(of: object)
         case .refund: StripeNotices.own(refund: object)

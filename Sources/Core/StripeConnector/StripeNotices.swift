@@ -33,7 +33,23 @@ enum StripeNotices {
                 code: Decline(stripeRefund: refund["failure_reason"].text).responseCode)
         case .pending, nil: return []
         }
-        return [ProcessorNotice(reference, fact, id: refund.objectID)]
+        let movement = refund.amount("amount").flatMap {
+            ProcessorMovement(
+                id: refund.objectID ?? "", amount: $0, state: fact == .done ? .done : .failed,
+                attemptID: refund["payment_intent"].objectID)
+        }
+        return [
+            ProcessorNotice(
+                reference, fact, id: refund.objectID, ifLost: movement.map { .refunded($0) })
+        ]
+    }
+
+    /// The approval of an intent that holds money.
+    static func hold(of intent: JSONValue) -> ProcessorNotice.Fact? {
+        guard intent["status"] == "requires_capture", let held = intent.amount("amount_capturable"),
+            let facts = intent.objectID.flatMap({ ProcessorFacts(id: $0) })
+        else { return nil }
+        return .approved(facts, amount: held.units, currency: held.currency, .init())
     }
 
     /// A refund without our reference, whose intent and balance transaction are expanded.

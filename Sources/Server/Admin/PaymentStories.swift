@@ -404,6 +404,7 @@ extension ClearingEvent {
         case .captureReturned:
             "the capture has failed after all, and is booked back"
         case .fraudWarned: "the issuer reported fraud"
+        case .retraced: "the acquirer has had this order since before the restore"
         case .caseNamed(let number, let name): "dispute \(number) is the case \(name)"
         case .evidenceDue(let number, let due):
             "evidence for dispute \(number) is due on \(CivilDay(due))"

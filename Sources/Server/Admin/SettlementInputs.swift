@@ -32,7 +32,8 @@ package struct ClockInput: AdminInput {
 /// An operator's decision about a break of reconciliation.
 package struct BreakInput: AdminInput {
     package enum Action: String, CaseIterable, Sendable {
-        case resolve, correct, resend, fail, `return`, repaid, book, charge, elsewhere
+        case resolve, correct, resend, fail, `return`, repaid, book, charge, elsewhere, adopt,
+            refund
         case writeOff = "write-off"
     }
     package static let route = ChangeRoute(
@@ -65,7 +66,8 @@ package struct BreakInput: AdminInput {
         }
         let line =
             switch action {
-            case .resolve, .book, .charge, .elsewhere, .writeOff: try await resolve(call)
+            case .resolve, .book, .charge, .elsewhere, .writeOff, .adopt, .refund:
+                try await resolve(call)
             case .correct: try await correct(call)
             case .resend, .fail: try await decideOrder(fails: action == .fail, call)
             case .return, .repaid: try await decideSurplus(isRepaid: action == .repaid, call)
@@ -101,6 +103,10 @@ package struct BreakInput: AdminInput {
             var named: MerchantID?
             if let merchant { named = try MerchantID(parameter: merchant) }
             action = .charge(named)
+        case .adopt:
+            guard let merchant else { throw .wrong("merchant") }
+            action = .adopt(try MerchantID(parameter: merchant))
+        case .refund: action = .refund
         case .elsewhere: action = .elsewhere
         case .writeOff: action = .writeOff
         case .fail:

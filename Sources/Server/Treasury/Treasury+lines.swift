@@ -13,6 +13,7 @@ struct Intake {
     let source: ClearingSource
     /// The file's number or name.
     let file: String
+    let day: CivilDay
     let now: Timestamp
     /// Their lanes are held.
     var payments: [(actor: TransactionActor, clearing: PaymentClearing)] = []
@@ -81,7 +82,7 @@ extension Treasury {
         var cursor = await replica.cursor(of: source.name)
         guard let entries = cursor.rest(of: batch) else { return }
         var intake = Intake(
-            source: source, file: "\(batch.file.header.number)",
+            source: source, file: "\(batch.file.header.number)", day: batch.file.header.day,
             now: shard.clock.now(isLive: source.isLive))
         var (end, appliedCount) = (batch.end, 0)
         var breaks: [MoneyRow] = []
@@ -101,12 +102,12 @@ extension Treasury {
                 }
                 // An editor counts the header as line 1.
                 let id = "\(source.name):\(intake.file):\(entry.place + 2)"
-                breaks.append(
-                    .break(
-                        ClearingBreak(
-                            id: id, kind: kind, source: source.name, subject: intake.subject,
-                            detail: detail, since: intake.now
-                        ).with(money(of: entry.line, from: source), in: shard.host.clusterVersion)))
+                var found = ClearingBreak(
+                    id: id, kind: kind, source: source.name, subject: intake.subject,
+                    detail: detail, since: intake.now
+                ).with(money(of: entry.line, from: source), in: shard.host.clusterVersion)
+                if kind != .duplicate { keep(LostLine(entry.line), in: &found) }
+                breaks.append(.break(found))
             }
         }
         let before = cursor
@@ -116,6 +117,11 @@ extension Treasury {
             if await propose(intake, with: rows), progress.isDone { wake() }
         }
         for (actor, _) in intake.payments { await actor.release() }
+    }
+
+    /// Lets the break of a restored shard keep its line.
+    nonisolated func keep(_ line: @autoclosure () -> LostLine?, in found: inout ClearingBreak) {
+        if shard.window[found.source] != nil, found.kind != .otherAcquirer { found.line = line() }
     }
 
     private func money(of line: ClearingLine, from source: ClearingSource) -> BreakMoney? {
@@ -133,10 +139,16 @@ extension Treasury {
 
     private func take(ofAcquirer line: ClearingLine, _ intake: inout Intake) async throws(LineFault)
     {
-        guard let place = await attempt(of: line, at: intake.source.name) else {
+        let lost = LostMoney(treasury: self)
+        var known = await lost.place(of: .host(line), at: intake.source.name)
+        if known == nil {
             for other in sources where await attempt(of: line, at: other.name) != nil {
                 throw .broken(.otherAcquirer, "it was sent to \(other.name)")
             }
+            known = try await lost.adoptUnknown(
+                LostLine(line), at: intake.source.name, on: intake.day)
+        }
+        guard let place = known else {
             // In the API's units, as other breaks have their amounts.
             let currencies =
                 shard.routing.links?.options(of: intake.source.name)?.currencies ?? .standard
@@ -151,6 +163,8 @@ extension Treasury {
         let index =
             intake.payments.firstIndex { $0.actor.id == place.payment } ?? intake.payments.count
         if index == intake.payments.count { intake.payments.append(await hold(place.payment)) }
+        lost.prepare(
+            &intake.payments[index].clearing, for: line, attempt: place.number, on: intake.day)
         try intake.payments[index].clearing.take(line, attempt: place.number)
     }
 
@@ -160,6 +174,9 @@ extension Treasury {
             let rows = await TransferMatcher(treasury: self).rows(booking: line, at: intake.source)
             if !rows.isEmpty { intake.facts.append(.stored(rows)) }
             return
+        }
+        if PayoutID(line.reference).map(intake.payouts.contains) == false {
+            try await LostMoney(treasury: self).adoptPayout(of: line, at: intake.source)
         }
         guard let id = PayoutID(line.reference), let payout = await replica.payout(id),
             payout.terms.bank == intake.source.name
@@ -199,7 +216,7 @@ extension Treasury {
         if payment.needsRates(for: context.fees) {
             context.converter = await shard.decider.converter(nil, isLive: payment.isLive)
         }
-        return (actor, PaymentClearing(payment, in: context))
+        return (actor, PaymentClearing(payment, in: context, window: shard.window))
     }
 
     // MARK: Overdue items

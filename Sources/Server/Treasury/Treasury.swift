@@ -1,4 +1,4 @@
-import Clearing
+package import Clearing
 import Cluster
 package import Connectors
 package import Environment
@@ -42,6 +42,8 @@ package actor Treasury: AnsweringService, TreasuryRole {
     /// Evidence that is not sent yet, over any link.
     var unsent = Retries<Submission>(pauseMax: .seconds(1800))
     nonisolated let deadlines: DeadlineWatch
+    /// Nil until a lost payment has needed them.
+    var windowMerchants: [MerchantID]?
 
     package init(_ shard: ShardGateway, exchange: ExchangeParts?) {
         self.shard = shard
@@ -96,6 +98,10 @@ package actor Treasury: AnsweringService, TreasuryRole {
         -> Bool
     {
         await NoticeKeeper(treasury: self).take(notice, at: place, isOwn: isOwn)
+    }
+
+    package func adopt(lost notice: ProcessorNotice, from source: BookSource) async -> Bool {
+        await inLane { await LostMoney(treasury: $0).adopt(notice, from: source) }
     }
 
     /// Nil when a change was not committed.
@@ -183,7 +189,16 @@ package actor Treasury: AnsweringService, TreasuryRole {
         case .find(let source, let lines):
             await prefetch(lines, at: source)
             var times: [Timestamp?] = []
-            for line in lines { times.append(await attempt(of: line, at: source)?.created) }
+            for line in lines {
+                var begun = await attempt(of: line, at: source)?.created
+                // The shard that would adopt a line has it, unless another has its payment.
+                if begun == nil, shard.window[source].map({ $0.kind != .books }) == true,
+                    await LostMoney(treasury: self).merchant(of: line, at: source) != nil
+                {
+                    begun = Timestamp(milliseconds: 0)
+                }
+                times.append(begun)
+            }
             return .found(times)
         }
     }
@@ -239,6 +254,7 @@ package actor Treasury: AnsweringService, TreasuryRole {
     package func nextWork() async -> Timestamp? {
         let now = shard.clock.nextStamp()
         if await deadlines.isDelayed { return now }
+        if await shard.openedAt != nil, await DoubleDesk(treasury: self).hasUnchecked { return now }
         for bank in sources where bank.isBank && shard.host.clusterVersion.supports(.settlement) {
             let today = CivilDay(shard.clock.now(isLive: bank.isLive))
             guard await replica.cursor(of: bank.name).payoutDay == today else { return now }
@@ -260,6 +276,7 @@ package actor Treasury: AnsweringService, TreasuryRole {
         }
         if hasBooks { await LateLines(treasury: self).book() }
         await WindowKeeper(treasury: self).review()
+        await DoubleDesk(treasury: self).doChores()
         await sendEvidence()
         await auditDisputes()
         for source in sources where !source.isBank { await sweep(source) }

@@ -23,6 +23,8 @@ interface Break {
 }
 
 export const ACTIONS: Record<string, readonly [verb: string, effect: string]> = {
+  adopt: ["Give to a merchant", "A restore has lost it. It becomes that merchant’s payment."],
+  refund: ["Refund the double", "Ask the merchant first: two equal charges may be two purchases."],
   book: ["Book to a payment", "The line counts as if it had named the payment."],
   charge: ["Charge the merchant", "Its balance bears the difference, or gains it."],
   "write-off": ["Write off", "The gateway bears the difference, or keeps it."],
@@ -75,6 +77,9 @@ function EndDialog({ found, onClose }: { found: Break; onClose: () => void }): J
           onChange={({ target }) => setAction(target.value)}
         />
         {action === "book" && <Field label="Payment" name="payment" placeholder="pi_…" required />}
+        {action === "adopt" && (
+          <Field label="Merchant" name="merchant" placeholder="acct_…" required />
+        )}
         {action === "charge" && (
           <Field label="Merchant" name="merchant" hint="Empty for that of the break’s payment." />
         )}

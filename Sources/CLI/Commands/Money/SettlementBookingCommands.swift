@@ -95,3 +95,37 @@ struct SettlementElsewhereCommand: ParsableCommand {
 
     func run() throws { try options.send(.elsewhere) }
 }
+
+struct SettlementAdoptCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "adopt", abstract: "Give a payment that a restore has lost to its merchant.",
+        discussion: """
+            EXAMPLE:
+              sunny settlement adopt host:3:7 --merchant acct_1a0… --note "by MID" --dir /tmp/shop
+
+            The line becomes a payment, or a refund of one, with the usual fee.
+            """)
+
+    @Option(help: "The merchant whose payment it was.")
+    var merchant: String
+
+    @OptionGroup var options: BookingOptions
+
+    func run() throws { try options.send(.adopt, merchant: merchant) }
+}
+
+struct SettlementRefundCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "refund", abstract: "Refund a charge that a restore has let happen twice.",
+        discussion: """
+            EXAMPLE:
+              sunny settlement refund pi_1a0…:double --note "one order" --dir /tmp/shop
+
+            Ask the merchant first: two equal charges may be two purchases. The lost charge is
+            refunded, or the later one where a refund needs the card.
+            """)
+
+    @OptionGroup var options: BookingOptions
+
+    func run() throws { try options.send(.refund) }
+}

@@ -17,6 +17,7 @@ struct SettlementCommand: ParsableCommand {
             SettlementListCommand.self, SettlementShowCommand.self, SettlementBreaksCommand.self,
             SettlementBookCommand.self, SettlementChargeCommand.self,
             SettlementWriteOffCommand.self, SettlementElsewhereCommand.self,
+            SettlementAdoptCommand.self, SettlementRefundCommand.self,
             SettlementResolveCommand.self, SettlementCorrectCommand.self,
             SettlementResendCommand.self, SettlementFailCommand.self, SettlementSkipCommand.self,
             SettlementReturnCommand.self, BatchCommand.settlementInspect,

@@ -158,7 +158,8 @@ extension AcquirerLine {
     public var lookup: ClearingLine? {
         guard kind.isOfPayment, !reference.isEmpty else { return nil }
         return ClearingLine(
-            .fraudWarning, reference: reference, item: "", amount: 1, currency: gross.currency
+            .fraudWarning, reference: reference, item: "", amount: 1, currency: gross.currency,
+            detail: kind == .sale ? detail : ""
         ).normalized
     }
 

@@ -113,7 +113,7 @@ public struct AcquirerLine: Hashable, Sendable {
     /// In the currency of `net`; positive where the acquirer takes.
     public var fee: Int64
     public var day: CivilDay?
-    /// A dispute's reason as the API names it.
+    /// A dispute's reason as the API names it; of a sale, `ClearingLine.particulars`.
     public var detail = ""
     /// The last day for evidence.
     public var due: CivilDay?

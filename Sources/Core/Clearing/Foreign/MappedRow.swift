@@ -98,7 +98,9 @@ struct MappedRow {
         guard line.day != nil || !batch.isEmpty else { return nil }
         let time = (try? WrittenTime(self[.date], order: mapping.dateOrder))?
             .instant(minutesAhead: mapping.minutesAhead)
-        var writer = ByteWriter()
+        var (writer, line) = (ByteWriter(), line)
+        // A row stays the same when the mapping gets the columns of merchant and card.
+        if line.kind == .sale { line.detail = "" }
         writer.fields(line, batch, time, SettlementMapping.compared(self[.kind]))
         writer.fields(Self.number(self[.reference], width: 1), self[.caseNumber])
         return ForeignDigest.of(writer.bytes)
@@ -204,6 +206,13 @@ struct MappedRow {
                 isRounded
                     ? "a spreadsheet has rounded the reference; use the acquirer's own file"
                     : "a reference has up to 128 characters; check the mapping")
+        }
+        if line.kind == .sale {
+            let merchant = Self.number(self[.merchant], width: 1)
+            let isName = merchant.isToken && merchant.utf8.count <= 15 && !merchant.contains("-")
+            let parts = [isName ? merchant : "", String(self[.card].suffix(4))]
+            let detail = "-" + parts.joined(separator: "-")
+            if detail != "--", detail.isToken { line.detail = detail }
         }
         guard ![.sale, .refund, .refundReturned, .other].contains(line.kind) else { return }
         // It is stored, and becomes a part of file names.

@@ -12,6 +12,8 @@ public struct SettlementMapping: Hashable, Sendable {
         case feeSide = "fee_side"
         case caseNumber = "case"
         case reason, due
+        /// DE 42 and the masked card number, for sales that a restore has lost.
+        case merchant, card
 
         /// Whether its columns are added up. A name with a leading minus is subtracted.
         public var isAmount: Bool { self == .gross || self == .fees || self == .net }

@@ -112,6 +112,12 @@ public struct WindowOfDoubt: Hashable, Sendable {
 
     public subscript(source: String) -> Doubt? { doubts[source] }
 
+    /// The doubt of a mode's last restore.
+    public func newest(isLive: Bool) -> Doubt? {
+        doubts.values.filter { $0.isLive == isLive }
+            .max { ($0.end, $1.firstEnd, $0.source) < ($1.end, $0.firstEnd, $1.source) }
+    }
+
     /// Sorted by source.
     public var all: [Doubt] { doubts.values.sorted { $0.source < $1.source } }
     public var open: [Doubt] { openCount == 0 ? [] : all.filter(\.isOpen) }

@@ -30,7 +30,7 @@ public struct Effect: Hashable, Sendable {
 
     public let number: Int
     public let kind: Kind
-    public let trace: AcquirerTrace
+    public internal(set) var trace: AcquirerTrace
     public package(set) var state: State
     /// Set between two sendings of a refund, if the processor has refused all so far: the time of
     /// its first lasting refusal. It is cleared before the next one. From version 20 on.

@@ -15,6 +15,9 @@ public enum ClearingEvent: Hashable, Sendable {
     case captureReturned(effect: Int, code: String, at: Timestamp)
     /// A dispute that was opened without its case gets that. From version 20 of the cluster on.
     case caseNamed(dispute: Int, String)
+    /// An order that was never sent repeats one that a restore has lost, and gets the trace of that
+    /// one. From version 21 of the cluster on.
+    indirect case retraced(effect: Int, AcquirerTrace)
 }
 
 extension Payment {
@@ -46,6 +49,12 @@ extension Payment {
         case .caseNamed(let number, let name):
             guard disputes.indices.contains(number) else { throw .unexpectedNumber }
             disputes[number].caseNumber = name
+        case .retraced(let number, let trace):
+            guard effects.indices.contains(number), effects[number].isOpen else {
+                throw .unexpectedState
+            }
+            effects[number].trace = trace
+            if case .refund(let refund) = effects[number].kind { refunds[refund].trace = trace }
         }
     }
 
@@ -89,6 +98,7 @@ extension ClearingEvent: BinaryCodable {
         case .evidenceDue(let dispute, let due): writer.fields(3, dispute, due)
         case .captureReturned(let effect, let code, let at): writer.fields(4, effect, code, at)
         case .caseNamed(let dispute, let name): writer.fields(5, dispute, name)
+        case .retraced(let effect, let trace): writer.fields(6, effect, trace)
         }
     }
 
@@ -103,6 +113,7 @@ extension ClearingEvent: BinaryCodable {
             self = .captureReturned(
                 effect: try reader.readIndex(), code: try reader.field(), at: try reader.field())
         case 5: self = .caseNamed(dispute: try reader.readIndex(), try reader.field())
+        case 6: self = .retraced(effect: try reader.readIndex(), try reader.field())
         default: throw .invalid(what: "clearing event", offset: start)
         }
     }

@@ -189,7 +189,8 @@ extension Payment {
                 && identity.origin != .adopted && refund(withID: identity.id) == nil
         case .holdShortened(let number, let end):
             return status == .requiresCapture(attempt: number) && end < (expires ?? end)
-        case .overtaken(let number, _): return RivalCapture(of: number, in: self) != nil
+        case .overtaken(let number, _):
+            return RivalCapture(of: number, in: self, atAnyLink: true) != nil
         }
     }
 

@@ -70,6 +70,7 @@ public enum PaymentEvent: Hashable, Sendable {
         case .released(_, let release): body(release)
         case .canceled(_, _, let reversals): reversals.forEach(body)
         case .refundCreated(let refund): body(refund.trace)
+        case .cleared(.retraced(_, let trace)): body(trace)
         case .processor(.surplus(let event)):
             if case .ordered(let trace) = event.step { body(trace) }
         case .created, .actionRequired, .authenticationFailed, .approved, .declined, .notSent,

@@ -38,7 +38,7 @@ public struct Refund: Hashable, Sendable {
     public let reason: RefundReason?
     public package(set) var metadata: Metadata
     public let created: Timestamp
-    public let trace: AcquirerTrace
+    public internal(set) var trace: AcquirerTrace
     public package(set) var state: State
     /// Nil until a processor over HTTPS has named it. From version 20 of the cluster on.
     public internal(set) var identity: RefundIdentity?

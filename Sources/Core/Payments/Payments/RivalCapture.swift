@@ -1,4 +1,4 @@
-import Primitives
+public import Primitives
 
 // A processor's own capture that has overtaken our order. The event `overtaken` opens the attempt
 // again, and the usual events of an adopted capture follow in the same entry.
@@ -17,9 +17,12 @@ public struct RivalCapture {
     private let attempt: Attempt
 
     /// Nil unless the payment can safely leave its state for a capture of this attempt.
-    public init?(of number: Int, in payment: Payment) {
+    ///
+    /// - Parameter atAnyLink: for a capture that a restore has lost, which a host may have too.
+    public init?(of number: Int, in payment: Payment, atAnyLink: Bool = false) {
         guard let attempt = payment.attempts.last, attempt.number == number,
-            attempt.arrangement != nil, !attempt.isRegional,
+            attempt.arrangement != nil || atAnyLink && attempt.capture == .manual,
+            !attempt.isRegional,
             payment.effects.count < Payment.effectCountMax
         else { return nil }
         (self.payment, self.attempt) = (payment, attempt)
@@ -56,7 +59,7 @@ public struct RivalCapture {
     }
 
     /// The events after which the hold is open; nil where the amount does not fit.
-    func reopening(for amount: Int64, at now: Timestamp) -> [PaymentEvent]? {
+    public func reopening(for amount: Int64, at now: Timestamp) -> [PaymentEvent]? {
         guard amount <= limit, amount != payment.amountReceived else { return nil }
         var events: [PaymentEvent] = []
         var spent = payment.amountRefunded + payment.amountDisputed

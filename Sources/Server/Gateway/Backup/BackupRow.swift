@@ -18,6 +18,7 @@ public enum BackupRow: Hashable, Sendable {
     /// From version 21 on.
     case doubt(Doubt)
     case replay(ReplayPosition)
+    case charge(WatchedCharge)
 }
 
 /// The backups of a shard's present history.
@@ -86,6 +87,7 @@ extension BackupRow {
         case .restoration: .backup("restoration", in: group)
         case .replay: .backup("replay", in: group)
         case .adopted(let request, _): .backup(request, in: group)
+        case .charge(let charge): .backup("charge \(charge.payment)", in: group)
         case .doubt(let doubt): .backup("doubt \(doubt.source)", in: group)
         }
     }
@@ -146,6 +148,7 @@ extension BackupRow: BinaryCodable {
         case .archivedFirst(let links): writer.fields(20, links)
         case .restoration(let restoration): writer.fields(1, restoration)
         case .adopted(let request, let payment): writer.fields(2, request, payment)
+        case .charge(let charge): writer.fields(9, charge)
         case .doubt(let doubt): writer.fields(10, doubt)
         case .replay(let position): writer.fields(30, position)
         }
@@ -158,6 +161,7 @@ extension BackupRow: BinaryCodable {
         case 20: self = .archivedFirst(try reader.field())
         case 1: self = .restoration(try reader.field())
         case 2: self = .adopted(request: try reader.field(), try reader.field())
+        case 9: self = .charge(try reader.field())
         case 10: self = .doubt(try reader.field())
         case 30: self = .replay(try reader.field())
         default: throw .invalid(what: "row about backups", offset: start)

@@ -6,7 +6,7 @@ final class Participants {
     /// Their facts, and so their events, come in this order.
     private static let standing: [any PaymentParticipant] = [
         SurplusParticipant(), SavedCardParticipant(), SessionParticipant(), AdoptionParticipant(),
-        EndedWaitsParticipant(), StandInParticipant(),
+        EndedWaitsParticipant(), StandInParticipant(), DoubleParticipant(),
     ]
 
     private let members: [any PaymentParticipant]

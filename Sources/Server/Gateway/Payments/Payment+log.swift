@@ -101,6 +101,7 @@ extension PaymentEvent {
         case .cleared(.captureReturned): "capture_returned"
         case .cleared(.evidenceDue): "evidence_due"
         case .cleared(.caseNamed): "case_named"
+        case .cleared(.retraced): "retraced"
         }
     }
 }

@@ -211,12 +211,36 @@ extension ShardGateway {
         return true
     }
 
+    /// Nil unless the notice is about an attempt or an order that a restore has lost.
+    private func takeLost(
+        _ told: ProcessorNotice, _ key: AggregateKey, link: String, account: MerchantID?
+    ) async -> Bool? {
+        let source = BookSource(link: link, merchant: account)
+        guard let doubt = window["\(source)"] else { return nil }
+        let (lost, sequence) = (
+            ProcessorNotice(told.reference, told.ifLost ?? told.fact), told.reference.sequence
+        )
+        guard case .attempt(let place)? = await replica.fetch(key) else {
+            return await treasury?.adopt(lost: lost, from: source) == true ? nil : false
+        }
+        guard told.ifLost != nil, place.created < doubt.end,
+            let payment = await replica.payment(place.payment),
+            !payment.attempts.contains(where: { $0.trace.sequence == sequence }),
+            !payment.effects.contains(where: { $0.trace.sequence == sequence }),
+            payment.surplus(refundedBy: told.reference, attempt: place.number) == nil
+        else { return nil }
+        return await take(lost, link: link, account: account)
+    }
+
     /// Commits the consequence of a verified notice. True once that is done, or if it has none.
     ///
     /// - Parameter account: the merchant whose credential has signed it; nil for the link's.
     package func take(_ told: ProcessorNotice, link: String, account: MerchantID?) async -> Bool {
         guard !isClosed else { return false }
         let key = AggregateKey.attempt(link: link, reference: told.reference.attempt, in: group)
+        if openedAt != nil, let isTaken = await takeLost(told, key, link: link, account: account) {
+            return isTaken
+        }
         guard case .attempt(let place)? = await replica.fetch(key),
             let payment = await replica.payment(place.payment),
             payment.attempts.indices.contains(place.number),

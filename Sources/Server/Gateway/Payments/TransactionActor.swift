@@ -571,6 +571,8 @@ package actor TransactionActor: LoopActor {
             let mayResume =
                 payment.nextEffect != nil && payment.attempts.last?.arrangement != nil
                 || payment.deferral != nil
+                // An operator has ordered a refund.
+                || payment.nextEffect?.state == .open && !isOutboxRunning
             if isAwaited || mayResume || Participants.follow(payment, in: shard) {
                 await advance(nil)
             }

@@ -46,7 +46,7 @@ extension AggregateKind {
     static let fileDue = Self(row: .fileDue)
     package static let disputePlace = Self(row: .disputePlace)
     package static let warningPlace = Self(row: .warningPlace)
-    static let backup = Self(row: .backup)
+    package static let backup = Self(row: .backup)
     static let changes = Self(row: .changes)
     static let changePage = Self(row: .changePage)
     static let sessionDue = Self(row: .sessionDue)

@@ -1,3 +1,4 @@
+package import Clearing
 package import Connectors
 package import Payments
 
@@ -14,6 +15,8 @@ package protocol TreasuryRole: ShardService {
     ///
     /// - Parameter isOwn: whether the payment went through the account that has signed the notice.
     func take(_ notice: ProcessorNotice, at place: PaymentIndexEntry, isOwn: Bool) async -> Bool
+    /// Adopts the attempt of a notice if a restore has lost it; false when that was not committed.
+    func adopt(lost notice: ProcessorNotice, from source: BookSource) async -> Bool
     /// Removes a file of an erased person. False while an open dispute has it, and nil when the
     /// term ends before.
     func erase(_ id: FileID) async -> Bool?

@@ -270,6 +270,9 @@ extension GatewayAggregate: ShardAggregate {
         case .changes(let page):
             writer.fields(page)
             (owner, created) = ("", page.lastAt.milliseconds)
+        case .backup(.charge(let charge)):
+            writer.fields(BackupRow.charge(charge))
+            (owner, created) = (charge.list, charge.rank)
         case .backup(let row):
             writer.fields(row)
             owner = ""

@@ -87,6 +87,7 @@ package enum RowFate: Hashable, Sendable {
         case .replay: self = .shared(.backup(row))
         case .catalog, .archivedFirst: self = .stays
         case .adopted(_, let payment): self.init(payment.stem)
+        case .charge(let charge): self.init(charge.payment.stem)
         case .doubt(let doubt): self.init(doubt.merchant?.stem, else: .shared(.backup(row)))
         // The child needs the period whose idempotency keys are lost.
         case .restoration(var restoration):

@@ -16,6 +16,8 @@ extension Adopter {
     /// No shard's counter gets this high, so such a reference is foreign.
     private static let sequenceMax: UInt64 = 1 << 40
 
+    private var clerk: AdoptionClerk { AdoptionClerk(shard) }
+
     func adopt(_ records: [HostRecord], _ payouts: [BankOrder]) async throws -> BackupAnswer {
         await readMerchants()
         var (count, conflicts) = (0, [String]())
@@ -93,7 +95,7 @@ extension Adopter {
         }
         for record in listed {
             let known = await payment(of: record.reference.attempt, at: record.source.link)
-            let fits = merchants.contains { $0 == record.merchant }
+            let fits = merchants.contains(where: record.isOf)
             claims.append(
                 known.map { shard.holds($0.stem.slot) } == true
                     ? .payment : fits ? .merchant : .unrelated)
@@ -126,11 +128,17 @@ extension Adopter {
         }
     }
 
-    /// Each record is of another payment.
+    /// Each record is of another attempt.
     func adopt(listed records: [ProcessorRecord]) async throws -> BackupAnswer {
         await readMerchants()
         var (count, conflicts, facts) = (0, [String](), [ShardEvent]())
+        var salts: Set<String> = []
         for (place, record) in records.enumerated() {
+            // Two attempts of one payment have two records, whose references end alike.
+            if !salts.insert(record.reference.salt).inserted, !facts.isEmpty {
+                try await commitAdopted(facts)
+                facts = []
+            }
             do throws(ClearingError) {
                 // Two clusters at one account have references that differ only in their ends.
                 if records[..<place].last?.reference.attempt == record.reference.attempt {
@@ -156,20 +164,26 @@ extension Adopter {
         let removed = await replica.sweepRecord().movements
         if id == nil, removed.covers(attempt: record.reference.attempt, at: link.name) { return [] }
         let known: Payment? = if let id { await replica.payment(id) } else { nil }
-        guard let merchant = known?.merchant ?? merchants.first(where: { $0 == record.merchant })
+        guard let merchant = known?.merchant ?? merchants.first(where: record.isOf)
         else { throw ClearingError("its merchant is unknown") }
-        let context = await context(of: merchant, at: link)
+        let context = await clerk.context(of: merchant, at: link)
         if let known {
-            return facts(of: try record.events(adopting: known, in: context), base: known.version)
+            return clerk.facts(of: try record.events(adopting: known, in: context))
         }
-        let new = try record.creation(
-            for: MerchantMode(merchant: merchant, isLive: link.isLive), in: context,
-            random: shard.random)
+        let owner = MerchantMode(merchant: merchant, isLive: link.isLive)
+        if record.payment(of: merchant) != nil, context.clusterVersion.supports(.derivedKeys) {
+            var lost = try LostPayment(
+                record, of: owner, beside: await clerk.namesakes(of: record, merchant),
+                at: context.now, in: context, random: shard.random)
+            try lost.adopt(record)
+            return clerk.facts(of: lost)
+        }
+        let new = try record.creation(for: owner, in: context, random: shard.random)
         let kept = await keepingID(new, of: record.reference.attempt, at: link.name)
         // Another cluster at this account has the same references, with other ends.
         let creation = kept.id.stem.text.suffix(5) == new.id.stem.text.suffix(5) ? kept : new
         let adopted = try record.events(adopting: Payment(creation), in: context)
-        return [method(of: creation)] + facts(of: adopted, base: 0, after: [.created(creation)])
+        return clerk.facts(of: adopted, creation: creation)
     }
 
     private func payment(of reference: String, at link: String) async -> PaymentID? {
@@ -203,7 +217,7 @@ extension Adopter {
                 ?? merchants.first(where: { $0.stem.text.prefix(15) == record.merchant }),
             assigned != nil || merchant.stem.text.hasPrefix(record.merchant)
         else { throw ClearingError("its merchant is unknown, or another") }
-        let context = await context(of: merchant, at: link)
+        let context = await clerk.context(of: merchant, at: link)
         var creation: PaymentCreated?
         if known == nil {
             let new = try record.creation(
@@ -227,8 +241,7 @@ extension Adopter {
                 return (adoption.payment, adoption.events)
             }
         }.get()
-        guard let creation else { return facts(of: adopted, base: payment.version) }
-        return [method(of: creation)] + facts(of: adopted, base: 0, after: [.created(creation)])
+        return clerk.facts(of: adopted, creation: creation)
     }
 
     /// The merchant and first trace of a record of assigned terminals: by the restored payment, by
@@ -261,100 +274,10 @@ extension Adopter {
         return (fitting[0].0, trace, fitting[0].1)
     }
 
-    private func context(of merchant: MerchantID, at link: LinkOptions) async -> DecisionContext {
-        let settings = await shard.replica.account(merchant)?.settings
-        var context = DecisionContext(
-            now: shard.clock.now(isLive: link.isLive), link: link.name,
-            fees: settings?.fees ?? shard.options.fees,
-            offer: shard.options.offer(isLive: link.isLive), currencies: link.currencies,
-            clusterVersion: shard.host.clusterVersion)
-        if settings?.settlement != nil || context.fees.currency != nil {
-            context.converter = await shard.decider.converter(
-                settings?.settlement, isLive: link.isLive, adopts: true)
-        }
-        return context
-    }
-
-    private func method(of creation: PaymentCreated) -> ShardEvent {
-        .methodCreated(
-            PaymentMethod(
-                id: creation.method!.id, merchant: creation.merchant, isLive: creation.isLive,
-                created: creation.at, instrument: creation.method!.instrument, sealedCard: [],
-                billing: BillingDetails(), metadata: [], owner: .detached))
-    }
-
-    private func facts(
-        of adoption: (payment: Payment, events: [PaymentEvent]), base: UInt64,
-        after first: [PaymentEvent] = []
-    ) -> [ShardEvent] {
-        guard !adoption.events.isEmpty else { return [] }
-        let payment = adoption.payment
-        let requests = adoption.events.compactMap { event -> PaymentCommand? in
-            switch event {
-            case .attemptStarted(let start)
-            where [.succeeded, .requiresCapture].contains(payment.status.name):
-                .confirm(method: start.method)
-            case .captured(let capture): .capture(amount: capture.amount)
-            case .refundCreated(let refund):
-                .refund(amount: refund.amount, reason: nil, metadata: [])
-            default: nil
-            }
-        }
-        return [.payment(PaymentScope(payment), base: base, events: first + adoption.events)]
-            + requests.compactMap { AdoptedRequests.likeness(of: $0, on: payment) }.map {
-                .backup(.adopted(request: $0, payment.id))
-            }
-    }
-
-    /// A lost payout is adopted as a manual one. The balance follows once the acquirers' files are
-    /// read again.
+    /// The balance follows once the acquirers' files are read again.
     private func adopt(_ order: BankOrder) async throws -> Bool {
-        guard let id = PayoutID(order.line.reference),
-            shard.holds(id.stem.slot)
-        else { return false }
-        let payout: Payout
-        if let known = await replica.payout(id) {
-            payout = known
-        } else {
-            // A bank's journal still has those that retention has removed.
-            let removed = await replica.sweepRecord().movements
-            if removed.covers(payoutAt: order.bank, due: order.line.due) { return false }
-            payout = try Payout.create(
-                id, try await terms(of: order, id),
-                metadata: [MetadataEntry(key: "sunny_adopted", value: order.bank)], payable: .max
-            ).get()
-            try await shard.commit([payout.fact(after: nil)])
-        }
-        guard
-            case .success(let sent) = payout.decide(
-                .send, at: shard.clock.now(isLive: payout.terms.owner.isLive))
-        else { return false }
-        try await shard.commit([sent.fact(after: payout)])
-        return true
-    }
-
-    /// A bank names no merchant: it is found by the slot of the id, and then by the account.
-    private func terms(of order: BankOrder, _ id: PayoutID) async throws -> PayoutTerms {
-        guard let bank = shard.options.sources.first(where: { $0.name == order.bank }),
-            let currency = Currency(code: order.line.currency)
-        else { throw ClearingError("its bank or its currency is unknown") }
-        let number = order.line.item.split(separator: "-").joined(separator: "/")
-        var plans: [PayoutPlan] = []
-        for merchant in merchants where merchant.stem.slot == id.stem.slot {
-            plans.append(
-                await replica.plan(of: MerchantMode(merchant: merchant, isLive: bank.isLive)))
-        }
-        if plans.count > 1 { plans.removeAll { $0.account(for: currency)?.number != number } }
-        guard plans.count == 1 else { throw ClearingError("it fits \(plans.count) merchants") }
-        let now = shard.clock.now(isLive: bank.isLive)
-        let created = order.line.due?.advanced(by: -2).start ?? now
-        let account =
-            plans[0].accounts.first { $0.number == number }
-            ?? BankAccount(
-                stem: id.stem, number: number, holder: "Unknown", currency: nil,
-                usableFrom: CivilDay(created))
-        return PayoutTerms(
-            owner: plans[0].owner, amount: Money(minorUnits: order.line.amount, currency: currency),
-            created: created, bank: bank.name, destination: account, period: nil, description: nil)
+        let facts = try await clerk.facts(ofPayout: order.line, at: order.bank, among: merchants)
+        for fact in facts { try await shard.commit([fact]) }
+        return !facts.isEmpty
     }
 }

@@ -105,11 +105,7 @@ actor Adopter: LoopActor {
 
     func readMerchants() async {
         guard merchants.isEmpty else { return }
-        var found = Set(await replica.feedOwners().map(\.merchant))
-        for case .record(.account(let account)) in await replica.allAggregates(.account) {
-            found.insert(account.id)
-        }
-        merchants = found.sorted()
+        merchants = await AdoptionClerk(shard).merchants()
     }
 
     private func summary(since moment: Timestamp) async -> BackupAnswer {

@@ -54,6 +54,7 @@ package struct AgingObject: Sendable {
             if found.booking?.isDue == true { isOpen = true }
             parent = PaymentID(found.subject)?.stem ?? PayoutID(found.subject)?.stem
         case .backup(.adopted(_, let payment)): parent = payment.stem
+        case .backup(.charge(let charge)): parent = charge.payment.stem
         default:
             guard let record = aggregate.record else { return nil }
             describe(record)

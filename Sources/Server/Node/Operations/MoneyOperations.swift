@@ -93,7 +93,8 @@ package actor MoneyOperations: NodePart {
         _ id: String, _ action: BreakAction, amount: Money? = nil, note: String,
         isTrial: Bool = false
     ) async throws(MoneyObstacle) -> BreakAnswer {
-        try await decide(.end(id: id, action, amount: amount, note: note, isTrial: isTrial))
+        if [.adopt, .refund].contains(action.command) { try checkVersion(.windowOfDoubt) }
+        return try await decide(.end(id: id, action, amount: amount, note: note, isTrial: isTrial))
     }
 
     /// The answer of the shard that has the break; of several, the first that has done it.

@@ -231,7 +231,12 @@ actor BookReader: LoopActor {
         }
         let places = await LineLocator(source: link.name, isBank: false, view: view).places(
             of: named)
-        return places.map { places in Dictionary(grouping: entries) { places[$0.place] } }
+        // A payment that a restore has lost is in no shard yet, and belongs to its merchant's.
+        return places.map { [view] places in
+            Dictionary(grouping: entries) {
+                $0.line.reference?.slot.map(view.place(of:)) ?? places[$0.place]
+            }
+        }
     }
 
     /// True once the shard has read the batch to its end.

@@ -38,10 +38,23 @@ struct Bookkeeper {
             if replica.unwrittenCount < Treasury.unwrittenCountMax {
                 await treasury.prefetch(
                     portion.entries.compactMap { $0.line.reference?.attempt }, at: link.name)
+                if shard.window["\(source)"] != nil {
+                    let lines = portion.entries.map(\.line)
+                    let isAdopted = await treasury.inLane {
+                        (try? await LostMoney(treasury: $0).adoptUnknown(in: lines, of: source))
+                            != nil
+                    }
+                    guard isAdopted else { return nil }
+                }
                 if link.methods != [.card] { await payCustomers(in: portion, of: source) }
                 await commit(portion, of: source, link, isAgreed: isAgreed)
             }
             return .accounts([await account(source)])
+        case .adopt(let records):
+            guard await !shard.isClosed,
+                await treasury.inLane({ await LostMoney(treasury: $0).adopt(listed: records) })
+            else { return nil }
+            return .accounts([])
         case .changeOver(let source, let step):
             shard.host.noteInUse(.processorActs)
             return await change(source) { account in
@@ -170,10 +183,11 @@ struct Bookkeeper {
                 account = suspended
                 let id = "\(source):\(portion.file.header.number):\(entry.place + 1)"
                 let money = BreakMoney(line, of: source, link.currencies)
-                let found = ClearingBreak(
+                var found = ClearingBreak(
                     id: id, kind: kind, source: "\(source)", subject: subject,
                     detail: "\(detail), in batch \(portion.name)", since: now
                 ).with(money, in: shard.host.clusterVersion)
+                if kind != .duplicate { treasury.keep(LostLine(line), in: &found) }
                 breaks.append(.break(found))
                 closed += await keeper.handOver(line, to: found)
             }
@@ -237,8 +251,8 @@ struct Bookkeeper {
             + (await consequences(of: held))
     }
 
-    /// The facts that go with lines about payers' money: the end of a session's wait, and the
-    /// breaks of surpluses.
+    /// The facts that go with lines: the end of a session's wait, and the breaks of surpluses and
+    /// doubles.
     func consequences(of held: Held) async -> [ShardEvent] {
         var facts: [ShardEvent] = []
         for (_, clearing) in held {
@@ -249,6 +263,7 @@ struct Bookkeeper {
                 facts += await shard.sessions.follow(
                     session, CheckoutProgress(payment), after: CheckoutProgress(before))
             }
+            facts += await LostMoney(treasury: treasury).consequences(of: clearing)
             guard !payment.surpluses.isEmpty else { continue }
             let rows = await SurplusBreaks(shard).rows(after: clearing.events, of: payment)
             if !rows.isEmpty { facts.append(.stored(rows)) }

@@ -20,6 +20,8 @@ package enum BooksAsk: Hashable, Sendable {
     /// The evidence that has to go to processors.
     case submissions
     case submitted(Submission, refusal: String?)
+    /// A processor's list of a restore's window. From version 21 on.
+    case adopt([ProcessorRecord])
 }
 
 /// Evidence that waits for the owner of its link.
@@ -39,6 +41,7 @@ extension BooksAsk: BinaryCodable {
         case .changeOver(let source, let step): writer.fields(8, source, step)
         case .obstruct(let source, let last, let reason): writer.fields(3, source, last, reason)
         case .skip(let source, let name): writer.fields(4, source, name)
+        case .adopt(let records): writer.fields(20, records)
         case .submissions: writer.fields(5)
         case .submitted(let submission, let refusal): writer.fields(6, submission, refusal)
         }
@@ -54,6 +57,7 @@ extension BooksAsk: BinaryCodable {
             self = .obstruct(
                 try reader.field(), last: try reader.field(), reason: try reader.field())
         case 4: self = .skip(try reader.field(), through: try reader.field())
+        case 20: self = .adopt(try reader.field())
         case 5: self = .submissions
         case 6: self = .submitted(try reader.field(), refusal: try reader.field())
         case 7: self = .portion(try reader.field(), isAgreed: true)

@@ -42,7 +42,9 @@ package actor NoticeService: AnsweringService {
         return await gateway.host.readBarrier() && gateway.mayAct && isTaken
     }
 
+    /// True also where the shard has its merchant, and so would adopt it after a restore.
     private func hasAttempt(of told: LinkedNotice) async -> Bool {
+        if told.notice.reference.slot.map(gateway.holds) == true { return true }
         let key = AggregateKey.attempt(
             link: told.link, reference: told.notice.reference.attempt, in: gateway.group)
         guard case .attempt(let place)? = await gateway.replica.fetch(key) else { return false }

@@ -31,11 +31,27 @@ struct BreakDesk {
         switch ask {
         case .enter(let booking, let isTrial):
             return await Adjuster(treasury: treasury).enter(booking, isTrial: isTrial)
+        case .adopt(let line, let link, let merchant, let isTrial):
+            guard shard.holds(merchant.stem.slot) else { return nil }
+            return await inLane {
+                do throws(LineFault) {
+                    let id = try await LostMoney(treasury: treasury).adopt(
+                        line, at: link, for: merchant, isTrial: isTrial)
+                    return .done(id?.description ?? "")
+                } catch { return BreakAnswer(error) }
+            }
         case .skip(let source, let file): return await inLane { await skip(file, of: source) }
         case .end(let id, .fail, _, let note, let isTrial):
             return await inLane { await fail(id, note: note, isTrial: isTrial) }
         case .end(let id, let action, let amount, let note, let isTrial):
             guard let found = await replica.clearingBreak(id) else { return .noSuchBreak }
+            let doubles = DoubleDesk(treasury: treasury)
+            if action == .refund {
+                return await doubles.refund(found, note: note, isTrial: isTrial)
+            }
+            if case .adopt(let merchant) = action {
+                return await doubles.adopt(found, for: merchant, note: note, isTrial: isTrial)
+            }
             guard let booking = found.booking else {
                 return await end(found, by: action, amount, note: note, isTrial: isTrial)
             }
@@ -128,15 +144,17 @@ struct BreakDesk {
     }
 
     private func send(_ booking: BreakBooking, isTrial: Bool) async -> BreakAnswer? {
-        let slot = booking.adjustment.stem.slot
-        if shard.holds(slot) {
-            return await Adjuster(treasury: treasury).enter(booking, isTrial: isTrial)
-        }
+        await ask(.enter(booking, isTrial: isTrial), in: booking.adjustment.stem.slot)
+    }
+
+    /// Asks the shard of a slot, which may be this one.
+    func ask(_ ask: BreakAsk, in slot: Slot) async -> BreakAnswer? {
+        if shard.holds(slot) { return await answer(ask) }
         let view = shard.place.directory.view
-        let answer = await view.ask(
-            .break(.enter(booking, isTrial: isTrial)), of: view.place(of: slot),
+        let reply = await view.ask(
+            .break(ask), of: view.place(of: slot),
             deadline: shard.loop.now + Self.patience)
-        return if case .break(let own)? = answer { own } else { nil }
+        return if case .break(let own)? = reply { own } else { nil }
     }
 
     /// Nil while the booking stays due.

@@ -11,6 +11,9 @@ package enum BreakAsk: Hashable, Sendable {
     case enter(BreakBooking, isTrial: Bool)
     /// Gives up a refused or missing file in Sunny's format.
     case skip(source: String, file: Int)
+    /// From the break's shard to the merchant's, which answers with the payment's id. From version
+    /// 21 on.
+    case adopt(LostLine, link: String, MerchantID, isTrial: Bool)
 }
 
 package enum BreakAnswer: Hashable, Sendable {
@@ -28,6 +31,9 @@ extension BreakAsk: BinaryCodable {
             writer.fields(note, isTrial)
         case .enter(let booking, let isTrial): writer.fields(1, booking, isTrial)
         case .skip(let source, let file): writer.fields(2, source, file)
+        case .adopt(let line, let link, let merchant, let isTrial):
+            writer.fields(10, line, link, merchant)
+            writer.fields(isTrial)
         }
     }
 
@@ -40,6 +46,10 @@ extension BreakAsk: BinaryCodable {
                 note: try reader.field(), isTrial: try reader.field())
         case 1: self = .enter(try reader.field(), isTrial: try reader.field())
         case 2: self = .skip(source: try reader.field(), file: try reader.field())
+        case 10:
+            self = .adopt(
+                try reader.field(), link: try reader.field(), try reader.field(),
+                isTrial: try reader.field())
         default: throw .invalid(what: "ask about a break", offset: start)
         }
     }

@@ -3,6 +3,7 @@ import Cluster
 import Connectors
 import Environment
 import Gateway
+import Links
 import Payments
 import Primitives
 import StateStore
@@ -165,7 +166,7 @@ struct Inbox {
         var books = BookAccount(BookSource(link: source.name, merchant: nil))
         if case .books(let found)? = await row("books") { books = found }
         guard books.hasRoom else { return }
-        var intake = Intake(source: source, file: file.name, now: now)
+        var intake = Intake(source: source, file: file.name, day: file.day, now: now)
         var (end, appliedCount, rows) = (portion.end, 0, [MoneyRow]())
         let entries = portion.entries.filter { $0.place >= file.place }
         var counter = await RowCounter(
@@ -188,16 +189,14 @@ struct Inbox {
                     counter.putBack(mark)
                     break
                 }
-                rows.append(
-                    .break(
-                        ClearingBreak(
-                            id: "\(file.id):\(entry.place + 1)", kind: kind, source: source.name,
-                            subject: ForeignText.shown(intake.subject, countMax: 64),
-                            detail: "\(detail), in line \(entry.line.row) of \(file.name)",
-                            since: intake.now
-                        ).with(
-                            BreakMoney(entry.line.content),
-                            in: shard.host.clusterVersion)))
+                var found = ClearingBreak(
+                    id: "\(file.id):\(entry.place + 1)", kind: kind, source: source.name,
+                    subject: ForeignText.shown(intake.subject, countMax: 64),
+                    detail: "\(detail), in line \(entry.line.row) of \(file.name)",
+                    since: intake.now
+                ).with(BreakMoney(entry.line.content), in: shard.host.clusterVersion)
+                treasury.keep(lost(entry.line.content), in: &found)
+                rows.append(.break(found))
             }
         }
         if end > file.place || file.lines.count == 0, let counted = await counter.rows() {
@@ -213,6 +212,13 @@ struct Inbox {
             if await treasury.propose(intake, with: rows), file.isDone { await treasury.wake() }
         }
         for (actor, _) in intake.payments { await actor.release() }
+    }
+
+    /// Nil unless the shard was restored.
+    private func lost(_ content: ForeignLine.Content) -> LostLine? {
+        guard shard.window[source.name] != nil else { return nil }
+        return LostLine(
+            content, shard.routing.links?.options(of: source.name)?.currencies ?? .standard)
     }
 
     private func doubt(about row: ForeignLine, at place: Int, in file: Arrival) -> [MoneyRow] {
@@ -297,6 +303,8 @@ struct Inbox {
     private func account(of line: inout DebitLine, _ intake: inout Intake) async throws(LineFault)
         -> LedgerAccount
     {
+        _ = try await LostMoney(treasury: treasury).adoptUnknown(
+            lost(.debit(line)), at: source.name, on: intake.day)
         guard let place = await treasury.attempt(line.reference.attempt, at: source.name),
             let payment = await replica.payment(place.payment),
             BookSource(link: source.name, merchant: nil).made(
@@ -320,20 +328,30 @@ struct Inbox {
         -> LedgerAccount
     {
         if let account = line.account { return account }
-        guard let lookup = line.lookup,
-            let place = await treasury.attempt(of: lookup, at: source.name)
-        else {
+        let (money, own, day) = (
+            LostMoney(treasury: treasury), lost(.acquirer(line)), line.day ?? intake.day
+        )
+        var known: PaymentIndexEntry?
+        if let lookup = line.lookup { known = await treasury.attempt(of: lookup, at: source.name) }
+        if known == nil {
             for other in treasury.sources where !other.isBank {
                 guard let lookup = line.lookup,
                     await treasury.attempt(of: lookup, at: other.name) != nil
                 else { continue }
                 throw .broken(.otherAcquirer, "it was sent to \(other.name)")
             }
+            known = try await money.adoptUnknown(own, at: source.name, on: day)
+        }
+        guard let place = known else {
             throw .broken(
                 .missingWithUs,
                 "a line \(line.kind.rawValue) of \(line.gross.units) \(line.gross.currency)")
         }
         let index = await hold(place.payment, in: &intake)
+        if case .host(let host)? = own {
+            money.prepare(
+                &intake.payments[index].clearing, for: host, attempt: place.number, on: day)
+        }
         return try intake.payments[index].clearing.take(line, attempt: place.number)
     }
 }

@@ -1,0 +1,160 @@
+import Connectors
+public import Payments
+public import Primitives
+
+// Decides a capture or refund of a known payment that a restore has lost. It is
+//
+//   1. ours with the same name; or else
+//   2. ours of its amount that waits for the window, and is then never sent; or else
+//   3. adopted. Waiting orders give way as far as they no longer fit.
+//
+// `ProcessorActs.swift` does the same for processors.
+
+extension PaymentClearing {
+    /// Whether the effect was never sent, as it may repeat a lost one.
+    func waits(_ effect: Effect) -> Bool {
+        effect.state == .open && window.holds(effect, of: payment, at: context.now)
+    }
+
+    var waitingRefunds: [Effect] {
+        guard window.openCount > 0 else { return [] }
+        return payment.effects.filter { payment.movement(of: $0) < 0 && waits($0) }
+    }
+
+    /// Cancels waiting refunds, the newest first, until a lost one fits.
+    mutating func makeRoom(forRefund amount: Int64) {
+        for effect in waitingRefunds.reversed() where amount > payment.amountRefundable {
+            guard case .refund(let number) = effect.kind else { continue }
+            add(.refundCanceled(number: number, at: context.now))
+        }
+    }
+
+    /// Takes a processor's captures and refunds.
+    public mutating func adopt(_ record: ProcessorRecord) throws(ClearingError) {
+        let own = context.at(context.now, link: record.source.link)
+        for event in try record.events(adopting: payment, in: own, window: window).events {
+            add(event)
+        }
+    }
+
+    /// Prepares the payment for a host's line. One that does not fit changes nothing, and breaks as
+    /// usual.
+    ///
+    /// - Parameter fresh: two free sequences, for a message whose name tells none.
+    public mutating func adopt(_ line: ClearingLine, attempt number: Int, fresh: () -> UInt64) {
+        let (attempt, name) = (payment.attempts[number], MessageName(line))
+        let isRefund = line.kind == .refund
+        // A mapped file calls every charge a sale.
+        let isCapture = line.kind == .capture || line.kind == .sale && name == nil
+        guard let doubt = window[attempt.trace.link], attempt.created < doubt.end,
+            number == payment.attempts.count - 1, attempt.arrangement == nil,
+            isRefund || isCapture && attempt.capture == .manual,
+            line.currency == payment.terms.amount.currency.code,
+            let amount = attempt.scale.amount(ofUnits: line.amount), amount > 0,
+            !payment.effects.contains(where: { $0.item != nil && name?.names($0.trace) == true })
+        else { return }
+        let unsettled = payment.effects.filter {
+            payment.movement(of: $0) == (isRefund ? -amount : amount)
+                && $0.item.map(payment.isSettled) == false
+        }
+        // A mapped row is of the oldest unsettled one of its amount.
+        guard name != nil || unsettled.allSatisfy(waits),
+            let trace = Self.trace(name, after: attempt.trace, at: doubt.time(), fresh)
+        else { return }
+        if let waiting = unsettled.first(where: waits) {
+            add(.cleared(.retraced(effect: waiting.number, trace)))
+            return acknowledge(waiting)
+        }
+        var next = self
+        if isRefund { next.makeRoom(forRefund: amount) } else { next.reopen(attempt, for: amount) }
+        if (try? next.redo(line, as: trace, attempt)) != nil { self = next }
+    }
+
+    private mutating func acknowledge(_ effect: Effect) {
+        add(.effectAcknowledged(number: effect.number, at: context.now, isDeferred: false))
+    }
+
+    /// The trace of a lost message; nil for a name that the gateway cannot have given. An unknown
+    /// STAN is never sent, and only has to differ from the payment's others.
+    private static func trace(
+        _ name: MessageName?, after first: AcquirerTrace, at time: Timestamp, _ fresh: () -> UInt64
+    ) -> AcquirerTrace? {
+        let own = first.assigned == nil ? name?.ownReference : nil
+        let sequence = own.flatMap { Base36.value($0.dropFirst(3)) } ?? fresh()
+        let stan = name?.stan ?? UInt32(sequence % UInt64(AssignedTerminal.stanMax)) + 1
+        let trace = AcquirerTrace(
+            link: first.link, shard: own.flatMap(AcquirerTrace.shard(ofReference:)) ?? first.shard,
+            sequence: sequence, transmittedAt: time,
+            assigned: first.assigned.map {
+                AssignedTerminal(
+                    merchantNumber: $0.merchantNumber, category: $0.category,
+                    terminal: $0.terminal, stan: stan)
+            })
+        let isPossible =
+            sequence < ProcessorRecord.sequenceMax && (1...UInt32(AssignedTerminal.stanMax)) ~= stan
+        return isPossible && name?.names(trace) != false ? trace : nil
+    }
+
+    /// Opens a hold again that has ended here, or whose capture has not moved money.
+    private mutating func reopen(_ attempt: Attempt, for amount: Int64) {
+        guard payment.amountReceived == 0 || payment.captureEffect.map(waits) == true,
+            let rival = RivalCapture(of: attempt.number, in: payment, atAnyLink: true)
+        else { return }
+        for event in rival.reopening(for: amount, at: context.now) ?? [] { add(event) }
+    }
+
+    private mutating func redo(_ line: ClearingLine, as trace: AcquirerTrace, _ attempt: Attempt)
+        throws(ClearingError)
+    {
+        let movement = AcquirerRecord.Movement(
+            kind: line.kind == .refund ? .refund : .capture, sequence: trace.sequence,
+            amount: line.amount, shard: trace.shard)
+        let record = AcquirerRecord(
+            link: trace.link, reference: attempt.trace.reference, merchant: "", maskedNumber: "",
+            currency: payment.terms.amount.currency.number, movements: [movement])
+        var sent: [UInt64: AssignedTerminal] = [:]
+        // A release takes the next sequence, and the hold's STAN, which no line names.
+        (sent[trace.sequence], sent[trace.sequence + 1]) = (trace.assigned, attempt.trace.assigned)
+        let adoption = try PaymentAdoption(
+            of: payment, to: record, in: context.at(trace.transmittedAt), sent: sent)
+        guard adoption.payment.effects.count > payment.effects.count else {
+            throw ClearingError("another message has its sequence")
+        }
+        for event in adoption.events { add(event) }
+        // The original has released the rest of the hold, or that expires.
+        for effect in payment.effects where effect.isOpen && line.kind != .refund {
+            if case .partialReversal = effect.kind { acknowledge(effect) }
+        }
+    }
+
+    /// The captures and refunds that the events have adopted, although the payment has ordered the
+    /// same again since this time. Refunds are negative.
+    public func doubles(since opening: Timestamp) -> [Int64] {
+        let ours = payment.effects.prefix(original.effects.count)
+        return events.compactMap { event -> Int64? in
+            switch event {
+            case .captured(let capture): capture.amount
+            case .refundCreated(let refund) where refund.counts: -refund.amount
+            default: nil
+            }
+        }.filter { amount in
+            ours.contains {
+                $0.trace.transmittedAt >= opening && payment.movement(of: $0) == amount
+            }
+        }
+    }
+}
+
+extension Payment {
+    /// The amount of a capture that counts, or the negative one of a refund; otherwise zero.
+    public func movement(of effect: Effect) -> Int64 {
+        switch (effect.kind, effect.state) {
+        case (_, .refused), (_, .withdrawn), (.reversal, _), (.partialReversal, _): 0
+        case (.capture(_, _, let amount), _): amount
+        case (.refund(let number), _): -refunds[number].amount
+        }
+    }
+
+    /// Whether it holds or keeps money of the payer.
+    public var hasPayersMoney: Bool { amountRefundable > 0 || amountCapturable > 0 }
+}

@@ -1,0 +1,123 @@
+public import Connectors
+public import Payments
+public import Primitives
+
+/// The decision about an attempt that a restore has lost.
+///
+///     the payment that its reference names      the attempt is adopted
+///     ----------------------------------------  ------------------------------------------------
+///     none: a host's, or a released reference   into a new payment
+///     does not exist                            into a new payment with that id
+///     has no money, and no open attempt         into that payment
+///     any other                                 into its stand-in: the two may be a double
+public struct LostPayment: Sendable {
+    /// Nil where the attempt is adopted into a payment that exists.
+    public private(set) var creation: PaymentCreated?
+    /// The card that stands in for the unknown one; nil where the payment has its own.
+    public private(set) var method: PaymentMethodSnapshot?
+    public private(set) var clearing: PaymentClearing
+    /// The payment that the reference names, if that could not take the attempt.
+    public private(set) var namesake: PaymentID?
+
+    /// A host's sale, or the hold of a capture, which `PaymentClearing.adopt` then takes.
+    public init(
+        _ line: ClearingLine, of owner: MerchantMode, from trace: AcquirerTrace,
+        in context: DecisionContext, random: any RandomSource
+    ) throws(ClearingError) {
+        let (code, _, lastFour) = line.particulars
+        let first = AcquirerRecord.Movement(
+            kind: line.kind == .sale ? .sale : .authorization, sequence: trace.sequence,
+            amount: line.amount, approvalCode: code.isToken ? String(code.prefix(6)) : "")
+        let record = AcquirerRecord(
+            link: trace.link, reference: trace.reference, merchant: "",
+            maskedNumber: lastFour.isEmpty ? "" : "000000" + lastFour,
+            currency: Currency(code: line.currency)?.number ?? 0, movements: [first])
+        let new = try record.creation(
+            for: owner, in: context, random: random, version: context.clusterVersion)
+        let facts = line.reference == trace.reference ? nil : ProcessorFacts(id: line.reference)
+        (creation, method) = (new, new.method)
+        clearing = PaymentClearing(Payment(new), in: context)
+        let adoption = try PaymentAdoption(
+            of: clearing.payment, to: record, facts: facts, in: context,
+            sent: trace.assigned.map { [trace.sequence: $0] } ?? [:])
+        for event in adoption.events { clearing.add(event) }
+    }
+
+    /// A processor's attempt, begun and still without an answer.
+    ///
+    /// - Parameters:
+    ///   - known: the payments with the id that the reference names, and with its stand-in's.
+    ///   - began: the attempt's time.
+    public init(
+        _ record: ProcessorRecord, isHold: Bool = false, of owner: MerchantMode,
+        beside known: [Payment], at began: Timestamp, in context: DecisionContext,
+        random: any RandomSource
+    ) throws(ClearingError) {
+        let named = record.payment(of: owner.merchant)
+        let free = [named, named?.standIn].first { id in !known.contains { $0.id == id } } ?? nil
+        let new = try record.creation(
+            for: owner, in: context.at(began), random: random, id: free, isHold: isHold)
+        var arrangement = Arrangement(payee: record.source.merchant == nil ? .gateway : .merchant)
+        let trace = AcquirerTrace(
+            link: record.source.link, shard: record.reference.shard, sequence: record.sequence,
+            transmittedAt: began)
+        let amount = new.terms.amount
+        func start(in payment: Payment) -> [PaymentEvent]? {
+            arrangement.naming = record.reference.naming(in: payment.id)
+            return new.method.flatMap {
+                payment.events(
+                    resuming: trace, arrangement, method: $0,
+                    scale: context.currencies.scale(of: amount.currency), at: began)
+            }
+        }
+        let own = known.first { $0.id == named && $0.isLive == owner.isLive }
+        let asked = own?.terms.amount.minorUnits ?? 0
+        let mayBePart = !isHold && own?.terms.capture == .manual && amount.minorUnits < asked
+        let fits =
+            own?.merchant == owner.merchant && own?.terms.amount.currency == amount.currency
+            && (amount.minorUnits == asked || mayBePart)
+        let events: [PaymentEvent]
+        if let own, fits, let resumed = start(in: own) {
+            (clearing, events) = (PaymentClearing(own, in: context), resumed)
+            method = own.method == nil ? new.method : nil
+        } else {
+            guard let started = start(in: Payment(new)) else {
+                throw ClearingError("it cannot be started")
+            }
+            (clearing, events) = (PaymentClearing(Payment(new), in: context), started)
+            (creation, method, namesake) = (new, new.method, own?.id)
+        }
+        for event in events { clearing.add(event) }
+    }
+
+    /// Takes the captures and refunds of that attempt.
+    public mutating func adopt(_ record: ProcessorRecord) throws(ClearingError) {
+        try clearing.adopt(record)
+    }
+
+    /// Takes the notice of its approval. The shop's own terms may order a capture.
+    ///
+    /// - Parameter next: a free trace for that message.
+    public mutating func approve(by notice: ProcessorNotice, next: AcquirerTrace)
+        throws(ClearingError)
+    {
+        guard let attempt = clearing.payment.attempts.last else { return }
+        let input = notice.input(for: attempt, of: clearing.payment)
+        for case let command? in [input.first, input.command] {
+            do { try clearing.redo(command, shard: next.shard, sequence: next.sequence) } catch {
+                throw ClearingError("its approval does not fit: \(error)")
+            }
+        }
+    }
+}
+
+extension DecisionContext {
+    /// The same at the time of a lost act.
+    public func at(_ time: Timestamp, link other: String? = nil) -> DecisionContext {
+        var then = DecisionContext(
+            now: time, link: other ?? link, fees: fees, offer: offer, currencies: currencies,
+            clusterVersion: clusterVersion)
+        then.converter = converter
+        return then
+    }
+}

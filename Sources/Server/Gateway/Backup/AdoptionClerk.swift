@@ -1,0 +1,158 @@
+package import Clearing
+import Cluster
+package import Links
+package import Payments
+package import Primitives
+import StateStore
+
+/// Gives adoptions their context and their facts, in a closed shard and in an open one. Loop only.
+package struct AdoptionClerk {
+    private let shard: ShardGateway
+    private var replica: Replica<GatewayMachine> { shard.replica }
+
+    package init(_ shard: ShardGateway) { self.shard = shard }
+
+    /// Those with an account or with events, and those of the nodes' files.
+    package func merchants() async -> [MerchantID] {
+        var found = Set(await replica.feedOwners().map(\.merchant))
+        for case .record(.account(let account)) in await replica.allAggregates(.account) {
+            found.insert(account.id)
+        }
+        return found.union(shard.options.names.keys.filter { shard.holds($0.stem.slot) }).sorted()
+    }
+
+    package func context(of merchant: MerchantID, at link: LinkOptions) async -> DecisionContext {
+        let settings = await replica.account(merchant)?.settings
+        var context = DecisionContext(
+            now: shard.clock.now(isLive: link.isLive), link: link.name,
+            fees: settings?.fees ?? shard.options.fees,
+            offer: shard.options.offer(isLive: link.isLive), currencies: link.currencies,
+            clusterVersion: shard.host.clusterVersion)
+        if settings?.settlement != nil || context.fees.currency != nil {
+            context.converter = await shard.decider.converter(
+                settings?.settlement, isLive: link.isLive, adopts: true)
+        }
+        return context
+    }
+
+    /// The payment that a record names, and its stand-in, as far as they exist.
+    package func namesakes(of record: ProcessorRecord, _ merchant: MerchantID) async -> [Payment] {
+        guard let id = record.payment(of: merchant) else { return [] }
+        return [await replica.payment(id), await replica.payment(id.standIn)].compactMap { $0 }
+    }
+
+    /// All facts of an adopted attempt.
+    package func facts(of lost: LostPayment) -> [ShardEvent] {
+        let (payment, events) = (lost.clearing.payment, lost.clearing.events)
+        return facts(
+            of: (payment, events), creation: lost.creation, method: lost.method,
+            namesake: lost.namesake)
+    }
+
+    /// - Parameter method: a card that has no row yet.
+    package func facts(
+        of adoption: (payment: Payment, events: [PaymentEvent]), creation: PaymentCreated? = nil,
+        method: PaymentMethodSnapshot? = nil, namesake: PaymentID? = nil
+    ) -> [ShardEvent] {
+        let (payment, events) = adoption
+        guard !events.isEmpty else { return [] }
+        var facts = [creation?.method ?? method].compactMap { $0 }.map {
+            ShardEvent.methodCreated(
+                PaymentMethod(
+                    id: $0.id, merchant: payment.merchant, isLive: payment.isLive,
+                    created: payment.created, instrument: $0.instrument, sealedCard: [],
+                    billing: BillingDetails(), metadata: [], owner: .detached))
+        }
+        let base = creation == nil ? payment.version - UInt64(events.count) : 0
+        let first = creation.map { [PaymentEvent.created($0)] } ?? []
+        facts.append(.payment(PaymentScope(payment), base: base, events: first + events))
+        if creation != nil, payment.hasPayersMoney,
+            shard.host.clusterVersion.supports(.windowOfDoubt)
+        {
+            facts.append(WatchedCharge(payment, .lost, namesake: namesake).fact)
+        }
+        return facts + requests(behind: events, of: payment)
+    }
+
+    /// The rows by which the repetitions of adopted requests are refused.
+    package func requests(behind events: [PaymentEvent], of payment: Payment) -> [ShardEvent] {
+        events.compactMap { event -> PaymentCommand? in
+            switch event {
+            case .attemptStarted(let start)
+            where [.succeeded, .requiresCapture].contains(payment.status.name):
+                .confirm(method: start.method)
+            case .captured(let capture): .capture(amount: capture.amount)
+            case .refundCreated(let refund):
+                .refund(amount: refund.amount, reason: nil, metadata: [])
+            default: nil
+            }
+        }.compactMap { AdoptedRequests.likeness(of: $0, on: payment) }
+            .map { .backup(.adopted(request: $0, payment.id)) }
+    }
+
+    /// The facts of a payout that the original has sent; none if the shard has sent it too. A lost
+    /// one is adopted as a manual one.
+    ///
+    /// - Parameters:
+    ///   - line: its order, or the bank's word about it.
+    ///   - time: that of a lost one whose line has no day of arrival.
+    /// - Returns: the facts of one entry each, as an entry has one version of a payout.
+    package func facts(
+        ofPayout line: ClearingLine, at bank: String, among merchants: [MerchantID],
+        time: Timestamp? = nil
+    ) async throws(ClearingError) -> [ShardEvent] {
+        guard let id = PayoutID(line.reference), shard.holds(id.stem.slot) else { return [] }
+        var facts: [ShardEvent] = []
+        var payout = await replica.payout(id)
+        if payout == nil {
+            // A bank's journal still has those that retention has removed.
+            let removed = await replica.sweepRecord().movements
+            if removed.covers(payoutAt: bank, due: line.due ?? time.map(CivilDay.init)) {
+                return []
+            }
+            let terms = try await terms(of: line, id, at: bank, merchants, time)
+            let mark = MetadataEntry(key: "sunny_adopted", value: bank)
+            guard case .success(let new) = Payout.create(id, terms, metadata: [mark], payable: .max)
+            else { throw ClearingError("its amount cannot be paid out") }
+            (payout, facts) = (new, [new.fact(after: nil)])
+        }
+        guard let payout,
+            case .success(let sent) = payout.decide(
+                .send, at: shard.clock.now(isLive: payout.terms.owner.isLive))
+        else { return facts }
+        return facts + [sent.fact(after: payout)]
+    }
+
+    /// A bank names no merchant: it is found by the slot of the id, and then by the account, which
+    /// only an order has.
+    private func terms(
+        of line: ClearingLine, _ id: PayoutID, at name: String, _ merchants: [MerchantID],
+        _ time: Timestamp?
+    ) async throws(ClearingError) -> PayoutTerms {
+        guard let bank = shard.options.sources.first(where: { $0.name == name }),
+            let currency = Currency(code: line.currency)
+        else { throw ClearingError("its bank or its currency is unknown") }
+        let number =
+            line.kind == .payout ? line.item.split(separator: "-").joined(separator: "/") : nil
+        var plans: [PayoutPlan] = []
+        for merchant in merchants where merchant.stem.slot == id.stem.slot {
+            plans.append(
+                await replica.plan(of: MerchantMode(merchant: merchant, isLive: bank.isLive)))
+        }
+        if plans.count > 1, let number {
+            plans.removeAll { $0.account(for: currency)?.number != number }
+        }
+        guard plans.count == 1 else { throw ClearingError("it fits \(plans.count) merchants") }
+        let created =
+            line.due?.advanced(by: -2).start ?? time ?? shard.clock.now(isLive: bank.isLive)
+        let known = number == nil ? plans[0].account(for: currency) : nil
+        let account =
+            known ?? plans[0].accounts.first { $0.number == number }
+            ?? BankAccount(
+                stem: id.stem, number: number ?? "unknown", holder: "Unknown", currency: nil,
+                usableFrom: CivilDay(created))
+        return PayoutTerms(
+            owner: plans[0].owner, amount: Money(minorUnits: line.amount, currency: currency),
+            created: created, bank: bank.name, destination: account, period: nil, description: nil)
+    }
+}

@@ -1,0 +1,234 @@
+import Clearing
+import Cluster
+import Gateway
+import Links
+import Payments
+import Primitives
+import StateStore
+
+// Names the charges that a restore has let happen twice, and refunds them at an operator's word.
+//
+//   an adopted charge ─┐
+//                      ├─▶ unchecked ─▶ the other side's list ─▶ a twin: `PAYMENT:double`
+//   a later charge ────┘
+//
+// Checks run one after the other, so the second of two twins finds the first, whichever that is.
+// Every lost charge with a twin gets a break: amounts cannot tell which of two was repeated.
+struct DoubleDesk {
+    let treasury: Treasury
+    private var shard: ShardGateway { treasury.shard }
+    private var replica: Replica<GatewayMachine> { treasury.replica }
+
+    /// The rows of one entry, and the twins that are looked at for one charge.
+    private static let pageSize = 100
+    private static let refunded = "it is refunded: "
+
+    var hasUnchecked: Bool {
+        get async { await !rows(of: WatchedCharge.uncheckedList, limit: 1).isEmpty }
+    }
+
+    func doChores() async {
+        guard await shard.openedAt != nil, shard.host.clusterVersion.supports(.windowOfDoubt) else {
+            return
+        }
+        while await treasury.inLane({ await DoubleDesk(treasury: $0).checkPage() }) {}
+        for found in await replica.openBreaks() where !shard.hasEnded {
+            if let line = found.line { await review(found, line) }
+        }
+    }
+
+    private func rows(of list: String, ranks: ClosedRange<Int64>? = nil, limit: Int = pageSize)
+        async -> [WatchedCharge]
+    {
+        let query = AggregateQuery(
+            group: shard.group, kind: .backup, owner: list, createdFrom: ranks?.lowerBound,
+            createdThrough: ranks?.upperBound, limit: limit)
+        return await replica.list(query).compactMap {
+            if case .backup(.charge(let row)) = $0 { row } else { nil }
+        }
+    }
+
+    /// False when there is no more to check. In the lane.
+    private func checkPage() async -> Bool {
+        let page = await rows(of: WatchedCharge.uncheckedList)
+        var (changed, breaks) = ([PaymentID: WatchedCharge](), [PaymentID: ClearingBreak]())
+        for var row in page {
+            row.state = .listed
+            changed[row.payment] = row
+            let side: WatchedCharge.Side = row.side == .lost ? .later : .lost
+            var others: [WatchedCharge] = []
+            for ranks in row.twinRanks {
+                others += page.filter {
+                    $0.side == side && $0.likeness == row.likeness && ranks.contains($0.rank)
+                }
+                others += await rows(
+                    of: WatchedCharge.list(of: side, row.likeness), ranks: ranks,
+                    limit: side == .lost ? AggregateQuery.limitMax : Self.pageSize)
+            }
+            let named = row.side == .lost ? row.namesake : row.payment.standIn
+            for other in [named].compactMap({ $0 }) + others.map(\.payment) {
+                let (lost, twin) = row.side == .lost ? (row.payment, other) : (other, row.payment)
+                guard breaks[lost] == nil else { continue }
+                breaks[lost] = await double(lost, twin, isExact: other == named)
+            }
+            for one in [row] + others where one.side == .lost && breaks[one.payment] != nil {
+                changed[one.payment] = one
+            }
+        }
+        for id in breaks.keys { changed[id]?.state = .named }
+        let found = breaks.values.sorted { $0.id < $1.id }.map(MoneyRow.break)
+        let facts = changed.values.sorted { $0.payment < $1.payment }.map(\.fact)
+        guard !facts.isEmpty else { return false }
+        return await shard.proposeCertainly(facts + (found.isEmpty ? [] : [.stored(found)]))
+    }
+
+    /// The break of two payments, if both have money and it is new.
+    ///
+    /// - Parameter isExact: whether the lost reference names the twin.
+    private func double(_ id: PaymentID, _ other: PaymentID, isExact: Bool) async -> ClearingBreak?
+    {
+        guard id != other, shard.holds(id.stem.slot), let lost = await replica.payment(id),
+            let twin = await replica.payment(other), lost.hasPayersMoney, twin.hasPayersMoney,
+            lost.merchant == twin.merchant, let first = lost.attempts.last,
+            isExact || twin.attempts.last.map({ $0.created >= first.created }) == true,
+            await replica.clearingBreak("\(id):double") == nil
+        else { return nil }
+        let hasDigits = first.method.instrument.lastFour != "0000"
+        let sign = isExact ? "request" : hasDigits ? "amount and card digits" : "amount"
+        var found = ClearingBreak(
+            id: "\(id):double", kind: .double, source: first.trace.link, subject: "\(id)",
+            detail: "it was charged before the restore, and \(other) after it, "
+                + "with the same \(sign)",
+            since: shard.clock.now(isLive: lost.isLive))
+        found.twin = other
+        return found.with(.noted(lost.terms.amount), in: shard.host.clusterVersion)
+    }
+
+    /// Names the twin of a line that no payment has taken, and adopts a refund whose payment has
+    /// come since.
+    private func review(_ found: ClearingBreak, _ line: LostLine) async {
+        guard let link = shard.routing.links?.options(of: found.source),
+            let doubt = shard.window[link.name], let money = found.difference
+        else { return }
+        var next = found
+        if let id = PaymentID(found.subject) {
+            guard found.kind != .double, let payment = await replica.payment(id),
+                payment.attempts.last.map({ $0.created < doubt.end }) == true,
+                payment.effects.contains(where: {
+                    $0.trace.transmittedAt >= doubt.firstEnd
+                        && payment.movement(of: $0) == money.minorUnits
+                })
+            else { return }
+            next.markDouble(ClearingBreak.text(ofRepeated: money))
+        } else if let place = await LostMoney(treasury: treasury).place(of: line, at: link.name) {
+            // `LateLines` books those of processors.
+            guard line.isRefund, found.money == .moved(money, nil),
+                let merchant = await replica.payment(place.payment)?.merchant
+            else { return }
+            _ = await adopt(found, for: merchant, note: "its payment has come", isTrial: false)
+            return
+        } else {
+            let likeness = WatchedCharge.likeness(of: money, isLive: link.isLive)
+            guard found.twin == nil, !line.isRefund,
+                let twin = await rows(of: WatchedCharge.list(of: .later, likeness), limit: 1).first
+            else { return }
+            next.twin = twin.payment
+            next.markDouble("\(twin.payment) has the same amount, and was made after the restore")
+        }
+        let marked = next
+        await treasury.inLane {
+            if await $0.replica.clearingBreak(found.id) == found {
+                await $0.store([.break(marked)])
+            }
+        }
+    }
+
+    // MARK: Operators' decisions
+
+    /// Has the merchant's shard adopt a break's line, and books the line to that payment.
+    func adopt(_ found: ClearingBreak, for merchant: MerchantID, note: String, isTrial: Bool) async
+        -> BreakAnswer?
+    {
+        let desk = BreakDesk(treasury: treasury)
+        if case .book? = found.booking?.action, !isTrial { return await desk.deliver(found) }
+        guard let line = found.line, found.booking == nil, found.commands.contains(.adopt) else {
+            return .refused("\(found.refusal)")
+        }
+        let ask = BreakAsk.adopt(line, link: found.source, merchant, isTrial: isTrial)
+        let answer = await desk.ask(ask, in: merchant.stem.slot)
+        guard case .done(let text)? = answer else { return answer }
+        guard !isTrial, let id = PaymentID(text) else {
+            return .done("its line is adopted for \(merchant)")
+        }
+        return await desk.answer(
+            .end(id: found.id, .book(id), amount: nil, note: note, isTrial: false))
+    }
+
+    /// Gives the payer one of two charges back.
+    func refund(_ found: ClearingBreak, note: String, isTrial: Bool) async -> BreakAnswer? {
+        guard found.commands.contains(.refund), let other = found.twin,
+            shard.holds(other.stem.slot), let twin = await replica.payment(other)
+        else { return .refused("it ends by adopt, charge, write-off or resolve, as it lists") }
+        var id = PaymentID(found.subject)
+        if id == nil {
+            let answer = await adopt(found, for: twin.merchant, note: note, isTrial: isTrial)
+            guard case .done(let text)? = answer else { return answer }
+            guard !isTrial else { return .done(text + ", and refunded") }
+            guard case .book(let adopted)? = await replica.clearingBreak(found.id)?.booking?.action
+            else { return nil }
+            id = adopted
+        }
+        guard let id else { return nil }
+        return await treasury.inLane {
+            await DoubleDesk(treasury: $0).refund(id, beside: other, note: note, isTrial: isTrial)
+        }
+    }
+
+    /// In the lane.
+    private func refund(_ id: PaymentID, beside other: PaymentID, note: String, isTrial: Bool) async
+        -> BreakAnswer?
+    {
+        var stored = await replica.clearingBreak("\(id):double")
+        if stored == nil { stored = await double(id, other, isExact: false) }
+        if let text = stored?.resolution, text.hasPrefix(Self.refunded) { return .done(text) }
+        guard var found = stored, let lost = await replica.payment(id), lost.hasPayersMoney,
+            let twin = await replica.payment(other), twin.hasPayersMoney
+        else { return .refused("one of the two has been refunded or disputed: resolve the break") }
+        // No record has the number of a lost card or account, and the twin has its own.
+        let isLost = await canRefund(lost)
+        let fits = twin.amountRefundable == lost.amountRefundable && twin.amountRefundable > 0
+        guard await canRefund(twin) && fits || isLost else {
+            return .refused(
+                "\(found.source) needs the payer's number for a refund: have it refund \(id), "
+                    + "whose line is then adopted or charged to the merchant, and resolve the break"
+            )
+        }
+        let (actor, clearing) = await treasury.hold(isLost ? id : other)
+        let payment = clearing.payment
+        let command: PaymentCommand =
+            payment.amountRefundable > 0
+            ? .refund(amount: nil, reason: .duplicate, metadata: []) : .cancel(reason: .duplicate)
+        let text = isLost ? "\(id)" : "\(other) in place of \(id), which has no card"
+        var answer: BreakAnswer? = .done(Self.refunded + text)
+        let context = clearing.context
+        switch shard.traces.use({ payment.decide(command, in: context, traces: &$0) }) {
+        case .failure(let refusal): answer = .refused("\(payment.id) refuses that: \(refusal)")
+        case .success where isTrial: break
+        case .success(let events):
+            found.resolution = "\(Self.refunded)\(text): \(note)"
+            let fact = ShardEvent.payment(
+                PaymentScope(payment), base: payment.version, events: events)
+            if await !shard.proposeCertainly([fact, .stored([.break(found)])]) { answer = nil }
+        }
+        await actor.release()
+        await treasury.wake()
+        return answer
+    }
+
+    private func canRefund(_ payment: Payment) async -> Bool {
+        guard let attempt = payment.attempts.last,
+            shard.routing.links?.options(of: attempt.trace.link)?.wantsCardInAdvices == true
+        else { return true }
+        return await replica.method(attempt.method.id)?.sealedCard.isEmpty == false
+    }
+}

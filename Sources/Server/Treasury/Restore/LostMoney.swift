@@ -1,0 +1,433 @@
+import Clearing
+import Cluster
+import Connectors
+import Environment
+import Gateway
+import Links
+import Payments
+import Primitives
+import StateStore
+import Topology
+
+// Adopts the payments and payouts that a restore has lost, in an open shard.
+//
+//   a line, a list, a notice ─▶ its attempt is unknown ─▶ one merchant fits ─▶ one entry
+//                                                       └─▶ a break, until an operator names one
+//
+// That entry writes the index of attempts, so any further record finds the payment, and is taken as
+// usual. All of it runs in the treasury's lane, and `tooEarly` means that nothing was committed.
+struct LostMoney {
+    let treasury: Treasury
+    private var shard: ShardGateway { treasury.shard }
+    private var replica: Replica<GatewayMachine> { treasury.replica }
+    private var clerk: AdoptionClerk { AdoptionClerk(shard) }
+
+    /// Adopts the unknown payment of a file's line if its merchant is certain, and returns its
+    /// attempt. Throws only `tooEarly`.
+    func adoptUnknown(_ line: LostLine?, at link: String, on day: CivilDay) async throws(LineFault)
+        -> PaymentIndexEntry?
+    {
+        guard let line, !line.isRefund, shard.window[link]?.mayExplain(day) == true else {
+            return nil
+        }
+        switch line {
+        case .processor(var own):
+            // A statement may be read long after its day.
+            own.at = shard.window[link]?.from
+            try await adoptUnknown(in: [own], of: BookSource(link: link, merchant: nil))
+        case .host(let own):
+            guard let merchant = await merchant(of: own, at: link) else { return nil }
+            do { try await create(own, at: link, for: merchant) } catch {
+                if error == .tooEarly { throw error }
+            }
+        }
+        return await place(of: line, at: link)
+    }
+
+    /// The same for a processor's lines.
+    func adoptUnknown(in lines: [BookLine], of source: BookSource) async throws(LineFault) {
+        let captures = lines.filter { $0.kind == .capture }
+        for record in ProcessorRecord.all(in: captures, of: source) {
+            try await adoptUnknown(record)
+        }
+    }
+
+    /// Adopts a line for the merchant that an operator names, and returns its payment.
+    func adopt(_ line: LostLine, at link: String, for merchant: MerchantID, isTrial: Bool)
+        async throws(LineFault) -> PaymentID?
+    {
+        let known = await place(of: line, at: link)
+        if let known, await replica.payment(known.payment)?.merchant != merchant {
+            throw .broken(.state, "it is of \(known.payment), which is another merchant's")
+        }
+        guard known != nil || !line.isRefund else {
+            throw .broken(.state, "its payment is unknown: adopt the line of the charge first")
+        }
+        guard await treasury.merchantsOfWindow().contains(merchant) else {
+            throw .broken(.state, "there was no such merchant at the restore")
+        }
+        guard !isTrial else { return known?.payment }
+        switch line {
+        case .host(let own) where known == nil: try await create(own, at: link, for: merchant)
+        case .host: break
+        case .processor(let own):
+            let source = BookSource(link: link, merchant: nil)
+            for record in ProcessorRecord.all(in: [own], of: source) where known == nil {
+                try await create(record, for: merchant)
+            }
+        }
+        guard let place = await place(of: line, at: link) else { throw .tooEarly }
+        try await complete(place, with: line, from: BookSource(link: link, merchant: nil))
+        return place.payment
+    }
+
+    /// The attempt of a line. The names of a lost capture or refund are news, so a host's own
+    /// reference alone finds theirs.
+    func place(of line: LostLine, at link: String) async -> PaymentIndexEntry? {
+        switch line {
+        case .processor(let own):
+            return await treasury.attempt(own.reference?.attempt ?? "", at: link)
+        case .host(var own):
+            if let found = await treasury.attempt(of: own, at: link) { return found }
+            guard own.kind != .sale, shard.window[link] != nil else { return nil }
+            own.item = ""
+            return await treasury.attempt(of: own, at: link)
+        }
+    }
+
+    /// Prepares a payment for a host's line of this day.
+    func prepare(
+        _ clearing: inout PaymentClearing, for line: ClearingLine, attempt: Int, on day: CivilDay?
+    ) {
+        let link = clearing.payment.attempts[attempt].trace.link
+        guard let doubt = shard.window[link], day.map(doubt.mayExplain) != false else { return }
+        clearing.adopt(line, attempt: attempt) { freshTrace(at: link).sequence }
+    }
+
+    private func complete(_ place: PaymentIndexEntry, with line: LostLine, from source: BookSource)
+        async throws(LineFault)
+    {
+        try await change(place) { clearing in
+            switch line {
+            case .host(let own): prepare(&clearing, for: own, attempt: place.number, on: nil)
+            case .processor(let own):
+                for record in ProcessorRecord.all(in: [own], of: source) {
+                    try? clearing.adopt(record)
+                }
+            }
+        }
+    }
+
+    private func change(_ place: PaymentIndexEntry, _ edit: (inout PaymentClearing) -> Void)
+        async throws(LineFault)
+    {
+        guard await replica.payment(place.payment) != nil else { return }
+        var (actor, clearing) = await treasury.hold(place.payment)
+        edit(&clearing)
+        let facts = await Bookkeeper(treasury: treasury).facts(of: [(actor, clearing)])
+        let isCommitted = facts.isEmpty ? true : await shard.proposeCertainly(facts)
+        await actor.release()
+        guard isCommitted else { throw .tooEarly }
+    }
+
+    // MARK: Hosts
+
+    /// The one merchant that can have sent a host's line; nil if that is not certain.
+    func merchant(of line: ClearingLine, at link: String) async -> MerchantID? {
+        guard let doubt = shard.window[link], !doubt.hasAllAttempts, doubt.closer != .adoption
+        else { return nil }
+        let (name, number) = (MessageName(line), line.particulars.merchant.withoutLeadingZeros)
+        func has(_ identity: AcquirerIdentity?) -> (number: Bool, terminal: Bool) {
+            let terminals = identity?.terminals.map(\.withoutLeadingZeros) ?? []
+            return (
+                number.isEmpty || identity?.merchantNumber?.withoutLeadingZeros == number,
+                name.map { terminals.contains($0.terminal.withoutLeadingZeros) } ?? true
+            )
+        }
+        let common = shard.options.identities[link]?.common
+        let fitting = await treasury.merchantsOfWindow().filter { merchant in
+            guard common == nil else {
+                let own = shard.traces.identity(of: merchant, at: link)
+                return own?.isComplete == true && has(own) == (true, true)
+            }
+            return number.isEmpty
+                || String(merchant.stem.text.prefix(15)).withoutLeadingZeros == number
+        }
+        guard fitting.count == 1 else { return nil }
+        // Other shards' merchants may have the same names, unless those are one merchant's own.
+        let isNamed = common == nil ? !number.isEmpty : has(common) != (true, true)
+        return isNamed || isOnlySender(of: line, at: link) ? fitting[0] : nil
+    }
+
+    /// Whether this shard has sent the line, and still has all merchants that it had then.
+    private func isOnlySender(of line: ClearingLine, at link: String) -> Bool {
+        guard let holding = shard.holding, holding.children.isEmpty else { return false }
+        let (group, name) = (shard.group.rawValue, MessageName(line))
+        guard assignsReferences(link) else {
+            return AcquirerTrace.shard(ofReference: line.reference) == group
+        }
+        guard let name else { return shard.place.directory.count == 1 }
+        guard shard.options.identities[link] == nil else {
+            return Int(group) < shard.host.shardCount && holding.stans.contains(name.stan)
+        }
+        return name.ownReference.flatMap { AcquirerTrace.shard(ofReference: $0) } == group
+    }
+
+    private func assignsReferences(_ link: String) -> Bool {
+        shard.routing.directory.connector(of: link).abilities.assignsReferences
+    }
+
+    /// It leaves the next sequence free too, for a release.
+    private func freshTrace(at link: String, as identity: AcquirerIdentity? = nil) -> AcquirerTrace
+    {
+        let now = shard.clock.nextStamp()
+        return shard.traces.use { traces in
+            defer { traces.next += 1 }
+            return traces.allocate(link: link, at: now, as: identity)
+        }
+    }
+
+    /// The trace of a line's request, as far as the line tells it.
+    private func trace(of line: ClearingLine, at link: String, _ merchant: MerchantID)
+        throws(LineFault) -> AcquirerTrace
+    {
+        let identity = shard.traces.identity(of: merchant, at: link)
+        guard identity?.isComplete != false else {
+            throw .broken(.state, "\(merchant) has no terminal at \(link)")
+        }
+        let name = line.kind == .sale ? MessageName(line) : nil
+        let fresh = freshTrace(at: link, as: identity)
+        let madeUp = identity == nil ? name?.ownReference : nil
+        let reference = assignsReferences(link) ? madeUp ?? fresh.reference : line.reference
+        let assigned = fresh.assigned.map {
+            AssignedTerminal(
+                merchantNumber: $0.merchantNumber, category: $0.category,
+                terminal: name?.terminal ?? $0.terminal, stan: name?.stan ?? $0.stan)
+        }
+        let trace = AcquirerTrace(
+            link: link, shard: AcquirerTrace.shard(ofReference: reference) ?? 0,
+            sequence: Base36.value(reference.dropFirst(3)) ?? 0, transmittedAt: fresh.transmittedAt,
+            assigned: assigned)
+        guard trace.reference == reference, trace.sequence < ProcessorRecord.sequenceMax,
+            name?.names(trace) != false,
+            (1...AssignedTerminal.stanMax).contains(Int(name?.stan ?? 1))
+        else { throw .broken(.state, "the gateway cannot have sent it under these names") }
+        return trace
+    }
+
+    private func create(_ line: ClearingLine, at link: String, for merchant: MerchantID)
+        async throws(LineFault)
+    {
+        let trace = try trace(of: line, at: link, merchant)
+        let (owner, context, doubt) = try await terms(
+            of: trace.reference, BookSource(link: link, merchant: nil), merchant)
+        let lost: LostPayment
+        do {
+            lost = try LostPayment(
+                line, of: owner, from: trace, in: context.at(doubt.time()), random: shard.random)
+        } catch { throw .broken(.state, "\(error)") }
+        try await commit(lost)
+    }
+
+    // MARK: Processors
+
+    /// Takes a processor's list; false when a change was not committed. A record that does not fit
+    /// is left to its line in a batch, which becomes a break.
+    func adopt(listed records: [ProcessorRecord]) async -> Bool {
+        do throws(LineFault) {
+            for record in records {
+                guard let doubt = shard.window["\(record.source)"] else { continue }
+                let place = await treasury.attempt(record.reference.attempt, at: record.source.link)
+                if place == nil { try await adoptUnknown(record) }
+                guard let place, place.created < doubt.end else { continue }
+                try await change(place) { try? $0.adopt(record) }
+            }
+            return true
+        } catch { return false }
+    }
+
+    /// Takes the notice of an unknown attempt; false when that was not committed.
+    func adopt(_ notice: ProcessorNotice, from source: BookSource) async -> Bool {
+        var isHold = false
+        let (id, amount): (String?, BookAmount)
+        switch notice.fact {
+        case .approved(let facts, let units, let currency, _):
+            (id, amount, isHold) = (facts.id, BookAmount(units, currency), true)
+        case .captured(let capture) where capture.state == .done:
+            (id, amount) = (capture.attemptID, capture.amount)
+        case .received(let credit):
+            (id, amount) = (credit.id, BookAmount(credit.amount, credit.currency))
+        default: return true
+        }
+        let line = BookLine(.capture, reference: notice.reference, net: amount, attemptID: id)
+        guard line.isWithinBounds, let record = ProcessorRecord.all(in: [line], of: source).first
+        else { return true }
+        return (try? await adoptUnknown(record, approval: isHold ? notice : nil)) != nil
+    }
+
+    private func adoptUnknown(_ record: ProcessorRecord, approval: ProcessorNotice? = nil)
+        async throws(LineFault)
+    {
+        let (source, reference) = (record.source, record.reference)
+        guard let doubt = shard.window["\(source)"], !reference.isOfCheck,
+            case let time = record.lines.first?.at ?? shard.clock.nextStamp(),
+            doubt.mayExplain(CivilDay(time.advanced(byMilliseconds: doubt.lead))),
+            await treasury.attempt(reference.attempt, at: source.link) == nil,
+            // A merchant writes the references of its own account, and must not use up a shard's.
+            source.merchant == nil || record.sequence < shard.traces.use({ $0.next })
+        else { return }
+        var merchant = await treasury.merchantsOfWindow().first(where: record.isOf)
+        if merchant == nil, treasury.sources.contains(where: { $0.name == source.link }) {
+            // A debit's reference has no room for its merchant.
+            let line = ClearingLine(
+                .sale, reference: reference.attempt, item: "", amount: 0, currency: "")
+            merchant = await self.merchant(of: line, at: source.link)
+        }
+        guard let merchant else { return }
+        do { try await create(record, approval: approval, for: merchant) } catch {
+            if error == .tooEarly { throw error }
+        }
+    }
+
+    private func create(
+        _ record: ProcessorRecord, approval: ProcessorNotice? = nil, for merchant: MerchantID
+    ) async throws(LineFault) {
+        let (owner, context, doubt) = try await terms(
+            of: record.reference.attempt, record.source, merchant)
+        // A retry may be creating the payment that the reference names.
+        var actor: TransactionActor?
+        if let id = record.payment(of: merchant) { actor = await shard.transaction(id) }
+        await actor?.hold()
+        var fault: LineFault?
+        do {
+            let began = doubt.time(ofActAt: record.lines.first?.at)
+            var lost = try LostPayment(
+                record, isHold: approval != nil, of: owner,
+                beside: await clerk.namesakes(of: record, merchant), at: began,
+                in: approval == nil ? context.at(began) : context, random: shard.random)
+            if let approval {
+                try lost.approve(by: approval, next: freshTrace(at: record.source.link))
+            } else {
+                try lost.adopt(record)
+            }
+            try await commit(lost, actor)
+        } catch { fault = error as? LineFault ?? .broken(.state, "\(error)") }
+        await actor?.release()
+        if let fault { throw fault }
+    }
+
+    // MARK: Entries
+
+    private func terms(of reference: String, _ source: BookSource, _ merchant: MerchantID)
+        async throws(LineFault) -> (MerchantMode, DecisionContext, Doubt)
+    {
+        guard let doubt = shard.window["\(source)"],
+            let link = shard.routing.links?.options(of: source.link)
+        else { throw .broken(.state, "no restore has lost anything at \(source)") }
+        guard await treasury.attempt(reference, at: link.name) == nil,
+            await !replica.sweepRecord().movements.covers(attempt: reference, at: link.name)
+        else { throw .broken(.state, "another payment has, or has had, this reference") }
+        let owner = MerchantMode(merchant: merchant, isLive: link.isLive)
+        return (owner, await clerk.context(of: merchant, at: link), doubt)
+    }
+
+    private func commit(_ lost: LostPayment, _ actor: TransactionActor? = nil)
+        async throws(LineFault)
+    {
+        var facts = clerk.facts(of: lost)
+        facts += await AdoptedCharges(shard).listing(facts) { _ in false }
+        if lost.creation == nil, let actor {
+            facts += await Bookkeeper(treasury: treasury).consequences(of: [(actor, lost.clearing)])
+        }
+        skipTraces(of: lost.clearing.payment)
+        guard await shard.proposeCertainly(facts) else { throw .tooEarly }
+        await treasury.wake()
+    }
+
+    /// A window may be longer than the range that the opening has skipped.
+    private func skipTraces(of payment: Payment) {
+        let traces = payment.attempts.map(\.trace) + payment.effects.map(\.trace)
+        guard let last = traces.map(\.sequence).max() else { return }
+        shard.traces.use { $0.next = max($0.next, last + 1) }
+    }
+
+    /// The facts that go with the events of a line or a notice in a restored shard: the rows that
+    /// refuse repetitions, and the breaks of captures and refunds that were made twice.
+    func consequences(of clearing: PaymentClearing) async -> [ShardEvent] {
+        let payment = clearing.payment
+        guard !clearing.events.isEmpty, let attempt = payment.attempts.last,
+            let doubt = shard.window.newest(isLive: payment.isLive)
+        else { return [] }
+        var facts = await WatchedCharge.facts(from: clearing.original, to: payment, in: shard)
+        guard attempt.created < doubt.end else { return facts }
+        skipTraces(of: payment)
+        facts += clerk.requests(behind: clearing.events, of: payment)
+        guard doubt.mayExplain(CivilDay(shard.clock.now(isLive: payment.isLive))) else {
+            return facts
+        }
+        for (place, amount) in clearing.doubles(since: doubt.firstEnd).enumerated() {
+            let money = Money(minorUnits: amount, currency: payment.terms.amount.currency)
+            let found = ClearingBreak(
+                id: "\(payment.id):double-\(payment.version)-\(place)", kind: .double,
+                source: attempt.trace.link, subject: "\(payment.id)",
+                detail: ClearingBreak.text(ofRepeated: money),
+                since: shard.clock.now(isLive: payment.isLive))
+            facts.append(
+                .stored([.break(found.with(.noted(money), in: shard.host.clusterVersion))]))
+        }
+        return facts
+    }
+
+    // MARK: Banks
+
+    /// Adopts the payout of a bank's line if the original has sent it, and throws only `tooEarly`.
+    func adoptPayout(of line: ClearingLine, at bank: ClearingSource) async throws(LineFault) {
+        guard let doubt = shard.window[bank.name], let id = PayoutID(line.reference) else { return }
+        let known = await replica.payout(id)
+        if let known {
+            guard known.state == .pending, known.terms.created < doubt.end,
+                known.terms.bank == bank.name
+            else { return }
+        }
+        let merchants = await treasury.merchantsOfWindow()
+        let facts = try? await clerk.facts(
+            ofPayout: line, at: bank.name, among: merchants, time: doubt.time())
+        for (place, fact) in (facts ?? []).enumerated() {
+            let named = place == 0 && known == nil ? await double(of: fact, doubt) : []
+            guard await shard.proposeCertainly([fact] + named) else { throw .tooEarly }
+        }
+    }
+
+    /// The break of a lost payout whose merchant was paid again without it.
+    private func double(of fact: ShardEvent, _ doubt: Doubt) async -> [ShardEvent] {
+        guard case .recordChanged(.money(.payout(let lost)), _) = fact else { return [] }
+        let query = AggregateQuery(
+            group: shard.group, kind: .payout, owner: lost.terms.owner.listText,
+            createdFrom: doubt.firstEnd.milliseconds, limit: 100)
+        for case .record(.money(.payout(let later))) in await replica.list(query)
+        where later.terms.amount.currency == lost.terms.amount.currency
+            && later.status != .canceled && later.status != .failed
+        {
+            let found = ClearingBreak(
+                id: "\(lost.id):double", kind: .double, source: doubt.source, subject: "\(lost.id)",
+                detail: "it was paid before the restore, and \(later.id) was made without it: "
+                    + "the merchant's balance bears both",
+                since: shard.clock.now(isLive: doubt.isLive))
+            let money = BreakMoney.noted(lost.terms.amount)
+            return [.stored([.break(found.with(money, in: shard.host.clusterVersion))])]
+        }
+        return []
+    }
+}
+
+extension Treasury {
+    /// The shard's merchants. Those of a window are older than any term that asks.
+    func merchantsOfWindow() async -> [MerchantID] {
+        if let windowMerchants { return windowMerchants }
+        let found = await AdoptionClerk(shard).merchants().filter {
+            $0 != .operators && shard.holds($0.stem.slot)
+        }
+        windowMerchants = found
+        return found
+    }
+}

@@ -1,0 +1,127 @@
+"""An open copy adopts the money of its window from the counterparts' records, and names doubles."""
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+from support.processors import running_processor
+from support.site import Site, SiteCluster, must, refused
+from support.waiting import eventually
+from test_processor_books import cluster_at
+from test_restore_window import lost_after, opened
+
+pytestmark = pytest.mark.long
+
+
+def breaks(copy: SiteCluster) -> list[dict[str, Any]]:
+    return sorted(must("settlement", "breaks", *copy.asked), key=lambda it: it["amount"])
+
+
+def test_a_hosts_file_brings_lost_money_and_one_command_refunds_a_double(site: Site) -> None:
+    original = SiteCluster(site).start()
+    original.pay(9000)
+    hold = original.pay(6000, capture_method="manual")
+    payouts: list[Any] = []
+
+    def unarchived() -> None:
+        must("clock", "advance", "1d", *original.asked)
+        payouts.extend(eventually(lambda: original.v1.payouts.list().data))
+        original.pay(7000, key="order")
+        original.v1.payment_intents.capture(hold.id, {"amount_to_capture": 4000})
+        original.v1.refunds.create({"payment_intent": original.pay(8000).id, "amount": 100})
+
+    copy = lost_after(original, unarchived)
+    opened(copy)
+    copy.await_all_ready()
+    retry = copy.pay(7000, key="order")
+    must("clock", "advance", "2d", *copy.asked)
+
+    [double] = eventually(lambda: breaks(copy))
+    assert (double["kind"], double["actions"]) == ("double", ["refund", "resolve"])
+    assert retry.id in double["detail"]
+    assert copy.v1.payment_intents.retrieve(hold.id).amount_received == 4000
+    assert copy.v1.payouts.retrieve(payouts[0].id).status == "paid"
+    assert [it.amount for it in copy.v1.refunds.list()] == [100]
+    for _ in range(2):
+        must("settlement", "refund", double["id"], "--note", "one order", *copy.asked)
+    [refund] = copy.v1.refunds.list({"payment_intent": double["subject"]})
+    eventually(lambda: copy.v1.refunds.retrieve(refund.id).status == "succeeded")
+    assert (refund.amount, refund.reason, breaks(copy)) == (7000, "duplicate", [])
+    assert "one order" in str(must("audit", *copy.asked))
+
+
+def test_a_line_that_fits_two_merchants_waits_for_an_operator(site: Site) -> None:
+    original = SiteCluster(site)
+    [file], [link] = original.files, original.sections["links"]
+    link["card_in_advices"] = "true"
+    original.configure(file, links=[link])
+    original.start()
+    shop = original.sections["merchants"][0]["id"]
+
+    def shard(key: str) -> str:
+        """That of a merchant, with which its references begin."""
+        sale = {"amount": 500, "currency": "usd", "source": "tok_visa"}
+        original.v1.charges.create(sale, {"api_key": key})
+        return original.journal.query("SELECT rrn FROM transactions ORDER BY id")[-1][0][:3]
+
+    own, create = shard(original.key), ["merchants", "create", "--name", "Other", *original.asked]
+    while shard(eventually(lambda: must(*create))["secret_key"]) != own:
+        pass
+
+    def unarchived() -> None:
+        original.pay(7000)
+        original.v1.refunds.create({"payment_intent": original.pay(8000).id, "amount": 100})
+
+    copy = lost_after(original, unarchived)
+    opened(copy)
+    copy.await_all_ready()
+    retry = copy.pay(7000)
+    must("clock", "advance", "2d", *copy.asked)
+    eventually(lambda: [it["kind"] for it in breaks(copy)][1:] == ["double", "missing_with_us"])
+    refund, double, sale = breaks(copy)
+    assert (sale["difference"], sale["actions"][0]) == (8000, "adopt")
+
+    adopt = ["settlement", "adopt", "--note", "by the portal", *copy.asked, "--merchant"]
+    assert "adopt the line of the charge first" in refused(75, *adopt, shop, refund["id"])
+    must(*adopt, shop, sale["id"])
+    assert copy.payments()[8000].status == "succeeded"
+    # The lost card is unknown, and this host needs it.
+    told = must("settlement", "refund", double["id"], "--note", "one order", *copy.asked)
+    assert f"{retry.id} in place of" in str(told)
+    eventually(lambda: not breaks(copy))
+    eventually(
+        lambda: (
+            sorted((it.amount, it.status) for it in copy.v1.refunds.list())
+            == [(100, "succeeded"), (7000, "succeeded")]
+        )
+    )
+
+
+def test_adyens_notifications_and_report_bring_each_act_once(site: Site, tmp_path: Path) -> None:
+    with running_processor("adyen", tmp_path / "adyen") as adyen:
+        original = cluster_at(site, adyen)
+        # No route takes them, so Adyen repeats them until the copy does.
+        [account] = adyen.accounts
+        adyen.set_accounts([account | {"notice_urls": [f"{original.base}/notices/none"]}])
+        lost: list[str] = []
+
+        def unarchived() -> None:
+            lost.append(original.pay(7000).id)
+            lost.append(original.pay(8000, capture_method="manual").id)
+            eventually(lambda: len(adyen.story(7000)) == 2)
+
+        copy = lost_after(original, unarchived)
+        opened(copy)
+        copy.await_all_ready()
+        retry = copy.pay(7000)
+        adyen.set_accounts([account | {"notice_urls": [f"{copy.base}/notices/adyen"]}])
+        adyen.await_notices()
+        found = [copy.v1.payment_intents.retrieve(it) for it in lost]
+        assert [it.status for it in found] == ["succeeded", "requires_capture"]
+
+        adyen.control("settle")
+        eventually(lambda: copy.v1.balance.retrieve().available[0].amount == 2 * (7000 - 233))
+        [double] = eventually(lambda: breaks(copy))
+        assert double["subject"] == lost[0] and retry.id in double["detail"]
+        must("settlement", "refund", double["id"], "--note", "one order", *copy.asked)
+        eventually(lambda: ("refund", 7000) in adyen.story(7000))

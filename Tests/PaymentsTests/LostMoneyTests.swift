@@ -1,0 +1,207 @@
+import Clearing
+import Connectors
+import Payments
+import Primitives
+import Testing
+
+/// A payment of 1000 from before a restore, in the copy that has opened an hour later.
+private struct Copy {
+    static let opening = Fixture.start.advanced(byMilliseconds: 3_600_000)
+    static let owner = MerchantMode(merchant: Fixture.merchant, isLive: false)
+
+    var walk: Walk
+    var doubt = Doubt(
+        about: "east", .numberedFiles, isLive: false, from: Fixture.start, until: opening)
+    var payment: Payment { walk.payment }
+    var clearing: PaymentClearing {
+        PaymentClearing(payment, in: walk.context, window: WindowOfDoubt([doubt]))
+    }
+
+    init(_ capture: CaptureMethod, answer: PaymentCommand? = nil) {
+        walk = Walk(capture).after(
+            .confirm(method: nil),
+            answer ?? .answered(.authorization(attempt: 0), Fixture.approval))
+        (walk.now, walk.traces.next) = (Self.opening, 1000)
+    }
+
+    mutating func order(_ command: PaymentCommand) throws {
+        for event in try payment.decide(command, in: walk.context, traces: &walk.traces).get() {
+            walk.payment.mustEvolve(event)
+        }
+    }
+
+    mutating func refund(_ amount: Int64) throws {
+        try order(.refund(amount: amount, reason: nil, metadata: []))
+    }
+
+    /// The line of the original's message with this sequence.
+    func line(_ kind: ClearingLine.Kind, _ amount: Int64, _ sequence: UInt64) -> ClearingLine {
+        let trace = AcquirerTrace(
+            link: "east", shard: 7, sequence: sequence, transmittedAt: walk.now)
+        return ClearingLine(
+            kind, reference: payment.attempts[0].trace.reference, item: trace.item, amount: amount,
+            currency: "usd")
+    }
+
+    /// Returns the amounts that have moved twice.
+    @discardableResult
+    mutating func take(_ line: ClearingLine) throws -> [Int64] {
+        var own = clearing
+        own.adopt(line, attempt: 0) { 5000 }
+        try own.take(line, attempt: 0)
+        #expect(try own.events.map { try PaymentEvent(encoded: $0.encoded) } == own.events)
+        walk.payment = try Payment(encoded: own.payment.encoded)
+        return own.doubles(since: doubt.firstEnd)
+    }
+}
+
+@Suite struct LostMoneyTests {
+    @Test("a lost refund is adopted once") func lostRefund() throws {
+        var copy = Copy(.automatic)
+        let line = copy.line(.refund, 300, 20)
+        #expect(try copy.take(line) == [])
+        #expect(copy.payment.amountRefunded == 300 && copy.payment.nextEffect == nil)
+        #expect(throws: LineFault.broken(.duplicate, "an earlier line has settled it")) {
+            try copy.take(line)
+        }
+    }
+
+    @Test("it counts as the waiting one of its amount, and others give way") func waiting() throws {
+        var copy = Copy(.automatic)
+        for amount in [200, 300, 400] as [Int64] { try copy.refund(amount) }
+        #expect(try copy.take(copy.line(.refund, 300, 20)) == [])
+        #expect(copy.payment.refunds.count == 3 && copy.payment.refunds[1].trace.sequence == 20)
+        try copy.take(copy.line(.refund, 450, 21))
+        #expect(copy.payment.refunds.map(\.counts) == [true, true, false, true])
+        #expect(copy.payment.effects.filter(\.isOpen).map(\.number) == [0])
+    }
+
+    @Test("beside one that may have been sent it is a double") func sentRefund() throws {
+        var copy = Copy(.automatic)
+        try copy.refund(300)
+        copy.doubt.closer = .operator
+        #expect(try copy.take(copy.line(.refund, 300, 20)) == [-300])
+        #expect(copy.payment.amountRefunded == 600)
+    }
+
+    @Test(
+        "a lost capture outranks all that the copy has ordered",
+        arguments: [
+            nil, .capture(amount: 400), .capture(amount: 700), .cancel(reason: nil),
+        ] as [PaymentCommand?])
+    func lostCapture(_ order: PaymentCommand?) throws {
+        var copy = Copy(.manual)
+        if let order { try copy.order(order) }
+        #expect(try copy.take(copy.line(.capture, 400, 20)) == [])
+        #expect(copy.payment.statusName == .succeeded && copy.payment.amountReceived == 400)
+        #expect(!copy.payment.effects.contains { $0.isOpen && copy.payment.movement(of: $0) != 0 })
+    }
+
+    @Test("it decides a hold whose answer is lost") func unknownHold() throws {
+        var copy = Copy(.manual, answer: .unanswered(.authorization(attempt: 0), .connectionLost))
+        try copy.take(copy.line(.capture, 1000, 20))
+        #expect(copy.payment.statusName == .succeeded && copy.payment.nextEffect == nil)
+    }
+
+    @Test("a line that does not fit changes nothing") func misfits() throws {
+        var copy = Copy(.automatic)
+        try copy.refund(300)
+        var foreign = copy.line(.refund, 100, 20)
+        foreign.item = "ZZZZZZZZ-4000000000"
+        for line in [copy.line(.refund, 1001, 20), copy.line(.capture, 100, 20), foreign] {
+            var clearing = copy.clearing
+            clearing.adopt(line, attempt: 0) { 5000 }
+            #expect(clearing.events.isEmpty)
+        }
+    }
+
+    @Test("a mapped row is adopted only beyond the unsettled refunds") func mappedRows() throws {
+        var copy = Copy(.automatic)
+        var row = AcquirerLine(
+            .refund, gross: BookAmount(-300, "usd"), net: BookAmount(-300, "usd"), fee: 0)
+        row.reference = copy.payment.attempts[0].trace.reference
+        guard case .host(let line)? = LostLine(.acquirer(row), .standard) else {
+            Issue.record("the row is not kept")
+            return
+        }
+        for count in 1...2 {
+            var clearing = copy.clearing
+            for _ in 0..<2 { clearing.adopt(line, attempt: 0) { 5000 + 2 * UInt64(count) } }
+            _ = try clearing.take(row, attempt: 0)
+            copy.walk.payment = clearing.payment
+            #expect(copy.payment.refunds.count == count)
+        }
+    }
+
+    @Test("a host's lost sale gets its names and its card's digits") func lostSale() throws {
+        let walk = Walk()
+        let trace = AcquirerTrace(
+            link: "east", shard: 7, sequence: 20, transmittedAt: walk.now,
+            assigned: AssignedTerminal(
+                merchantNumber: "77", category: "5999", terminal: "T1", stan: 9))
+        let line = ClearingLine(
+            .sale, reference: "900000000001", item: "T1-9", amount: 700, currency: "usd",
+            detail: "A1B2C3-77-4242")
+        var clearing = try LostPayment(
+            line, of: Copy.owner, from: trace, in: walk.context, random: SeededSource(seed: 1)
+        ).clearing
+        try clearing.take(line, attempt: 0)
+        let attempt = clearing.payment.attempts[0]
+        #expect(attempt.acquirerReference == "900000000001" && attempt.trace.assigned?.stan == 9)
+        #expect(attempt.method.instrument.lastFour == "4242" && attempt.captured == 700)
+    }
+
+    @Test("a processor's goes to the payment that it names, or else to its stand-in")
+    func namedPayment() throws {
+        let (open, paid) = (Walk(.automatic), Copy(.automatic).payment)
+        let id = Fixture.stem.text
+        let text =
+            "00700000000K00000000K\(id.suffix(5))\(id.prefix(12))\(Fixture.merchant.stem.text)"
+        let line = BookLine(
+            .capture, reference: ProcessorReference(text),
+            net: BookAmount(1000, "usd"), attemptID: "pi_1")
+        let source = BookSource(link: "east", merchant: nil)
+        let record = try #require(ProcessorRecord.all(in: [line], of: source).first)
+        #expect(record.isOf(Fixture.merchant) && !record.isOf(.operators))
+        let cases: [([Payment], PaymentID, isNew: Bool)] = [
+            ([], Fixture.payment, true), ([open.payment], Fixture.payment, false),
+            ([paid], Fixture.payment.standIn, true),
+        ]
+        for (known, id, isNew) in cases {
+            var lost = try LostPayment(
+                record, of: Copy.owner, beside: known, at: open.now, in: open.context,
+                random: SeededSource(seed: 1))
+            for _ in 0..<2 { try lost.adopt(record) }
+            let payment = lost.clearing.payment
+            #expect(payment.id == id && payment.amountReceived == 1000 && payment.nextEffect == nil)
+            #expect((lost.creation != nil) == isNew && (lost.namesake != nil) == (id != paid.id))
+            #expect(ProcessorReference(payment.attempts[0], of: payment).description == text)
+        }
+    }
+
+    @Test("a break keeps its line and its twin, and offers their commands") func breaks() throws {
+        let copy = Copy(.automatic)
+        let line = copy.line(.sale, 700, 20)
+        var found = ClearingBreak(
+            id: "east:1:2", kind: .missingWithUs, source: "east", subject: line.reference,
+            detail: "", since: Copy.opening
+        ).with(BreakMoney(line, .standard), in: SupportedVersions.current.newest)
+        (found.line, found.twin) = (LostLine(line), Fixture.payment)
+        #expect(found.commands == [.refund, .adopt, .book, .charge, .writeOff])
+        #expect(try ClearingBreak(encoded: found.encoded) == found)
+        var card = line
+        card.reference = "4242424242424242"
+        #expect(LostLine(card) == nil)
+    }
+
+    @Test("a notice tells a lost order only from version 21 on") func notices() throws {
+        let attempt = Copy(.automatic).payment.attempts[0].trace
+        let refund = try #require(ProcessorMovement(id: "re_1", amount: BookAmount(300, "usd")))
+        let notice = ProcessorNotice(
+            ProcessorReference(attempt, of: attempt, stem: Fixture.stem), .done, id: "re_1",
+            ifLost: .refunded(refund))
+        let read = try ProcessorNotice(encoded: notice.encoded)
+        #expect(read == notice && read.ifLost == .refunded(refund))
+        #expect(notice.known(in: ClusterFeature.processorActs.version)?.ifLost == nil)
+    }
+}
