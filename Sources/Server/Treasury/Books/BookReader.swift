@@ -31,6 +31,8 @@ actor BookReader: LoopActor {
     private var readAt: [BookSource: MonotonicInstant] = [:]
     /// The states of disputes that their shards have committed.
     private var told: [BookSource: Set<ProcessorNotice>] = [:]
+    /// The shards that have no doubt about an account.
+    private var certain: [BookSource: Set<Int>] = [:]
     /// The last errors that were logged, of an account's batches and of its disputes.
     private var troubles: [String: String] = [:]
     /// Reports come once a day, and evidence is due within days.
@@ -101,9 +103,23 @@ actor BookReader: LoopActor {
             else { continue }
             (readAt[source], hasFailed) = (loop.now, false)
             await readDisputes(of: client, for: places)
-            while await readNext(of: client, for: places) {}
+            let window = await readWindow(of: client, for: places)
+            while await readNext(of: client, for: places, window) {}
             fetches.tried(source, at: loop.now, hasFailed: hasFailed)
         }
+    }
+
+    private func readWindow(of client: BooksClient, for places: [Int]) async -> WindowReader {
+        let known =
+            directory.clusterVersion.supports(.windowOfDoubt)
+            ? certain[client.source] ?? [] : Set(places)
+        let window = await WindowReader(client, view, places: places.filter { !known.contains($0) })
+        certain[client.source, default: []].formUnion(window.certain)
+        do { try await window.readList() } catch {
+            hasFailed = true
+            log("its list is \(error)", client.source, number: 0)
+        }
+        return window
     }
 
     private func readDisputes(of client: BooksClient, for places: [Int]) async {
@@ -128,7 +144,9 @@ actor BookReader: LoopActor {
     }
 
     /// False when no shard has finished a batch, or the changeover.
-    private func readNext(of client: BooksClient, for places: [Int]) async -> Bool {
+    private func readNext(of client: BooksClient, for places: [Int], _ window: WindowReader) async
+        -> Bool
+    {
         var waiting: [(place: Int, account: BookAccount)] = []
         for place in places {
             if let account = await ask(.account(client.source), of: place) {
@@ -177,6 +195,7 @@ actor BookReader: LoopActor {
                     if reason == nil {
                         let isRead = await give(
                             entries[place] ?? [], of: batch, file, account, place)
+                        if isRead { await window.passed(batch, at: place) }
                         hasRead = hasRead || isRead
                         continue
                     }

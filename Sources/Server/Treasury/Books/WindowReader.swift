@@ -1,0 +1,87 @@
+import Clearing
+import Cluster
+import Connectors
+import Environment
+import Gateway
+import Primitives
+import Topology
+
+/// Closes restored shards' doubts about one account at a processor, by its list or by a batch.
+/// Each step may be repeated. Loop only.
+struct WindowReader {
+    private let client: BooksClient
+    private let view: ShardView
+    /// The open ones, by shard.
+    private var doubts: [Int: Doubt] = [:]
+    /// The shards that have none. No doubt begins in an open cluster.
+    private(set) var certain: Set<Int> = []
+
+    /// Time for an election and a commit.
+    private static let patience = Duration.seconds(3)
+    /// Those of one entry.
+    private static let recordCountMax = 32
+
+    init(_ client: BooksClient, _ view: ShardView, places: [Int]) async {
+        (self.client, self.view) = (client, view)
+        for place in places {
+            let question = ClearingAsk.window(.doubts(source: "\(client.source)"))
+            guard case .doubts(let found)? = await ask(question, of: place) else { continue }
+            doubts[place] = found.first { $0.isOpen }
+            if doubts[place] == nil { certain.insert(place) }
+        }
+    }
+
+    /// Has the shards adopt the window's part of the processor's list, where it has one.
+    func readList() async throws(BooksFault) {
+        guard let from = doubts.values.map(\.from).min(), let end = doubts.values.map(\.end).max()
+        else { return }
+        let last = end.advanced(byMilliseconds: Doubt.marginMilliseconds)
+        // The parts come in any order. If they do not fit into memory together, a refund may come
+        // before its payment, and the second reading finds that.
+        for _ in 0..<2 {
+            var rest: BookPeriod? = BookPeriod(
+                start: from.advanced(byMilliseconds: -Doubt.marginMilliseconds))
+            var (lines, isWhole) = ([BookLine](), true)
+            while let period = rest {
+                guard let part = try await client.listing(of: period) else { return }
+                lines += part.lines.filter { $0.reference != nil && $0.at ?? last <= last }
+                rest = part.rest
+                guard rest == nil || lines.count >= ProcessorBatch.lineCountMax else { continue }
+                isWhole = isWhole && rest == nil
+                lines.sort { ($0.at ?? from, $0.kind.turn) < ($1.at ?? from, $1.kind.turn) }
+                guard await give(ProcessorRecord.all(in: lines, of: client.source)) else { return }
+                lines = []
+            }
+            if isWhole { break }
+        }
+        for place in doubts.keys.sorted() { await close(at: place) }
+    }
+
+    /// Follows a batch that a shard has read to its end.
+    func passed(_ batch: ProcessorBatch, at place: Int) async {
+        if doubts[place]?.isCovered(by: batch) == true { await close(at: place) }
+    }
+
+    /// False when a shard has not committed its records.
+    private func give(_ records: [ProcessorRecord]) async -> Bool {
+        for place in doubts.keys.sorted() {
+            // A reference names the shard that sent it, and its merchant may be in a descendant.
+            let senders = sequence(first: view.shards[place].group) { view.map.parent(of: $0) }
+            let numbers = Set(senders.map(\.rawValue))
+            let own = records.filter { numbers.contains($0.reference.shard) }
+            for start in stride(from: 0, to: own.count, by: Self.recordCountMax) {
+                let part = Array(own[start...].prefix(Self.recordCountMax))
+                guard await ask(.books(.adopt(part)), of: place) != nil else { return false }
+            }
+        }
+        return true
+    }
+
+    private func close(at place: Int) async {
+        _ = await ask(.window(.close(source: "\(client.source)", .records)), of: place)
+    }
+
+    private func ask(_ ask: ClearingAsk, of place: Int) async -> ClearingAnswer? {
+        await view.ask(ask, of: place, deadline: view.shards[place].loop.now + Self.patience)
+    }
+}
