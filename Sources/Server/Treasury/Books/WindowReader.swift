@@ -20,6 +20,8 @@ struct WindowReader {
     private static let patience = Duration.seconds(3)
     /// Those of one entry.
     private static let recordCountMax = 32
+    /// A hundred million lines: a longer list goes in circles.
+    private static let partCountMax = 10_000
 
     init(_ client: BooksClient, _ view: ShardView, places: [Int]) async {
         (self.client, self.view) = (client, view)
@@ -41,8 +43,10 @@ struct WindowReader {
         for _ in 0..<2 {
             var rest: BookPeriod? = BookPeriod(
                 start: from.advanced(byMilliseconds: -Doubt.marginMilliseconds))
-            var (lines, isWhole) = ([BookLine](), true)
+            var (lines, isWhole, partCount) = ([BookLine](), true, 0)
             while let period = rest {
+                partCount += 1
+                guard partCount <= Self.partCountMax else { throw .unreadable("it does not end") }
                 guard let part = try await client.listing(of: period) else { return }
                 lines += part.lines.filter { $0.reference != nil && $0.at ?? last <= last }
                 rest = part.rest
