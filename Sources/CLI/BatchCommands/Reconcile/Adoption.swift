@@ -75,8 +75,6 @@ struct Adoption {
     private var report: Report
     private var darkLinks: Set<String> = []
 
-    /// Half of what the admin port takes, in hexadecimal digits.
-    private static let batchByteCount = 64 << 10
     /// They fit one step. The nodes read the lists of further accounts after the opening.
     private static let coveredCountMax = 1000
     /// More have one cause.
@@ -131,10 +129,11 @@ struct Adoption {
             usleep(100_000)
             try checkSilence(since: last)
         }
-        for shard in page.closedShards { _ = try send(.check, .checkOriginal, to: shard) }
         Console.progress("reading the original's later log")
-        for shard in page.closedShards {
-            report.revocationsAndErasures += try send(.takeOver, .takeOver, to: shard)
+        let steps = AdoptionSteps(closedShards: page.closedShards)
+        try steps.takeOver {
+            report.revocationsAndErasures += try send(
+                $0 == .takeOver ? .takeOver : .check, $0, to: $1)
         }
         for journal in acquirers { try adoptPayments(of: journal) }
         try adoptPayments(listed)
@@ -156,10 +155,8 @@ struct Adoption {
         let covered =
             (acquirers + banks).map(\.name)
             + Set(listed.keys).subtracting(books?.bankAccounts ?? []).sorted()
-        let opening: BackupAsk =
-            page.doubts == nil ? .open : .openCovered(Array(covered.prefix(Self.coveredCountMax)))
-        // Children first: a closed one gets its records by way of its ancestors.
-        for shard in page.closedShards.reversed() { _ = try send(.open, opening, to: shard) }
+        let named = page.doubts == nil ? nil : Array(covered.prefix(Self.coveredCountMax))
+        try steps.open(covered: named) { _ = try send(.open, $0, to: $1) }
         report.isOpen = true
         nameWindow()
         return report
@@ -223,7 +220,7 @@ struct Adoption {
             guard page.closedShards.contains(own) else { return }
             batches[own, default: ([], 0)].records.append(found)
             batches[own]?.byteCount += found.encoded.count
-            if batches[own]?.byteCount ?? 0 >= Self.batchByteCount { try flush(own) }
+            if batches[own]?.byteCount ?? 0 >= AdoptionSteps.batchByteCount { try flush(own) }
         }
         for shard in batches.keys.sorted() { try flush(shard) }
     }
@@ -290,17 +287,9 @@ struct Adoption {
                 if page.doubts != nil { fault = nil }
                 note(fault.map { ["\(account): a batch is refused: \($0)"] } ?? [])
             }
-            let records = ProcessorRecord.all(in: lines, of: source)
-            for shard in page.closedShards {
-                var rest = records.filter { $0.reference.shard == shard }[...]
-                while !rest.isEmpty {
-                    var (batch, byteCount) = ([ProcessorRecord](), 0)
-                    while byteCount < Self.batchByteCount / 2, let record = rest.popFirst() {
-                        batch.append(record)
-                        byteCount += record.encoded.count
-                    }
-                    report.payments += try send(.payments, .adoptListed(batch), to: shard)
-                }
+            let steps = AdoptionSteps(closedShards: page.closedShards)
+            try steps.adopt(ProcessorRecord.all(in: lines, of: source)) {
+                report.payments += try send(.payments, $0, to: $1)
             }
         }
     }

@@ -86,7 +86,7 @@ final class OriginalFence {
         }
         if page?.fence == .atOpening {
             Console.progress("shutting the original out; if this is interrupted, run it again")
-            for shard in shards { try send(.shutOut, .shutOut, to: shard) }
+            try AdoptionSteps(closedShards: shards).shutOut { try send(.shutOut, $0, to: $1) }
             try checkSilence()
         }
         isOpening = true
@@ -113,9 +113,9 @@ final class OriginalFence {
             remedy: "\(failure.remedy)\n       \(report.sentence)")
     }
 
-    /// In the order of the opening, so that a shard that an earlier run has opened ends it at once.
     private func withdraw() -> Bool {
-        shards.reversed().allSatisfy { (try? send(.withdraw, .withdraw, to: $0)) != nil }
+        let steps = AdoptionSteps(closedShards: shards)
+        return (try? steps.withdraw { try send(.withdraw, $0, to: $1) }) != nil
     }
 
     private func send(_ action: AdoptionInput.Action, _ ask: BackupAsk, to shard: Int)
