@@ -14,7 +14,10 @@ def test_every_scenario_passes_in_virtual_time() -> None:
     verdicts = play("--all")
     assert {verdict["scenario"]: broken(verdict) for verdict in verdicts if broken(verdict)} == {}
     names = {path.stem for path in SCENARIOS.glob("*.yaml")}
-    assert names - {verdict["scenario"] for verdict in verdicts} == {"duplicated-packets"}
+    assert names - {verdict["scenario"] for verdict in verdicts} == {
+        "duplicated-packets",
+        "restored-from-backups",
+    }
 
 
 @pytest.mark.long

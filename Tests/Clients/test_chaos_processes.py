@@ -104,6 +104,11 @@ def test_without_privileges_the_proxy_works_and_the_host_is_refused():
         assert 'failures="0"' in (folder / "a.xml").read_text()
 
 
+def test_a_destroyed_cluster_is_restored_under_its_customers() -> None:
+    [verdict] = play("restored-from-backups", "--backend", "proxy")
+    assert broken(verdict) == []
+
+
 @needs_host
 def test_faults_meet_the_packets_of_the_host(tmp_path):
     faults = ["duplication", "reordering", "loss", "corruption"]

@@ -38,7 +38,7 @@ public enum ChaosFault: String, CaseIterable, Sendable {
     case webhooksHanging = "webhooks-hanging"
     case spike
     case retryStorm = "retry-storm"
-    case split, backup
+    case split, backup, restore
     case keyRotation = "key-rotation"
     case dayEnd = "day-end"
     case edgeKilled = "edge-killed"
@@ -95,7 +95,7 @@ extension ChaosFault {
             .noticesLate, .noticesTwice, .noticesNever:
             .acquirer
         case .webhooksFailing, .webhooksHanging, .spike, .retryStorm: .clients
-        case .split, .backup, .keyRotation, .dayEnd: .operators
+        case .split, .backup, .restore, .keyRotation, .dayEnd: .operators
         case .edgeKilled, .edgeCutOff: .edges
         case .devicesOffline, .devicesTwice: .devices
         }
@@ -119,7 +119,7 @@ extension ChaosFault {
             .acquirerDark, .acquirer429, .acquirer500, .acquirer502, .acquirer503, .noticesEarly,
             .noticesTwice,
             .noticesNever, .split, .backup, .keyRotation, .dayEnd, .edgeKilled, .edgeCutOff,
-            .devicesOffline, .devicesTwice:
+            .devicesOffline, .devicesTwice, .restore:
             .nothing
         }
     }
@@ -156,6 +156,7 @@ extension ChaosFault {
             "this back-end carries streams, from which TCP has removed all copies"
         case (.upgrade, .proxy), (.upgrade, .host):
             "it needs the program of the first release, which make upgrade builds and plays"
+        case (.restore, .simulated): "it needs real processes; see sunny simulate restore"
         default: nil
         }
     }
@@ -215,6 +216,7 @@ extension ChaosFault {
         case .spike: "has more customers come"
         case .split: "splits the shop's shard, and moves the shop to the new one"
         case .backup: "makes a full backup"
+        case .restore: "destroys all nodes, and opens a copy from their backups"
         case .keyRotation: "replaces the data key, and reseals everything"
         case .dayEnd: "moves the test clock by a day, so that a settlement file is read"
         case .edgeKilled: "ends the first edge as kill -9 does, and starts it again afterwards"

@@ -76,6 +76,12 @@ extension ChaosFault {
         if [.webhooksFailing, .webhooksHanging].contains(self), !load.hasWebhooks {
             return ("the shop takes no webhooks", "remove load.webhooks")
         }
+        if self == .restore, load.hasWebhooks {
+            return ("a copy's events have other numbers", "write load.webhooks: false")
+        }
+        if self == .restore, cluster.places.count == 1 {
+            return ("restore needs a cluster with an id", "name three nodes or more")
+        }
         if subject == .edges, cluster.edgeCount == 0 {
             return ("the cluster has no edges", "write cluster.edges: 2")
         }
@@ -93,7 +99,7 @@ extension ChaosFault {
         if needsProcessor, !cluster.hasProcessors {
             return ("an ISO 8583 host has no \(rawValue)", "write cluster.acquirers: [adyen]")
         }
-        if [.acquirerTwice, .acquirerRefusing, .upgrade, .dayEnd].contains(self),
+        if [.acquirerTwice, .acquirerRefusing, .upgrade, .dayEnd, .restore].contains(self),
             cluster.hasProcessors
         {
             return ("\(rawValue) needs an ISO 8583 host", "remove cluster.acquirers")

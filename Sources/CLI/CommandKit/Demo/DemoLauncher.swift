@@ -163,6 +163,19 @@ package struct DemoLauncher: Sendable {
                 admin: "http://\(admin)", pid: process.pid))
     }
 
+    /// Empties the data folders of nodes that do not run, and returns their new configurations.
+    package func prepareRestore(of demo: DemoSettings) throws(CommandFailure) -> [String] {
+        for (index, node) in demo.nodes.enumerated() {
+            let data = "\(folder.path)/\(node.id)"
+            // A software vault has its keyring there.
+            for name in Files.names(in: data) where name != "keyring" {
+                Files.remove("\(data)/\(name)")
+            }
+            try DemoConfiguration.write(index, of: demo, shardCount: shardCount, to: folder)
+        }
+        return demo.nodes.map { folder.configuration(of: $0.id) }
+    }
+
     /// Writes the configuration of an edge and starts it.
     package func startEdge(
         _ edge: inout DemoSettings.Edge, before nodes: [DemoSettings.Node]

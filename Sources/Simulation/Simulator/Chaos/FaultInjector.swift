@@ -27,6 +27,7 @@ extension Disturbance {
             switch fault {
             case .split: "the shop is in a new shard"
             case .backup: "the backup is whole"
+            case .restore: "a copy is open, and has read the host's file"
             case .keyRotation: "everything is under a new key"
             default: "every shard has read the day's file"
             }

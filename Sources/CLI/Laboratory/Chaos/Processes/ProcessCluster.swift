@@ -53,13 +53,15 @@ final class ProcessCluster: Sendable {
         var settings = try Self.plan(cluster, on: network)
         // An older release cannot use the HSM keys that this one makes, or its section `firewall`.
         if oldRelease != nil { (settings.usesHsm, settings.hasFirewall) = (false, false) }
-        if scenario.has(.backup) {
+        if scenario.has(.backup) || scenario.has(.restore) {
             let path = folder.path + "/backups"
             try Files.makeFolder(path)
             settings.backupFolder = path
         }
         var demo = DemoFile(keys: settings.keys)
-        if scenario.has(.dayEnd) { demo.bank = try launcher.startBank(nil) }
+        if scenario.has(.dayEnd) || scenario.has(.restore) {
+            demo.bank = try launcher.startBank(nil)
+        }
         try network.on(.acquirer) { () throws(CommandFailure) in
             demo.acquirers = [try launcher.startAcquirer(&settings.acquirers[0])]
         }
@@ -165,6 +167,23 @@ final class ProcessCluster: Sendable {
             }
         }
         if let rigging { rigging.network.on(machine, launch) } else { launch() }
+    }
+
+    /// Kills all nodes, and starts a restored cluster in their folders. Keys and addresses stay.
+    func restore(from backup: String) -> Bool {
+        let nodes = demo.nodes.indices.map { ChaosMachine.node($0) }
+        for node in nodes { process(node).signal(SIGKILL) }
+        guard nodes.allSatisfy({ process($0).waitForEnd(seconds: 5) }) else { return false }
+        let copy = settings.withLock {
+            $0.cluster = String(ClusterFiles.newClusterID().rawValue, radix: 16)
+            return $0
+        }
+        guard let files = try? launcher.prepareRestore(of: copy),
+            ChildProcess.run(Program.sunny, ["backup", "restore", "--backup", backup] + files)?.code
+                == 0
+        else { return false }
+        for node in nodes { start(node) }
+        return true
     }
 
     private func token(of node: ChaosMachine) -> (plugged: String, unplugged: String) {

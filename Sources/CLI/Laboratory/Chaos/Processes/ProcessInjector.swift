@@ -119,8 +119,10 @@ final class ProcessInjector: FaultInjector {
         case .operators:
             var isDone = false
             openOrderCount += 1
-            front.inbox.work { [cluster, slot] in
-                ProcessOperator(cluster: cluster, slot: slot).perform(disturbance.fault)
+            front.inbox.work { [cluster, slot, access = front.access] in
+                let staff = ProcessOperator(cluster: cluster, slot: slot)
+                guard disturbance.fault == .restore else { return staff.perform(disturbance.fault) }
+                return ProcessRestore(staff: staff, access: access).perform()
             } then: { [self] in
                 isDone = $0
                 openOrderCount -= 1

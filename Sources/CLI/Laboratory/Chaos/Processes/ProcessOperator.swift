@@ -20,11 +20,11 @@ struct ProcessOperator: Sendable {
     func perform(_ fault: ChaosFault) -> Bool {
         switch fault {
         case .split: return split()
-        case .backup: return persist { run(["backup", "create", "--full"], at: $0) }
-        case .keyRotation: return persist { run(["vault", "rotate"], at: $0) }
+        case .backup: return persist(["backup", "create", "--full"])
+        case .keyRotation: return persist(["vault", "rotate"])
         default:
-            return persist { run(["clock", "advance", "1d", "--wait", "0"], at: $0) }
-                && persist { run(["clock", "advance", "0s"], at: $0) }
+            return persist(["clock", "advance", "1d", "--wait", "0"])
+                && persist(["clock", "advance", "0s"])
         }
     }
 
@@ -40,6 +40,17 @@ struct ProcessOperator: Sendable {
             run(["cluster", "split", "\(found.shard)", "--at", "\(cut.rawValue)"], at: $0)
         }
     }
+
+    func newestBackup() -> String? {
+        var page: BackupPage?
+        _ = persist { admin in
+            page = ProcessMonitor.page("backups", at: admin)
+            return page?.backups.isEmpty == false
+        }
+        return page?.backups.max { $0.at < $1.at }?.id
+    }
+
+    func persist(_ words: [String]) -> Bool { persist { run(words, at: $0) } }
 
     /// Tries one node after the other.
     private func persist(_ attempt: (SocketAddress) -> Bool) -> Bool {

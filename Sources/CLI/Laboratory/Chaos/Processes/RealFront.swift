@@ -3,6 +3,7 @@ import Environment
 import MerchantAPI
 import Primitives
 import Simulator
+import Synchronization
 
 /// Real nodes as customers' programs reach them, over HTTP. Everything but the requests themselves
 /// happens on the thread that calls `run`, in real time.
@@ -12,6 +13,17 @@ final class RealFront: GatewayFront {
         let action: () -> Void
     }
 
+    /// The load balancer's switch, which any thread may turn.
+    final class Access: Sendable {
+        private let flag = Mutex(false)
+
+        var isCutOff: Bool {
+            get { flag.withLock { $0 } }
+            set { flag.withLock { $0 = newValue } }
+        }
+    }
+
+    let access = Access()
     let secretKey: String
     /// The API's address of each node.
     var addresses: [SocketAddress]
@@ -63,10 +75,12 @@ final class RealFront: GatewayFront {
     ) {
         let sent = elapsed
         let address = addresses[node]
-        inbox.work {
+        inbox.work { [access] () -> LocalHTTP.Answer? in
+            guard !access.isCutOff else { return nil }
             let target = message.query.isEmpty ? message.path : "\(message.path)?\(message.query)"
-            return try? LocalHTTP.call(
+            let answer = try? LocalHTTP.call(
                 message.method, target, message.body, to: address, headers: message.headers)
+            return access.isCutOff ? nil : answer
         } then: { [self] answer in
             answered(
                 answer.map { APIResponse(status: $0.status, headers: [], body: $0.body) },
