@@ -59,6 +59,8 @@ private enum PlayedWorld: String, CaseIterable {
     case processors
     /// Three nodes whose Stripe and Adyen act on their own.
     case acts
+    /// Three nodes that die ahead of their archive, and their restored copy.
+    case restore
     /// Three nodes whose payers send money by regional methods, under faults.
     case methods
     /// Three to six nodes whose shards split, and which are replaced.
@@ -123,6 +125,7 @@ private enum PlayedWorld: String, CaseIterable {
             case .money: return try MoneyScenario.run(seed: seed).violations.first
             case .processors: return try ProcessorScenario.run(seed: seed).violations.first
             case .acts: return try ActScenario.run(seed: seed).violations.first
+            case .restore: return try RestoreScenario.run(seed: seed).violations.first
             case .explored:
                 // Every seed is the same; the third is the first that is played without a bug.
                 guard seed == 3 else { return nil }

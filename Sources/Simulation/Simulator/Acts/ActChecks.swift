@@ -12,18 +12,23 @@ struct ActChecks {
     private let processors: [WorldProcessor]
     private let books: GatewaySnapshot
     private let breaks: [ClearingBreak]
-    private let journaled: [JournaledPayment]
-    private let payments: [PaymentComparison]
+    let journaled: [JournaledPayment]
+    let payments: [PaymentComparison]
+    /// The money of the ISO 8583 host's files, before its fees.
+    private let fromHost: Int64
     private let paidOut: Int64
     private let held: Int64
 
     /// - Parameter held: the sum of the balances that the merchants are shown.
     init(
         _ books: GatewaySnapshot, breaks: [ClearingBreak], held: Int64,
-        _ processors: [WorldProcessor], bank: [ClearingLine], losesNotices: Bool
+        _ processors: [WorldProcessor], host: [ClearingLine], bank: [ClearingLine],
+        losesNotices: Bool
     ) {
         (self.books, self.breaks, self.held, self.processors) = (books, breaks, held, processors)
-        let journaled = processors.flatMap(JournaledPayment.all)
+        let journaled =
+            processors.flatMap(JournaledPayment.all(at:))
+            + JournaledPayment.all(atHost: books.transactions)
         self.journaled = journaled
         let attempts = Dictionary(grouping: journaled, by: \.attempt)
         payments = books.payments.map { payment in
@@ -33,7 +38,8 @@ struct ActChecks {
                 theirs: payment.attempts.flatMap { attempts[$0.trace.reference] ?? [] },
                 breaks: breaks.filter { $0.subject == id }, losesNotices: losesNotices)
         }
-        paidOut = bank.reduce(0) { $1.kind == .payoutAccepted ? $0 + $1.amount : $0 }
+        fromHost = host.reduce(0) { $1.kind == .fee ? $0 : $0 + $1.settledAmount }
+        paidOut = bank.acceptedPayouts.reduce(0) { $0 + $1.amount }
     }
 
     var violations: [String] {
@@ -45,7 +51,7 @@ struct ActChecks {
 
     private var imbalance: String? {
         let payouts = processors.filter { $0.link.payee == .gateway }.flatMap(\.lines)
-            .reduce(0) { $1.kind == .payout ? $0 + $1.amount : $0 }
+            .reduce(fromHost) { $1.kind == .payout ? $0 + $1.amount : $0 }
         let theirFees = journaled.reduce(0) { $1.isPaidToMerchant ? $0 : $0 + $1.fees }
         let share = payments.reduce(0) { $0 + $1.gatewayShare }
         let held = payments.reduce(held) { $0 + $1.unconfirmed }
@@ -65,7 +71,7 @@ struct ActChecks {
         for link in processors.map(\.link) where link.payee == .gateway {
             let own = rest.filter { $0.source == link.name && $0.kind == .missingWithUs }
             rest.removeAll(where: own.contains)
-            let sum = journaled.filter { $0.kind.rawValue == link.name && $0.attempt == nil }
+            let sum = journaled.filter { $0.kind?.rawValue == link.name && $0.attempt == nil }
                 .reduce(0) { $0 + $1.batched }
             guard sum != own.difference else { continue }
             found.append("P6 \(link.name) has \(sum) of others, and breaks \(own.map(\.summary))")
@@ -107,4 +113,9 @@ struct ActChecks {
         }
         return names + (paidOut > 0 ? ["merchants_paid"] : [])
     }
+}
+
+extension [ClearingLine] {
+    /// A bank answers a repeated order with the same line, unless it pays it again.
+    var acceptedPayouts: Set<ClearingLine> { Set(filter { $0.kind == .payoutAccepted }) }
 }

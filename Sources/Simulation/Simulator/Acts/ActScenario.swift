@@ -1,4 +1,3 @@
-import BackOffice
 import Clearing
 import Gateway
 import Links
@@ -9,7 +8,6 @@ import ProcessorHost
 import Processors
 import Routing
 import Treasury
-import WebWire
 
 /// Some seeded days of two shops on three nodes, whose Stripe and Adyen act on their own. Of four
 /// seeds, one also has Pix, and one Paystack.
@@ -30,19 +28,15 @@ public enum ActScenario {
 private final class ActRun: @unchecked Sendable {
     private let world: World
     private let gateway: GatewayWorld
-    private let balancer: WorldBalancer
-    private let processors: [WorldProcessor]
+    private let others: Counterparts
+    private var processors: [WorldProcessor] { others.processors }
     private let shops: [ActShop]
-    private let bankJournal: FileJournal
     private var desk: SimulatedOperator {
         SimulatedOperator(gateway: gateway, pauseMax: .milliseconds(500))
     }
     /// Only in some worlds, so that in the others every notice has to count.
     private let losesNotices: Bool
-    private let currency: String
-    private var requests: Set<String> = []
     private var deadHolds: Set<String> = []
-    private var clockLead: Int64 = 0
     private var cases: [String] = []
 
     private static let stepCount = 30
@@ -58,8 +52,6 @@ private final class ActRun: @unchecked Sendable {
     /// A world has one currency, so that its sums are numbers.
     private static let thirds: [(kind: ProcessorKind, method: Instrument.Kind, currency: String)?] =
         [nil, nil, (.pix, .pix, "brl"), (.paystack, .mobileMoney, "kes")]
-    /// More than all refunds and disputes together.
-    private static let largeAmount: Int64 = 2_000_000
 
     private static let unknownOutcomes = ["silence", "disconnect after", "cut", "500", "502"]
     private static let otherFaults = ["stall", "late", "disconnect before", "429", "503"]
@@ -77,8 +69,7 @@ private final class ActRun: @unchecked Sendable {
         let third = Self.thirds[Int(world.seed % 4)]
         let kinds = [ProcessorKind.stripe, .adyen] + (third.map { [$0.kind] } ?? [])
         let currency = third?.currency ?? "usd"
-        self.currency = currency
-        processors = try kinds.enumerated().map { place, kind in
+        let processors = try kinds.enumerated().map { place, kind in
             let processor = try WorldProcessor(
                 kind, payee: place == own ? .merchant : .gateway, takesCardNumbers: place < 2,
                 gateway)
@@ -95,8 +86,7 @@ private final class ActRun: @unchecked Sendable {
         gateway.folders = try SimulatedFolders(world, isMapped: false, speaksISO20022: false)
         gateway.folders?.otherSources = []
         gateway.folders?.isFaulty = false
-        bankJournal = try FileJournal(path: nil)
-        balancer = WorldBalancer(gateway)
+        others = try Counterparts(gateway, processors, currency: currency)
         shops = gateway.merchants.map {
             ActShop(gateway, secretKey: $0.secretKey, currency: currency, regional: third?.method)
         }
@@ -104,9 +94,7 @@ private final class ActRun: @unchecked Sendable {
 
     func play() throws -> MoneyScenario.Verdict {
         gateway.start()
-        balancer.start()
-        gateway.folders?.startBank(on: world.addProcess("bank"), bankJournal)
-        for processor in processors { try processor.start(seed: world.random.next()) }
+        try others.start()
         try live()
         // A capture or credit that only its batch has told frees a refund, which needs another.
         var count: Int
@@ -131,7 +119,7 @@ private final class ActRun: @unchecked Sendable {
     private func interruptDecision() throws -> [String] {
         let shop = shops[1].client
         guard
-            let found = try openBreaks().first(where: {
+            let found = try others.openBreaks().first(where: {
                 $0.commands.contains(.charge) && $0.isOfLine
             }),
             try !shop.list("/v1/balance_transactions").isEmpty
@@ -146,15 +134,15 @@ private final class ActRun: @unchecked Sendable {
             processor.tell("life \(world.random.next() >> 1) 250")
         }
         if world.random.chance(1, in: 2) {
-            sellBesideGateway(at: pick(Array(processors[..<2])), 9000)
+            others.sellBesideGateway(at: pick(Array(processors[..<2])), 9000)
         }
         let killStep = Int.random(in: 5..<Self.stepCount, using: &world.random)
         for step in 0..<Self.stepCount {
             if world.random.chance(1, in: 3) { disturb() }
-            playPayers()
+            others.playPayers()
             if step == killStep { killLeader() }
             if world.random.chance(1, in: 12) {
-                let lead = lead(days: 1)
+                let lead = others.lead(days: 1)
                 desk.begin { try await MoneyOperations($0).setTestClock(lead: lead) }
             }
             noteDeadHolds()
@@ -184,18 +172,6 @@ private final class ActRun: @unchecked Sendable {
         processor.tell(line)
     }
 
-    /// Pays each request once.
-    private func playPayers() {
-        for processor in processors[2...] {
-            processor.peek()
-            for line in processor.lines
-            where line.kind == .request && requests.insert(line.reference).inserted {
-                let path = PayerPage.url(of: line.reference, at: "")
-                processor.take(WebRequest("POST", path, body: Array("act=pay".utf8)))
-            }
-        }
-    }
-
     private var delay: String { " \(pick([200, 700, Self.stallMilliseconds]))" }
 
     private func killLeader() {
@@ -218,35 +194,13 @@ private final class ActRun: @unchecked Sendable {
         }
     }
 
-    /// A sale of another system at the same account.
-    private func sellBesideGateway(at processor: WorldProcessor, _ amount: Int64) {
-        let key = processor.kind.account.apiKey
-        let card: JSONValue = [
-            "type": "scheme", "number": "4242424242424242", "expiryMonth": "12",
-            "expiryYear": "2034",
-        ]
-        let sale: JSONValue = [
-            "merchantAccount": "Shop", "reference": "till", "returnUrl": "https://shop.example",
-            "amount": ["value": JSONValue(amount), "currency": .string(currency.uppercased())],
-            "paymentMethod": card,
-        ]
-        let form = "amount=\(amount)&currency=\(currency)&confirm=true&payment_method=pm_card_visa"
-        processor.take(
-            processor.kind == .stripe
-                ? WebRequest(
-                    "POST", "/v1/payment_intents?" + form,
-                    headers: [("Authorization", "Bearer \(key)")])
-                : WebRequest(
-                    "POST", "/v72/payments",
-                    headers: [("X-API-Key", key), ("Content-Type", "application/json")],
-                    body: sale.bytes))
-    }
-
     /// Mends everything, and waits until no message is due in either direction.
     private func rest() throws {
         for processor in processors { processor.tell("reset") }
         // Paystack deducts refunds only from a settlement that is large enough.
-        if processors.last?.kind == .paystack { shops[0].pay(Self.largeAmount, by: .mobileMoney) }
+        if processors.last?.kind == .paystack {
+            shops[0].pay(Counterparts.largeAmount, by: .mobileMoney)
+        }
         let calmAt = world.elapsed + .milliseconds(Self.stallMilliseconds)
         try desk.wait("the shops' requests") {
             shops.allSatisfy { $0.client.openCount == 0 } && world.elapsed >= calmAt
@@ -260,13 +214,13 @@ private final class ActRun: @unchecked Sendable {
     private func outlastStoredErrors() throws {
         let end = world.elapsed + Self.repetitionTime
         try desk.wait("Stripe's refunds") {
-            playPayers()
+            others.playPayers()
             guard world.elapsed < end else { return true }
-            return try isQuiet
+            return try others.isQuiet
                 && !GatewaySnapshot.read(gateway).payments.contains(where: isRefundingAtStripe)
         }
         guard world.elapsed >= end else { return }
-        try pass(days: 1)
+        try others.pass(days: 1)
         processors[0].tell("expire-keys")
     }
 
@@ -283,15 +237,15 @@ private final class ActRun: @unchecked Sendable {
         let end = world.elapsed + Self.repetitionTime
         do {
             try desk.wait("the messages") {
-                playPayers()
-                guard isQuiet else { return false }
+                others.playPayers()
+                guard others.isQuiet else { return false }
                 open = try GatewaySnapshot.read(gateway).payments.filter {
                     $0.nextEffect?.state == .open && !isCapturedUnasked($0)
                         && !(world.elapsed >= end && mayLackNotice($0))
                         || $0.attempts.last?.state == .pending
                         || $0.surpluses.contains { $0.isDue && !isRefundedUnasked($0) }
                 }
-                return open.isEmpty && isQuiet
+                return open.isEmpty && others.isQuiet
             }
         } catch WorldFailure.violated(let text, let elapsed) {
             let checks = try check()
@@ -311,7 +265,7 @@ private final class ActRun: @unchecked Sendable {
         guard case .capture(let attempt, _, let amount)? = payment.nextEffect?.kind else {
             return false
         }
-        return processors.flatMap(JournaledPayment.all).contains {
+        return processors.flatMap(JournaledPayment.all(at:)).contains {
             $0.attempt == payment.attempts[attempt].trace.reference && $0.isCapturedUnasked
                 && $0.captured != amount
         }
@@ -329,85 +283,21 @@ private final class ActRun: @unchecked Sendable {
         processors.reduce(0) { $0 + $1.lines.count { $0.kind == .refund } }
     }
 
-    /// Whether every notice is acknowledged.
-    private var isQuiet: Bool {
-        for processor in processors { processor.peek() }
-        return processors.allSatisfy { $0.waitingNoticeCount == 0 }
-    }
-
-    /// A processor pays out no negative balance, so a large sale brings the last rows into a batch.
     private func readLastBatches() throws {
         // Pix and Paystack end the refunds that they have accepted.
         try world.run(for: .milliseconds(400))
-        try pass(days: Self.restDayCount)
-        for processor in processors[..<2] { sellBesideGateway(at: processor, Self.largeAmount) }
-        try world.run(for: .milliseconds(1))
-        for processor in processors { processor.tell("settle") }
-        // Each day is a batch of Pix. A world begins at midnight, and lasts for seconds.
-        let yesterday = CivilDay(world.parameters.wallStart.advanced(byMilliseconds: clockLead))
-            .advanced(by: -1)
-        try desk.wait("the last batches") {
-            var names: [String?] = []
-            for case .accounts(let all) in try desk.operate({
-                try await MoneyOperations($0).ask(.books(.accounts))
-            }) {
-                names += all.map(\.last)
-            }
-            return isQuiet
-                && processors.allSatisfy { processor in
-                    let payout = processor.lines.last { $0.kind == .payout }?.payment
-                    let last = processor.kind == .pix ? "\(yesterday)" : payout
-                    return last != nil && names.contains(last)
-                }
-        }
+        try others.closeBatches(afterDays: Self.restDayCount)
         try waitForMessages()
     }
 
-    /// Moves the clocks of the processors, and returns their lead.
-    private func lead(days: Int64) -> Int64 {
-        clockLead += days * CivilDay.milliseconds
-        for processor in processors {
-            processor.perform { [clockLead] in $0.set(clockLead: clockLead) }
-        }
-        return clockLead
-    }
-
-    private func pass(days: Int64) throws {
-        let lead = lead(days: days)
-        _ = try desk.operate {
-            try await MoneyOperations($0).setTestClock(lead: lead)
-            return []
-        }
-    }
-
     private func checkLater(days: Int64) throws -> ActChecks {
-        if days > 0 { try pass(days: days) }
+        if days > 0 { try others.pass(days: days) }
         try world.run(for: .milliseconds(700))
         return try check()
     }
 
-    private func openBreaks() throws -> [ClearingBreak] {
-        var breaks: [ClearingBreak] = []
-        for case .breaks(let all) in try desk.operate({
-            try await MoneyOperations($0).ask(.breaks(areOpen: true))
-        }) {
-            breaks += all
-        }
-        return breaks
-    }
-
     private func check() throws -> ActChecks {
-        let breaks = try openBreaks()
-        var held: Int64 = 0
-        for shop in shops {
-            let balance = try shop.client.get("/v1/balance")
-            held += ["available", "pending"].flatMap { balance[$0]?.elements ?? [] }.sum("amount")
-        }
-        let books = try GatewaySnapshot.read(gateway)
-        for processor in processors { processor.peek() }
-        return ActChecks(
-            books, breaks: breaks, held: held, processors,
-            bank: try bankJournal.files().flatMap(\.lines), losesNotices: losesNotices)
+        try others.check(shops.map(\.client), losesNotices: losesNotices)
     }
 
     private func pick<Value>(_ values: [Value]) -> Value {

@@ -1,4 +1,6 @@
+import Acquirer
 import Connectors
+import ISO8583
 import Links
 import Payments
 import ProcessorHost
@@ -7,7 +9,8 @@ import Processors
 /// One payment as its processor's journal has it.
 struct JournaledPayment {
     let id: String
-    let kind: ProcessorKind
+    /// Nil for the ISO 8583 host.
+    let kind: ProcessorKind?
     /// Whether the processor pays the merchant, and not the gateway.
     let isPaidToMerchant: Bool
     /// Whether the processor has captured it without an order.
@@ -30,8 +33,31 @@ struct JournaledPayment {
         }
     }
 
+    static func all(atHost rows: [AcquirerTransaction]) -> [JournaledPayment] {
+        Dictionary(grouping: rows, by: \.key.reference).sorted { $0.key < $1.key }.compactMap {
+            id, rows in
+            let lines = rows.flatMap { row -> [ProcessorLine] in
+                guard let approval = row.approval else { return [] }
+                let moves: [(ProcessorLine.Kind, Int64)] =
+                    row.kind == .refund
+                    ? [(.refund, row.amount)]
+                    : [(.hold, row.amount), (.capture, approval.capturedAmount)]
+                return moves.map {
+                    ProcessorLine(
+                        $0, account: "", payment: id, reference: id, amount: $1,
+                        currency: row.currencyCode)
+                }
+            }
+            return lines.isEmpty
+                ? nil
+                : JournaledPayment(
+                    id: id, kind: nil, isPaidToMerchant: false, isCapturedUnasked: false,
+                    lines: lines)
+        }
+    }
+
     /// The reference of the gateway's attempt; nil for a sale that has never passed the gateway.
-    var attempt: String? { ProcessorReference(lines[0].reference)?.attempt }
+    var attempt: String? { kind == nil ? id : ProcessorReference(lines[0].reference)?.attempt }
 
     var captured: Int64 { sum(.capture) + sum(.credit) - sum(.captureFailed) }
     var refunded: Int64 { sum(.refund) - sum(.refundFailed) }
@@ -43,9 +69,14 @@ struct JournaledPayment {
 
     /// The fees that the processor has kept from its payouts.
     var fees: Int64 {
-        guard kind != .pix else { return 0 }
+        guard kind != nil, kind != .pix else { return 0 }
         return ProcessorTerms.fee(ofCharge: isElsewhere ? 0 : sum(.capture) + sum(.credit))
             + ProcessorTerms.disputeFee * Int64(count(.dispute))
+    }
+
+    var story: String {
+        let moves = lines.map { "\($0.kind) \($0.amount)\($0.reference.isEmpty ? " unasked" : "")" }
+        return "\(kind?.rawValue ?? "host") \(id): " + moves.joined(separator: ", ")
     }
 
     func sum(_ kind: ProcessorLine.Kind) -> Int64 {

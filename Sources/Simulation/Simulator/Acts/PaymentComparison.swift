@@ -179,13 +179,7 @@ struct PaymentComparison {
     }
 
     var story: String {
-        let there = theirs.map { one in
-            "\(one.kind) \(one.id): "
-                + one.lines.map {
-                    "\($0.kind) \($0.amount)\($0.reference.isEmpty ? " unasked" : "")"
-                }
-                .joined(separator: ", ")
-        }
+        let there = theirs.map(\.story)
         let effects = payment.effects.map { "\($0.kind) \($0.state)" }
         let refunds = payment.refunds.map { "\($0.amount) \($0.state)" }
         let disputes = payment.disputes.map { "\($0.amount) \($0.status)" }

@@ -271,8 +271,7 @@ final class SimulatedInjector: FaultInjector, @unchecked Sendable {
             gateway.crashAcquirer(.kill)
             return { [self] in gateway.acquirer.incarnation == nil ? "the acquirer was down" : nil }
         }
-        // Its journal is in its memory, so it only closes its port and its connections.
-        processor.perform { $0.stop() }
+        processor.takeDown()
         return { [world] in
             world.fabric.listener(at: processor.link.address) == nil ? "the acquirer was down" : nil
         }
@@ -280,10 +279,7 @@ final class SimulatedInjector: FaultInjector, @unchecked Sendable {
 
     private func restartAcquirer() {
         guard let processor else { return gateway.restartAcquirer() }
-        processor.perform { host in
-            guard host.address == nil else { return }
-            do { try host.start() } catch { processor.process.halted("\(error)") }
-        }
+        processor.bringUp()
     }
 
     private func tellAcquirer(_ line: String) {

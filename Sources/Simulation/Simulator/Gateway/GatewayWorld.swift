@@ -23,7 +23,7 @@ import Vault
 /// disk, the network, the clock and the channels between nodes.
 final class GatewayWorld {
     let world: World
-    let nodes: [SimulatedNode]
+    private(set) var nodes: [SimulatedNode]
     /// If there are any, clients reach the nodes through them.
     private(set) var edges: [SimulatedEdge] = []
     let acquirer: SimulatedProcess
@@ -206,7 +206,8 @@ final class GatewayWorld {
                 options: hostOptions,
                 journal: acquirerJournal, loop: incarnation.loop, network: incarnation.network,
                 worker: incarnation.makeWorker(), halt: incarnation.halt,
-                office: otherLinks == nil ? folders?.office(of: incarnation, isBank: false) : nil)
+                office: folders?.otherSources == nil
+                    ? folders?.office(of: incarnation, isBank: false) : nil)
             self.host = host
             incarnation.loop.start(host) { host in
                 do throws(AcquirerHostError) {
@@ -256,6 +257,14 @@ final class GatewayWorld {
         let second = try node.makeSecond(shardCount: shardCount)
         second.start(settings)
         return second
+    }
+
+    /// Starts a restored cluster on new machines, which clients ask from now on.
+    func startCopy(named name: String, restoredTo point: RestorePoint) throws {
+        let cluster = ClusterID(world.random.next() | 1)
+        nodes = try nodes.map { try $0.makeCopy(named: name, of: cluster) }
+        newestTopology = Topology()
+        for node in nodes { node.start(settings, restoredTo: point) }
     }
 
     private static func founderCount(

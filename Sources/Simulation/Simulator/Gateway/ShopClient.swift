@@ -63,10 +63,15 @@ final class ShopClient {
                 body: isQuery ? "" : parameters, origin: origin), answered)
     }
 
+    private func asksForRetry(_ response: APIResponse) -> Bool {
+        guard response.status == 409 else { return [429, 503].contains(response.status) }
+        return JSONText(response.body)?["error"]?["code"]?.text != "duplicate_of_adopted_payment"
+    }
+
     /// To any node, until the answer is definite.
     private func send(_ message: ClientMessage, _ answered: @escaping (JSONText) -> Void) {
         gateway.ask(gateway.pickNode(&random), message) { [self] response, _ in
-            guard let response, ![409, 429, 503].contains(response.status) else {
+            guard let response, !asksForRetry(response) else {
                 return gateway.schedule(after: .milliseconds(700)) { self.send(message, answered) }
             }
             if response.status != 200, !refusals.contains(response.status) {

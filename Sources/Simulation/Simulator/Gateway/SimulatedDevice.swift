@@ -92,10 +92,10 @@ package final class SimulatedDevice {
     }
 
     /// Queues one sale; nothing before it is ready.
-    package func sell() {
+    package func sell(_ price: Int64? = nil) {
         guard let enrollment, !isClosed else { return }
         let number = UInt64(sales.count + 1)
-        let amount = Int64.random(in: 100...5000, using: &random)
+        let amount = price ?? Int64.random(in: 100...5000, using: &random)
         let header = SaleHeader(
             device: enrollment.id, number: number,
             queueStart: (sales.last { $0.result != nil }?.number ?? 0) + 1,

@@ -123,6 +123,22 @@ final class SimulatedNode: @unchecked Sendable {
             world, plan.placing([plan.ownName: address]), shardCount: shardCount, secondName: name)
     }
 
+    /// The founder that takes this node's place in another cluster, all in one jurisdiction.
+    func makeCopy(named prefix: String, of cluster: ClusterID) throws -> SimulatedNode {
+        let nodes = plan.nodes.enumerated().map { place, node in
+            let (name, profile) = ("\(prefix)-node\(place + 1)", node.profile)
+            return ClusterPlan.Node(
+                id: node.id, name: name, region: profile.region, zone: profile.zone,
+                jurisdiction: profile.jurisdiction, address: SocketAddress(host: name, port: 7000))
+        }
+        let own = nodes.first { $0.id == plan.own.id }!.profile.name
+        return try SimulatedNode(
+            world,
+            ClusterPlan(
+                cluster: cluster, ownName: own, nodes: nodes, replicaCount: plan.replicaCount),
+            shardCount: shardCount)
+    }
+
     /// The store of the node, which runs.
     var openStore: StateStore {
         get throws {
@@ -153,8 +169,9 @@ final class SimulatedNode: @unchecked Sendable {
         loop.start(running) { try? await request($0) }
     }
 
-    func start(_ settings: Settings) {
-        watch = settings.links
+    func start(_ settings: Settings, restoredTo point: RestorePoint? = nil) {
+        // A restored cluster counts the terms of its links anew.
+        (restorePoint, watch) = (point, point == nil ? settings.links : nil)
         hooks = settings.hooks
         archive = settings.archive
         folders = settings.folders

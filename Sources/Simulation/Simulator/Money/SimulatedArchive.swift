@@ -17,6 +17,7 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
     private var random: SeededRandom
     var isFaulty = true
     var isDown = false
+    private var newestLog: String?
 
     init(_ world: World) { random = world.makeRandom("archive") }
 
@@ -32,6 +33,7 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
     func put(_ bytes: [UInt8], as name: String) throws {
         try mayFail()
         objects[name] = bytes
+        if name.contains("/log/") { newestLog = name }
         try mayFail()
     }
 
@@ -42,6 +44,13 @@ final class SimulatedArchive: ObjectStore, @unchecked Sendable {
     }
 
     func remove(_ name: String) { objects[name] = nil }
+
+    /// Leaves half of the log's last object, as an interrupted copy of the archive does.
+    func cutNewestLog() {
+        if let newestLog, let count = objects[newestLog]?.count {
+            objects[newestLog]?.removeLast(count / 2)
+        }
+    }
 
     /// Entries that a head counts as archived, and that are not. The next backup would mend them.
     func holes(seenBy node: SimulatedNode) throws -> [String] {

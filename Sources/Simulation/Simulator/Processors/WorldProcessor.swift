@@ -141,6 +141,16 @@ final class WorldProcessor: @unchecked Sendable {
         process.incarnation?.loop.start(host) { await $0.take([request]) { _ in } }
     }
 
+    /// Its journal is in its memory, so it only closes its port and its connections.
+    func takeDown() { perform { $0.stop() } }
+
+    func bringUp() {
+        perform { [unowned self] host in
+            guard host.address == nil else { return }
+            do { try host.start() } catch { process.halted("\(error)") }
+        }
+    }
+
     /// Performs a line of its control port.
     func tell(_ line: String) {
         perform { [unowned self] host in

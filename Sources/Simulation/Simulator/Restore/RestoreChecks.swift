@@ -1,0 +1,83 @@
+import Clearing
+import Payments
+import Processors
+
+/// Holds each order against the books of the counterparts, after the operator has refunded the
+/// doubles that breaks have named.
+struct RestoreChecks {
+    let money: ActChecks
+    let book: OrderBook
+    let bank: [ClearingLine]
+    /// All breaks of the kind `double` that the operator has seen.
+    let doubles: [ClearingBreak]
+    /// Payments whose answers were given before a moment that the archive has.
+    let archived: [String]
+    /// Whether the links promise that not even a named double charge occurs.
+    let chargesOnce: Bool
+
+    var violations: [String] {
+        let ids = Set(money.payments.map { "\($0.payment.id)" })
+        return book.orders.compactMap(fault) + payoutFaults + money.violations
+            + archived.filter { !ids.contains($0) }.map { "P1 \($0) was archived, and is gone" }
+    }
+
+    private func fault(of order: OrderBook.Order) -> String? {
+        let charges = money.journaled.filter {
+            $0.attempt != nil && $0.captured > 0 && order.has(amount: $0.lines[0].amount)
+        }
+        let payments = money.payments.filter {
+            order.has(amount: $0.payment.terms.amount.minorUnits)
+        }
+        return fault(of: order, charges, payments).map {
+            "\($0): the order of \(order.amount), told as \(order.payments), has "
+                + "\(charges.map(\.story)) and \(payments.map { "\($0.payment.id) \($0.story)" })"
+        }
+    }
+
+    private func fault(
+        of order: OrderBook.Order, _ charges: [JournaledPayment], _ payments: [PaymentComparison]
+    ) -> String? {
+        guard payments.allSatisfy({ $0.payment.merchant == order.merchant }) else {
+            return "P2 another merchant has the payment"
+        }
+        guard !charges.isEmpty else { return nil }
+        // The shops refund only parts, and the operator only what a break has named.
+        let kept = charges.filter { $0.captured > $0.refunded }
+        if kept.count > 1 { return "P2 charged twice and not named" }
+        if kept.isEmpty { return "P2 the only charge was refunded as a double" }
+        if chargesOnce, charges.count > 1 { return "P2 charged twice at a link that promises once" }
+        if !order.has(amount: kept[0].captured) { return "P2 captured twice" }
+        let refunds = kept[0].lines.filter { $0.kind == .refund }.map(\.amount)
+        // A repetition waits for the window, and is refused after it.
+        if Set(refunds).count < refunds.count { return "P2 refunded twice" }
+        let shown = payments.flatMap(\.theirs).map(\.id)
+        if !charges.allSatisfy({ shown.contains($0.id) }) { return "P1 no payment has the charge" }
+        return payments.contains(where: isFailedByGuess) ? "P1 paid, and shown as failed" : nil
+    }
+
+    /// A retry whose own message to the host was reversed has rightly failed.
+    private func isFailedByGuess(_ one: PaymentComparison) -> Bool {
+        guard one.payment.statusName == .requiresPaymentMethod else { return false }
+        guard let last = one.payment.attempts.last, case .reversed = last.state else { return true }
+        return last.arrangement != nil
+    }
+
+    private var payoutFaults: [String] {
+        let paid = bank.acceptedPayouts
+        let named = doubles.map(\.subject)
+        var found = book.payouts.compactMap { amount -> String? in
+            let ids = paid.filter { $0.amount == amount }.map(\.reference).sorted()
+            return ids.count - 1 > ids.count(where: named.contains)
+                ? "P2 the payout of \(amount) was paid as \(ids), and no break names that" : nil
+        }
+        if Set(paid.map(\.reference)).count < paid.count {
+            found.append("P2 an order was paid twice")
+        }
+        // Refunds may follow a payout, so only the captures bound it.
+        let (sum, captured) = (
+            paid.reduce(0) { named.contains($1.reference) ? $0 : $0 + $1.amount },
+            money.journaled.reduce(0) { $1.attempt == nil ? $0 : $0 + $1.captured }
+        )
+        return found + (sum > captured ? ["P6 \(sum) were paid out of \(captured)"] : [])
+    }
+}

@@ -1,0 +1,85 @@
+import Clearing
+import Node
+import Payments
+import Primitives
+import Treasury
+
+/// Ends the breaks that a restore leaves, with the commands of the manual. It asks a counterpart
+/// about a line or an attempt, but refunds only what the gateway names as a double.
+final class RestoreOperator {
+    private let gateway: GatewayWorld
+    private let others: Counterparts
+    private let book: OrderBook
+    private var desk: SimulatedOperator { SimulatedOperator(gateway: gateway) }
+    private(set) var doubles: [ClearingBreak] = []
+    private(set) var cases: [String] = []
+
+    init(_ gateway: GatewayWorld, _ others: Counterparts, _ book: OrderBook) {
+        (self.gateway, self.others, self.book) = (gateway, others, book)
+    }
+
+    /// The sources whose records have not passed the window.
+    func doubts() throws -> [String] {
+        var open: [String] = []
+        for case .doubts(let all) in try desk.operate({
+            try await MoneyOperations($0).ask(.window(.doubts(source: nil)))
+        }) {
+            open += all.filter(\.isOpen).map(\.source)
+        }
+        return open
+    }
+
+    /// Returns whether there was anything to do.
+    func endBreaks() throws -> Bool {
+        let count = cases.count
+        for found in try others.openBreaks() {
+            if let name = try end(found) { cases.append(name) }
+        }
+        return cases.count > count
+    }
+
+    private func end(_ found: ClearingBreak) throws -> String? {
+        let (id, commands) = (found.id, found.commands)
+        if found.kind == .double {
+            if !doubles.contains(where: { $0.id == id }) { doubles.append(found) }
+            if commands.contains(.refund) { return try end(id, .refund, as: "double_refunded") }
+            guard found.difference == nil else { return nil }
+            _ = try desk.operate { try await MoneyOperations($0).ask(.resolve(id: id, note: "")) }
+            return "double_named"
+        }
+        if commands.contains(.adopt), let amount = found.difference?.minorUnits,
+            let order = book.orders.first(where: { $0.has(amount: amount) })
+        {
+            return try end(id, .adopt(order.merchant), as: "line_given_to_its_merchant")
+        }
+        if HeldOrder(breakID: id) != nil, gateway.world.random.chance(1, in: 2) {
+            return try end(id, .fail, as: "held_order_failed")
+        }
+        guard try HeldOrder(breakID: id) != nil || commands.contains(.resend) && isUnknown(found)
+        else { return nil }
+        _ = try desk.operate {
+            _ = try await MoneyOperations($0).resend(id, note: "they have none")
+            return []
+        }
+        return "order_sent_again"
+    }
+
+    /// Whether the bank has no such order, or no processor has money of the payment's order.
+    private func isUnknown(_ found: ClearingBreak) throws -> Bool {
+        guard let (id, _) = ClearingBreak.close(ofID: found.id) else {
+            return try !others.bankLines().contains { $0.reference == found.subject }
+        }
+        let payment = try GatewaySnapshot.read(gateway).payments.first { $0.id == id }
+        return !others.processors.flatMap(JournaledPayment.all(at:)).contains {
+            $0.captured > 0 && $0.captured == payment?.terms.amount.minorUnits
+        }
+    }
+
+    private func end(_ id: String, _ action: BreakAction, as name: String) throws -> String? {
+        let answers = try desk.operate {
+            [.break(try await MoneyOperations($0).end(id, action, note: "after the restore"))]
+        }
+        gateway.note("\(id): \(answers)")
+        return if case .break(.done)? = answers.first { name } else { nil }
+    }
+}

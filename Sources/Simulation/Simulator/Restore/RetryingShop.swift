@@ -1,0 +1,159 @@
+import Payments
+import Primitives
+
+/// The orders of all shops and devices. Each has an amount of its own, by which the books of a
+/// counterpart tell it whatever the gateway has lost.
+final class OrderBook {
+    struct Order {
+        let merchant: MerchantID
+        let amount: Int64
+        /// The ids that its shop was told.
+        var payments: [String] = []
+
+        /// The amount of its capture, if that is partial.
+        var part: Int64 { amount - 200 }
+
+        func has(amount found: Int64) -> Bool { found == amount || found == part }
+    }
+
+    var orders: [Order] = []
+    /// The amounts of payouts by hand, which no scheduled one has.
+    var payouts: [Int64] = []
+
+    /// Returns its place. Amounts are whole shillings.
+    func add(for merchant: MerchantID, atLeast base: Int64 = 2000) -> Int {
+        orders.append(Order(merchant: merchant, amount: base + 400 * Int64(orders.count)))
+        return orders.count - 1
+    }
+}
+
+/// A shop that sells, captures, refunds and asks for payouts, each under the key of its order. It
+/// repeats a request until that is answered, and some that were.
+final class RetryingShop {
+    let client: ShopClient
+    private let merchant: MerchantID
+    private let book: OrderBook
+    private let currency: String
+    /// The method beside cards, if there is one.
+    private let regional: Instrument.Kind?
+    private var holds: [(id: String, place: Int)] = []
+    private var sales: [(id: String, place: Int)] = []
+    private var refundCounts: [Int: Int64] = [:]
+    private var answered: [() -> Void] = []
+
+    /// They leave a part of the smallest order.
+    private static let refundCountMax: Int64 = 3
+
+    init(
+        _ gateway: GatewayWorld, _ account: (id: MerchantID, secretKey: String), _ book: OrderBook,
+        currency: String, regional: Instrument.Kind?
+    ) {
+        (merchant, self.book, self.currency, self.regional) = (account.id, book, currency, regional)
+        client = ShopClient(gateway, origin: WorldBalancer.origin, secretKey: account.secretKey)
+        client.refusals += [404, 409]
+    }
+
+    /// Begins one thing, whatever is still in flight.
+    func act() {
+        switch Int.random(in: 0..<12, using: &client.random) {
+        case 0...2 where !holds.isEmpty: capture()
+        case 3...5 where !sales.isEmpty: refund()
+        case 6 where currency == "usd":
+            let amount = 101 + 10 * Int64(book.payouts.count)
+            book.payouts.append(amount)
+            send("/v1/payouts", "amount=\(amount)&currency=usd", key: "payout-\(amount)")
+        default: pay(by: client.random.chance(1, in: 3) ? regional : nil)
+        }
+    }
+
+    /// One of the last requests, which a restore is most likely to have lost.
+    func repeatAnswered() { client.pick(Array(answered.suffix(8)))?() }
+
+    /// - Parameter kind: nil for a card.
+    func pay(by kind: Instrument.Kind?, atLeast base: Int64 = 2000) {
+        let place = book.add(for: merchant, atLeast: base)
+        let capture = client.random.chance(1, in: 3) ? "manual" : "automatic"
+        let method =
+            kind.map { "payment_method_types[]=\($0.name)&" + MethodShop.method($0) }
+            ?? "payment_method=pm_card_visa&capture_method=\(capture)"
+        let body = "amount=\(book.orders[place].amount)&currency=\(currency)&confirm=true&" + method
+        send("/v1/payment_intents", body, key: "order-\(place)") { [unowned self] payment in
+            guard let id = payment["id"]?.text else { return }
+            book.orders[place].payments.append(id)
+            if payment["status"]?.text == "requires_capture" {
+                holds.append((id, place))
+            } else {
+                sales.append((id, place))
+            }
+        }
+    }
+
+    private func capture() {
+        let (id, place) = holds.removeFirst()
+        let part = place % 3 == 0 ? "amount_to_capture=\(book.orders[place].part)" : ""
+        send("/v1/payment_intents/\(id)/capture", part, key: "capture-\(place)") {
+            [unowned self] _ in sales.append((id, place))
+        }
+    }
+
+    /// The refunds of an order differ in their amounts.
+    private func refund() {
+        guard let (id, place) = client.pick(sales),
+            case let number = refundCounts[place, default: 0] + 1, number <= Self.refundCountMax
+        else { return }
+        refundCounts[place] = number
+        let body = "payment_intent=\(id)&amount=\(100 * number)"
+        send("/v1/refunds", body, key: "refund-\(place)-\(number)")
+    }
+
+    private func send(
+        _ path: String, _ body: String, key: String, _ then: @escaping (JSONText) -> Void = { _ in }
+    ) {
+        client.send("POST", path, body, key: key) { [self] answer in
+            answered.append { [unowned self] in client.send("POST", path, body, key: key, then) }
+            then(answer)
+        }
+    }
+}
+
+/// A merchant's program that asks each second for the events behind the newest that it knows.
+final class EventPoller {
+    private unowned let gateway: GatewayWorld
+    private let client: ShopClient
+    private var cursor: String?
+    private var seen: Set<[String?]> = []
+    private var pollCount = 0
+
+    init(_ gateway: GatewayWorld) {
+        self.gateway = gateway
+        client = ShopClient(gateway)
+        client.refusals = []
+    }
+
+    func poll() {
+        let query = "limit=100" + (cursor.map { "&ending_before=\($0)" } ?? "")
+        client.send("GET", "/v1/events", query) { [self] page in
+            let events = page["data"]?.elements ?? []
+            seen.formUnion(events.map(Self.identity))
+            cursor = events.first?["id"]?.text ?? cursor
+            if page["has_more"] != .bool(true) { pollCount += 1 }
+            gateway.schedule(after: .seconds(1), poll)
+        }
+    }
+
+    func violations() throws -> [String] {
+        let all = try client.list("/v1/events").map(Self.identity)
+        // The poll that is under way may be older than the list.
+        let count = pollCount + 2
+        _ = try gateway.world.run(limit: gateway.elapsed + .seconds(30)) {
+            pollCount >= count
+        }
+        let missed = all.filter { !seen.contains($0) }
+        return missed.isEmpty ? [] : ["P8 the poller missed \(missed.count), as \(missed[0])"]
+    }
+
+    /// An id that a copy gives to another event counts as missed.
+    private static func identity(_ event: JSONText) -> [String?] {
+        [event["id"]?.text, event["type"]?.text, event["data"]?["object"]?["id"]?.text]
+    }
+}

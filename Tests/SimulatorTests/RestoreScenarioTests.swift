@@ -1,0 +1,27 @@
+import Simulator
+import Testing
+
+@Suite struct RestoreScenarioTests {
+    @Test("no money moves twice without a name, at any kind of link", .tags(.long))
+    func seeds() throws {
+        var seen: Set<String> = []
+        for seed in 3...24 as ClosedRange<UInt64> {
+            let verdict = try RestoreScenario.run(seed: seed)
+            #expect(verdict.violations == [], "seed \(seed)")
+            seen.formUnion(verdict.counts.keys)
+        }
+        let paths =
+            ["iso8583", "stripe", "adyen", "pix", "paystack"].map { "link_\($0)" } + [
+                "restored_latest", "restored_earlier", "second_restore", "original_returned",
+                "leader_killed", "counterparts_dark", "charge_adopted", "double_refunded",
+                "paid_out",
+            ]
+        #expect(paths.filter { !seen.contains($0) } == [])
+    }
+
+    @Test("two seeds keep every promise, and one goes the same way twice") func replay() throws {
+        let verdicts = try [11, 2, 11].map { try RestoreScenario.run(seed: $0) }
+        #expect(verdicts.flatMap(\.violations) == [])
+        #expect(verdicts[0].traceHash == verdicts[2].traceHash)
+    }
+}
