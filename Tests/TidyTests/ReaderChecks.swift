@@ -12,7 +12,8 @@ enum ReaderChecks {
     private static let fixedDates = [
         "ISO20022/Reports/", "Sources/Simulation/Bank/", "Sources/Simulation/Processors/",
         "PixBooks.swift", "FileJournal.swift", "Examiner.swift", "FilingsPage.swift",
-        "TotalsPage.swift", "Form1099K.swift", "WebTime.swift",
+        "TotalsPage.swift", "Form1099K.swift", "WebTime.swift", "BookAccount.swift",
+        "RowCounter.swift",
     ]
 
     /// Code that looks for a byte order mark, or that opens a file and decodes bytes by itself.

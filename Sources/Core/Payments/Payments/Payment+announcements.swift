@@ -92,20 +92,8 @@ extension Payment {
             // The first use of its key has the money: a failure would make the shop charge again.
             if case .canceled? = next, attempts[number].refusal == .keyUsed { return [] }
             return failure(of: number, next: next)
-        // A second success could make the shop deliver twice.
-        case .captured(let capture) where hasReplacedCapture:
-            return [Announcement(.chargeCaptured, capture.attempt)]
-        case .captured(let capture) where isSaleInTwoSteps(capture.attempt):
-            return [
-                Announcement(.chargeSucceeded, capture.attempt), Announcement(.paymentSucceeded),
-            ]
         case .captured(let capture):
-            let isOver = if case .succeeded = status { true } else { false }
-            return [
-                Announcement(
-                    isOver || !tellsAll ? .chargeCaptured : .chargeUpdated, capture.attempt),
-                Announcement(isOver ? .paymentSucceeded : .paymentCapturableUpdated),
-            ]
+            return announcements(ofCaptureIn: capture.attempt, tellsAll)
         case .released:
             if case .captureFailed? = next { return [] }
             let charge = tellsAll ? [Announcement(.chargeCaptured, attempts.count - 1)] : []
@@ -157,6 +145,19 @@ extension Payment {
             .settled, .updated, .cleared, .challengePassed, .processor, .quoted, .deferral:
             return []
         }
+    }
+
+    private func announcements(ofCaptureIn attempt: Int, _ tellsAll: Bool) -> [Announcement] {
+        // A second success could make the shop deliver twice.
+        if hasReplacedCapture { return [Announcement(.chargeCaptured, attempt)] }
+        if isSaleInTwoSteps(attempt) {
+            return [Announcement(.chargeSucceeded, attempt), Announcement(.paymentSucceeded)]
+        }
+        let isOver = if case .succeeded = status { true } else { false }
+        return [
+            Announcement(isOver || !tellsAll ? .chargeCaptured : .chargeUpdated, attempt),
+            Announcement(isOver ? .paymentSucceeded : .paymentCapturableUpdated),
+        ]
     }
 
     private func isSaleInTwoSteps(_ attempt: Int) -> Bool {
