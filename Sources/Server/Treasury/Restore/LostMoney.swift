@@ -324,6 +324,11 @@ struct LostMoney {
         guard let doubt = shard.window["\(source)"],
             let link = shard.routing.links?.options(of: source.link)
         else { throw .broken(.state, "no restore has lost anything at \(source)") }
+        // Later lines and notices would look for it in the sender's family.
+        let sender = GroupID(AcquirerTrace.shard(ofReference: reference) ?? 0)
+        guard shard.place.directory.slots.family(of: sender).contains(shard.group) else {
+            throw .broken(.state, "it is of shard \(sender.rawValue), which never had \(merchant)")
+        }
         guard await treasury.attempt(reference, at: link.name) == nil,
             await !replica.sweepRecord().movements.covers(attempt: reference, at: link.name)
         else { throw .broken(.state, "another payment has, or has had, this reference") }
