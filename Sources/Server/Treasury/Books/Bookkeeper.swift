@@ -39,22 +39,22 @@ struct Bookkeeper {
                 await treasury.prefetch(
                     portion.entries.compactMap { $0.line.reference?.attempt }, at: link.name)
                 if shard.window["\(source)"] != nil {
-                    let lines = portion.entries.map(\.line)
-                    let isAdopted = await treasury.inLane {
-                        (try? await LostMoney(treasury: $0).adoptUnknown(in: lines, of: source))
-                            != nil
-                    }
-                    guard isAdopted else { return nil }
+                    await treasury.enterLane()
+                    defer { treasury.leaveLane() }
+                    do {
+                        try await LostMoney(treasury: treasury).adoptUnknown(
+                            in: portion.entries.map(\.line), of: source)
+                    } catch { return nil }
                 }
                 if link.methods != [.card] { await payCustomers(in: portion, of: source) }
                 await commit(portion, of: source, link, isAgreed: isAgreed)
             }
             return .accounts([await account(source)])
         case .adopt(let records):
-            guard await !shard.isClosed,
-                await treasury.inLane({ await LostMoney(treasury: $0).adopt(listed: records) })
-            else { return nil }
-            return .accounts([])
+            guard await !shard.isClosed else { return nil }
+            await treasury.enterLane()
+            defer { treasury.leaveLane() }
+            return await LostMoney(treasury: treasury).adopt(listed: records) ? .accounts([]) : nil
         case .changeOver(let source, let step):
             shard.host.noteInUse(.processorActs)
             return await change(source) { account in

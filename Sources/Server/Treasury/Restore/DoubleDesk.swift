@@ -31,10 +31,16 @@ struct DoubleDesk {
         guard await shard.openedAt != nil, shard.host.clusterVersion.supports(.windowOfDoubt) else {
             return
         }
-        while await treasury.inLane({ await DoubleDesk(treasury: $0).checkPage() }) {}
+        while await inLane({ await checkPage() }) {}
         for found in await replica.openBreaks() where !shard.hasEnded {
             if let line = found.line { await review(found, line) }
         }
+    }
+
+    private func inLane<Value>(_ work: () async -> Value) async -> Value {
+        await treasury.enterLane()
+        defer { treasury.leaveLane() }
+        return await work()
     }
 
     private func rows(of list: String, ranks: ClosedRange<Int64>? = nil, limit: Int = pageSize)
@@ -135,10 +141,9 @@ struct DoubleDesk {
             next.twin = twin.payment
             next.markDouble("\(twin.payment) has the same amount, and was made after the restore")
         }
-        let marked = next
-        await treasury.inLane {
-            if await $0.replica.clearingBreak(found.id) == found {
-                await $0.store([.break(marked)])
+        await inLane {
+            if await replica.clearingBreak(found.id) == found {
+                await treasury.store([.break(next)])
             }
         }
     }
@@ -179,8 +184,8 @@ struct DoubleDesk {
             id = adopted
         }
         guard let id else { return nil }
-        return await treasury.inLane {
-            await DoubleDesk(treasury: $0).refund(id, beside: other, note: note, isTrial: isTrial)
+        return await inLane {
+            await refund(id, beside: other, note: note, isTrial: isTrial)
         }
     }
 
