@@ -205,7 +205,7 @@ extension CheckedAccount.Result {
             case .accepted(_, .some): "needs an action of the customer"
             case .accepted: "was accepted, but no notice has told its result"
             case .received: "was paid"
-            case .rejected: "was rejected"
+            case .rejected, .keyUsed: "was rejected"
             case .notFound: "has found nothing to close"
             case .unknown where refusal != nil: "has failed"
             case .unknown, .prepared, .follow: "has an answer that the connector cannot read"
