@@ -220,10 +220,12 @@ extension ShardGateway {
         let (lost, sequence) = (
             ProcessorNotice(told.reference, told.ifLost ?? told.fact), told.reference.sequence
         )
-        guard case .attempt(let place)? = await replica.fetch(key) else {
-            return await treasury?.adopt(lost: lost, from: source) == true ? nil : false
+        if await replica.fetch(key) == nil {
+            guard await treasury?.adopt(lost: lost, from: source) == true else { return false }
         }
-        guard told.ifLost != nil, place.created < doubt.end,
+        // Another notice may have adopted the attempt first, and without this order.
+        guard told.ifLost != nil, case .attempt(let place)? = await replica.fetch(key),
+            place.created < doubt.end,
             let payment = await replica.payment(place.payment),
             !payment.attempts.contains(where: { $0.trace.sequence == sequence }),
             !payment.effects.contains(where: { $0.trace.sequence == sequence }),
