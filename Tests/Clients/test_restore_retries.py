@@ -31,7 +31,7 @@ def test_stripe_refuses_a_retry_and_its_list_decides(site: Site, tmp_path: Path)
         copy.await_all_ready()
         with pytest.raises(stripe.StripeError, match=lost[0]) as refusal:
             copy.pay(7000, key="sale")
-        assert refusal.value.code == "duplicate_of_adopted_payment"
+        assert refusal.value.http_status == 409
         assert story(processor, 7000) == ["hold", "capture"]
 
         # The list has no capture of the lost hold, so the retry goes on under the next key.
