@@ -312,7 +312,7 @@ upgrade: $(RELEASES)/$(RELEASE)/sunny build setup ## Upgrade from RELEASE under 
 	cd Tests/Clients && SUNNY_BIN="$(BINARY)" SUNNY_RELEASED="$<" \
 	  "$(abspath $(SUNNY_VENV))/bin/python" -m pytest -q test_upgrade.py test_rolling_upgrade.py \
 	  $(if $(filter $(LAST_RELEASE),$(RELEASE)),test_releases.py) \
-	  $(if $(filter 1c29f23a,$(RELEASE)), \
+	  $(if $(filter 1c29f23a,$(RELEASE)), test_releases.py::test_an_older_blue_node_is_compared_too \
 	    test_processor_books.py::test_a_batch_that_the_release_has_begun_is_booked_once)
 
 .PHONY: growth

@@ -12,7 +12,7 @@ SECTIONS = [
     "monitoring: {listen: '127.0.0.1:0', token_file: absent}",
     "monitoring: {listen: '127.0.0.1:0', certificate: a, key: b, client_authorities: absent}",
     "traces: {endpoint: 'http://127.0.0.1:1', headers_file: absent}",
-    "proxy: {url: 'http://127.0.0.1:1', credentials_file: absent}",
+    "proxy: {address: 'http://127.0.0.1:1', credentials_file: absent}",
     "webhooks: {authorities: absent}",
     "firewall: {countries: absent}",
     "firewall: {crowdsec: {url: 'http://127.0.0.1:1', key_file: absent}}",
@@ -47,7 +47,7 @@ def test_a_vault_without_keys_and_a_file_in_place_of_the_data_are_found(tmp_path
     assert "sunny vault" in refused(78, "config", "check", file)
     must("vault", "init", "--config", file)
     must("config", "check", file)
-    file.write_text(file.read_text().replace("directory: data", "directory: node.yaml/data"))
+    file.write_text(file.read_text().replace("directory: data", "directory: node.yaml"))
     assert "no folder" in refused(78, "config", "check", file)
 
 

@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import subprocess
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -236,5 +237,41 @@ def test_an_older_member_takes_no_edge_for_a_peer(tmp_path: Path) -> None:
             status, _, reason = read_page(edge.admin + "/healthz")
             assert status == 503 and "certificate" in reason, reason
         assert pay(cluster.clients()[0]).status == "succeeded"
+    finally:
+        cluster.stop()
+
+
+@pytest.mark.skipif(not RELEASED, reason="needs an older release: make upgrade")
+def test_an_older_blue_node_is_compared_too(tmp_path: Path) -> None:
+    assert RELEASED
+    if subprocess.run([RELEASED, "release", "--help"], capture_output=True, check=False).returncode:
+        pytest.skip("that release shows too little of its file")
+    cluster = MadeCluster(tmp_path, "eu-1@eu", program=RELEASED)
+    file = cluster.shop / "eu-1/node.yaml"
+    plain = file.read_text()
+    SiteCluster.configure(
+        file,
+        backup={"destination": str(tmp_path / "backups")},
+        banks=[{"name": "bank", "mode": "test", "folder": str(tmp_path / "bank")}],
+        links=[
+            {"name": name, "mode": "test", "address": cluster.acquirer_address}
+            for name in ("acquirer", "spare")
+        ],
+    )
+    try:
+        blue = ("--admin", cluster.start().node_called("eu-1")["admin"])
+        eventually(lambda: must("release", "status", *blue)["version"] >= 17, within=START_SECONDS)
+        must("release", "begin", *blue)
+        file.write_text(plain)
+        cluster.program = binary()
+        green = ("--admin", cluster.node_called(cluster.join("eu-2@eu"))["admin"])
+        cluster.await_all_ready()
+        without = "--without backups --without bank --without spare"
+        for asked in (blue, green):
+            assert without in refusal(78, "switch", *asked)
+        must("release", "switch", *without.split(), *green)
+        must("release", "finish", *without.split(), *green)
+        assert "was finished" in refusal(1, "abort", *green)
+        cluster.kill("eu-1")
     finally:
         cluster.stop()
