@@ -45,7 +45,7 @@ def test_old_work_waits_after_a_start_until_an_operator_overrides(site: Site) ->
     must("backup", "resume", *cluster.asked)
     eventually(lambda: refunded(site, 1000) == 1)
     assert not waits(cluster)
-    assert "/admin/backups/resume" in json.dumps(must("audit", *cluster.asked))
+    assert "backups resume" in json.dumps(must("audit", *cluster.asked))
 
 
 def test_a_node_that_rejoins_does_not_wait_for_the_archive(site: Site) -> None:
@@ -53,7 +53,7 @@ def test_a_node_that_rejoins_does_not_wait_for_the_archive(site: Site) -> None:
     cluster.back_up()
     unmount(site)
     cluster.kill("eu-1")
-    cluster.start()
+    cluster.start_node("eu-1")
     eventually(lambda: not waits(cluster))
 
 
@@ -85,7 +85,7 @@ def test_a_refused_copy_leaves_the_original_usable_and_only_one_opens(site: Site
     second, third = (SiteCluster(site, like=original).restore("--backup", backup) for _ in range(2))
     report = must("reconcile", *second.asked, *word)["original"]
     assert (report["state"], len(report["cut_off"])) == ("shut_out", 2)
-    assert "/admin/restore/original-is-off" in json.dumps(must("audit", *second.asked))
+    assert "restore original-is-off" in json.dumps(must("audit", *second.asked))
     assert "still runs" in refused(75, "reconcile", *third.asked, *word)
 
 
