@@ -2,9 +2,10 @@
 
     make bench-snapshot ARGS="--gib 17"
 
-Fills the only shard of one node with files of evidence, and adds a second node. That is killed at
-a third of the transfer, and stays down until the leader has compacted its log. The temporary
-folder needs 3.2 times the size, and 2 GiB: both states, and the leader's snapshot.
+Fills the first of one node's two shards with files of evidence, and adds a second node, to which
+that shard moves. The learner is killed at a third of the transfer, and stays down until the leader
+has compacted its log. The temporary folder needs 3.2 times the size, and 2 GiB: both states, and
+the leader's snapshot.
 """
 
 import argparse
@@ -57,8 +58,12 @@ def operate(cluster: MadeCluster, *arguments: object) -> Any:
 
 
 def new_key(cluster: MadeCluster) -> str:
-    shop = operate(cluster, "merchants", "create", "--name", "Shop", "--key-requests", 60_000)
-    return shop["secret_key"]
+    """The key of a new merchant of the first shard."""
+    last = int(cluster.page(LEADER)["shards"][0]["slots"].split("-")[1])
+    while True:
+        shop = operate(cluster, "merchants", "create", "--name", "Shop", "--key-requests", 60_000)
+        if int(shop["merchant"]["id"].removeprefix("acct_")[:3], 32) <= last:
+            return shop["secret_key"]
 
 
 def upload(cluster: MadeCluster, count: int) -> None:
@@ -175,12 +180,13 @@ def transfer(cluster: MadeCluster, payments: Payments) -> None:
     cluster.start_node(LEARNER)
     payments.phase, down = "while it is sent", time.monotonic() - killed
 
-    await_snapshot(cluster, 1)
     while not facts(cluster, LEADER, "delivered"):
         await_snapshot(cluster, 1)
         time.sleep(0.1)
     took = time.monotonic() - made - down
-    cluster.await_replicas(2)
+    payments.phase = "while the learner takes over"
+    while cluster.page(LEARNER)["shards"][0]["role"] != "leader":
+        time.sleep(0.1)
     [resumed], [delivered] = facts(cluster, LEARNER, "resumed"), facts(cluster, LEADER, "delivered")
     assert len(facts(cluster, LEADER, "made")) == 1
     # Only the block that was incomplete is sent again.
@@ -189,14 +195,14 @@ def transfer(cluster: MadeCluster, payments: Payments) -> None:
         f"killed at {sent / 1e6:.0f} MB, down for {down:.0f} s, resumed at "
         f"{resumed['bytes'] / 1e6:.0f} MB; {delivered['entries_from_disk']} entries from disk\n"
         f"sent, stored and caught up: {took:.0f} s, {total / took / 1e6:.0f} MB/s\n"
-        f"from the join to a voter: {time.monotonic() - start:.0f} s"
+        f"from the join until the learner leads: {time.monotonic() - start:.0f} s"
     )
 
 
 def measure(folder: Path, gib: float, rate: float) -> None:
     needed, free = 3.2 * gib + 2, shutil.disk_usage(folder).free / 2**30
     assert free >= needed, f"{folder} has {free:.0f} GiB free, and needs {needed:.0f}"
-    cluster = MadeCluster(folder, f"{LEADER}@eu", options=["--shards", "1"]).start()
+    cluster = MadeCluster(folder, f"{LEADER}@eu", options=["--shards", "2"]).start()
     try:
         operate(cluster, "cluster", "flags", "set", "splitting", "off")
         start = time.monotonic()
