@@ -18,7 +18,7 @@ from support.site import Site, SiteCluster, must
 from support.waiting import eventually
 from test_bank_orders import SilentBank
 from test_deadlines import skip_time, started
-from test_processor_books import cluster_at, restored_behind, settle
+from test_processor_books import cluster_at, settle
 from test_settlement import Clerk
 from test_split_money import move_twice, moving_merchant
 
@@ -300,15 +300,29 @@ def differences(cluster: SiteCluster) -> list[dict[str, Any]]:
 
 def test_a_processors_line_is_booked_to_a_payment(site: Site, tmp_path: Path) -> None:
     with running_processor("adyen", tmp_path / "adyen") as adyen:
-        copy = restored_behind(site, adyen)
-        must("reconcile", *copy.asked, "--adopt", "--accept-conflicts", "--original-is-off")
-        [lost] = eventually(lambda: differences(copy))
-        sale = copy.pay(lost["difference"])
-        assert copy.v1.charges.retrieve(str(sale.latest_charge)).balance_transaction is None
-        must("settlement", "book", lost["id"], "--payment", sale.id, "--note", "its", *copy.asked)
-        newest = copy.v1.balance_transactions.list().data[0]
+        # Another cluster's sale at the same account is a line that names no payment here.
+        stranger = cluster_at(site, adyen)
+        stranger.pay(7000)
+        eventually(lambda: "capture" in [it.kind for it in adyen.lines()])
+        stranger.kill(*stranger.names)
+        cluster = cluster_at(site, adyen)
+        adyen.control("settle")
+        [foreign] = eventually(lambda: differences(cluster))
+        sale = cluster.pay(foreign["difference"])
+        assert cluster.v1.charges.retrieve(str(sale.latest_charge)).balance_transaction is None
+        must(
+            "settlement",
+            "book",
+            foreign["id"],
+            "--payment",
+            sale.id,
+            "--note",
+            "its",
+            *cluster.asked,
+        )
+        newest = cluster.v1.balance_transactions.list().data[0]
         assert (newest.source, newest.status) == (sale.latest_charge, "available")
-        assert differences(copy) == []
+        assert differences(cluster) == []
 
 
 def test_a_restore_keeps_an_operators_failures_and_charges(site: Site, tmp_path: Path) -> None:

@@ -570,15 +570,8 @@ def test_a_restore_books_an_operators_decision_again(site: Site, tmp_path: Path)
 def test_a_restored_cluster_adopts_from_adyens_report(site: Site, tmp_path: Path) -> None:
     with running_processor("adyen", tmp_path / "adyen") as processor:
         copy = restored_behind(site, processor)
-        # The report names no merchant for the lost sale.
         adopt = ["reconcile", *copy.asked, "--adopt", "--original-is-off"]
         assert "generate a new API key" in refused(64, *adopt[:-1])
-        assert "its merchant is unknown" in refused(1, *adopt)
-        must(*adopt, "--accept-conflicts")
-        assert received(copy) == {5000: 5000, 6000: 4000}
+        assert must(*adopt)["conflicts"] == []
+        assert received(copy) == {5000: 5000, 6000: 4000, 7000: 7000}
         assert [refund.amount for refund in copy.v1.refunds.list()] == [100]
-
-        def kinds() -> list[str]:
-            return [it["kind"] for it in must("settlement", "breaks", *copy.asked)]
-
-        eventually(lambda: kinds() == ["missing_with_us"], what="the lost sale is a break")
