@@ -1,5 +1,6 @@
 """A copy opens on its archive alone, and the counterparts' own records close its window."""
 
+import time
 from collections.abc import Callable
 from pathlib import Path
 
@@ -90,3 +91,38 @@ def test_a_dark_processor_does_not_stop_the_opening(site: Site, tmp_path: Path) 
             5000: 5000,
             7000: 7000,
         }
+
+
+def test_a_second_restore_keeps_the_window_until_a_report_has_passed_both(
+    site: Site, tmp_path: Path
+) -> None:
+    with running_processor("adyen", tmp_path / "adyen") as processor:
+        original = cluster_at(site, processor)
+        sale = original.pay(5000)
+        processor.control("settle")
+        eventually(lambda: original.v1.balance_transactions.list().data)
+        refund = {"payment_intent": sale.id, "amount": 100}
+        first = lost_after(original, lambda: original.v1.refunds.create(refund))
+        assert opened(first) == ["adyen"]
+        first.await_all_ready()
+        [window] = must("backup", "window", *first.asked)
+        assert first.v1.refunds.create(refund).status == "pending"
+
+        second = lost_after(first, lambda: None)
+        assert opened(second) == ["adyen"]
+        second.await_all_ready()
+        [both] = must("backup", "window", *second.asked)
+        assert both["from"] == window["from"] and both["until"] > window["until"]
+        # A report's times have whole seconds.
+        opening = second.pay(600).created
+        eventually(lambda: time.time() > opening + 1)
+        charge = second.pay(700).latest_charge
+
+        def is_reported() -> bool:
+            processor.control("settle")
+            return second.v1.charges.retrieve(str(charge)).balance_transaction is not None
+
+        eventually(is_reported)
+        eventually(lambda: closers(second) == {"adyen": "records"})
+        assert [(it.amount, it.status) for it in second.v1.refunds.list()] == [(100, "succeeded")]
+        assert must("reconcile", *second.asked)["status"] == "balanced"
