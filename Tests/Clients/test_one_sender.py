@@ -54,7 +54,7 @@ def test_a_node_that_rejoins_does_not_wait_for_the_archive(site: Site) -> None:
     unmount(site)
     cluster.kill("eu-1")
     cluster.start_node("eu-1")
-    eventually(lambda: not waits(cluster))
+    eventually(lambda: not any(waits(cluster, node) for node in range(3)))
 
 
 def test_a_refused_copy_leaves_the_original_usable_and_only_one_opens(site: Site) -> None:
