@@ -240,7 +240,7 @@ def charge_and_die(cluster: SiteCluster, device: Device, sale: bytes) -> None:
 
 
 @pytest.mark.long
-def test_a_sale_that_a_processor_may_have_charged_is_left_to_the_merchant(site: Site) -> None:
+def test_a_sale_that_a_processor_may_have_charged_waits_for_an_operator(site: Site) -> None:
     with running_processor("stripe", site.folder / "stripe") as processor:
         original = cluster_at(site, processor)
         device = Device(original.base, original.key).allow()
@@ -252,13 +252,14 @@ def test_a_sale_that_a_processor_may_have_charged_is_left_to_the_merchant(site: 
         assert eventually(lambda: must("reconcile", *copy.asked, "--adopt"))["payments"] == 1
         device.base = copy.base
         sales.append(device.sale(450, hours=0.1))
-        charged, alike, *others = map(device.payment, device.results(*sales))
+        charged, alike, *others = device.results(*sales)
 
-        assert [it["amount_received"] for it in (charged, alike, *others)] == [0, 0, 700, 450]
-        error = alike["last_payment_error"]
-        assert error["code"] == charged["last_payment_error"]["code"] == "offline_payment_restored"
-        again = {"payment_method": error["payment_method"]["id"]}
-        assert copy.v1.payment_intents.confirm(alike["id"], again).status == "succeeded"
+        assert charged["code"] == "duplicate_of_adopted_payment"
+        assert [device.payment(it)["amount_received"] for it in others] == [700, 450]
+        [held] = eventually(lambda: must("settlement", "breaks", *copy.asked))
+        assert held["id"] == f"{alike['payment_intent']}:restored"
+        must("settlement", "resend", held["id"], "--note", "it is another sale", *copy.asked)
+        assert device.payment(alike)["status"] == "succeeded"
         assert len({line.payment for line in processor.lines(450)}) == 3
 
 

@@ -143,5 +143,5 @@ def test_a_deferral_that_an_adopted_charge_resembles_waits_for_an_operator(site:
     [name] = eventually(lambda: breaks(copy))
     assert copy.v1.payment_intents.retrieve(sale.id).status == "processing"
     must("settlement", "fail", name, "--note", "it is the adopted one", *copy.asked)
-    assert outcome(copy.v1, sale.id).last_payment_error.code == "offline_payment_restored"
+    assert outcome(copy.v1, sale.id).cancellation_reason == "duplicate"
     assert len(site.journal.movements(4321)) == 1

@@ -53,7 +53,8 @@ extension PaymentClearing {
                 try next.settleByHand(own)
             }
         } else if HeldOrder(breakID: found.id) == .deferral(payment.id) {
-            try next.run(.deferral(.end(.restored)))
+            // The adopted payment has its money, so it has not failed.
+            try next.run(.cancel(reason: .duplicate))
         } else if case .dispute(let number)? = wait {
             try next.run(.closeDispute(number: number, .lost))
         }

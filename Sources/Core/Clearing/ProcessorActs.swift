@@ -164,7 +164,8 @@ extension PaymentClearing {
     mutating func adoptRival(
         of amount: Int64, _ attempt: Attempt, called id: String?, sequence: UInt64? = nil
     ) throws(LineFault) {
-        guard adopts, let rival = RivalCapture(of: attempt.number, in: payment),
+        let isLost = window.newest(isLive: payment.isLive).map { attempt.created < $0.end } ?? false
+        guard adopts, let rival = RivalCapture(of: attempt.number, in: payment, orOffline: isLost),
             amount > 0, amount <= rival.limit
         else { return }
         if attempt.hold != nil {

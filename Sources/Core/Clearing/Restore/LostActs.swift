@@ -98,7 +98,8 @@ extension PaymentClearing {
     /// Opens a hold again that has ended here, or whose capture has not moved money.
     private mutating func reopen(_ attempt: Attempt, for amount: Int64) {
         guard payment.amountReceived == 0 || payment.captureEffect.map(waits) == true,
-            let rival = RivalCapture(of: attempt.number, in: payment, atAnyLink: true)
+            let rival = RivalCapture(
+                of: attempt.number, in: payment, atAnyLink: true, orOffline: true)
         else { return }
         for event in rival.reopening(for: amount, at: context.now) ?? [] { add(event) }
     }

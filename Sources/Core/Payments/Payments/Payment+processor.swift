@@ -190,7 +190,7 @@ extension Payment {
         case .holdShortened(let number, let end):
             return status == .requiresCapture(attempt: number) && end < (expires ?? end)
         case .overtaken(let number, _):
-            return RivalCapture(of: number, in: self, atAnyLink: true) != nil
+            return RivalCapture(of: number, in: self, atAnyLink: true, orOffline: true) != nil
         }
     }
 

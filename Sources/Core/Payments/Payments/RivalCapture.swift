@@ -18,24 +18,29 @@ public struct RivalCapture {
 
     /// Nil unless the payment can safely leave its state for a capture of this attempt.
     ///
-    /// - Parameter atAnyLink: for a capture that a restore has lost, which a host may have too.
-    public init?(of number: Int, in payment: Payment, atAnyLink: Bool = false) {
+    /// - Parameters:
+    ///   - atAnyLink: for a capture that a restore has lost, which a host may have too.
+    ///   - orOffline: the same for an offline payment without an outcome. From version 21 on.
+    public init?(
+        of number: Int, in payment: Payment, atAnyLink: Bool = false, orOffline: Bool = false
+    ) {
         guard let attempt = payment.attempts.last, attempt.number == number,
             attempt.arrangement != nil || atAnyLink && attempt.capture == .manual,
             !attempt.isRegional,
             payment.effects.count < Payment.effectCountMax
         else { return nil }
         (self.payment, self.attempt) = (payment, attempt)
-        guard attempt.hold == nil ? mayHaveHold : isHoldUncaptured else { return nil }
+        // An offline payment has its own count of risks.
+        let isOwn = payment.deferral == nil || orOffline && payment.isAtRisk
+        guard attempt.hold == nil ? isOwn && mayHaveHold : isHoldUncaptured else { return nil }
     }
 
     /// The amount of the hold, in minor units.
     public var limit: Int64 { attempt.hold?.authorized ?? attempt.amount }
 
     private var mayHaveHold: Bool {
-        // A pending attempt gets its answer, and an offline payment has its own count of risks.
-        guard !attempt.isPending, payment.deferral == nil,
-            attempt.amount == payment.terms.amount.minorUnits
+        // A pending attempt gets its answer.
+        guard !attempt.isPending, attempt.amount == payment.terms.amount.minorUnits
         else { return false }
         return attempt.isUndecided || !payment.closes(of: attempt.number).isEmpty
     }

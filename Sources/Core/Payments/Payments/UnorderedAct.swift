@@ -38,7 +38,9 @@ extension Payment {
             var first: [PaymentEvent] = []
             if amount > amountCapturable {
                 guard context.clusterVersion.supports(.processorActs),
-                    let events = RivalCapture(of: attempt.number, in: self)?
+                    let events = RivalCapture(
+                        of: attempt.number, in: self,
+                        orOffline: context.clusterVersion.supports(.windowOfDoubt))?
                         .reopening(for: amount, at: context.now)
                 else { return [] }
                 first = events

@@ -67,9 +67,13 @@ struct DeferralSteps {
     /// The command for a payment whose time is over. A deferral in doubt does not fail by a guess.
     func expiry(of id: PaymentID) async -> PaymentCommand {
         guard shard.onLoop({ $0.hasReplayed }), let payment = await shard.replica.payment(id),
-            payment.isDeferred, let deferral = payment.deferral,
-            shard.wasRestored(after: deferral.stamp)
+            payment.isDeferred, let deferral = payment.deferral
         else { return .expire }
+        if !shard.wasRestored(after: deferral.stamp) {
+            guard await AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) else {
+                return .expire
+            }
+        }
         if shard.doubtsDeferral(from: deferral.stamp, of: payment.mode) {
             return .deferral(.extend)
         }
@@ -106,7 +110,8 @@ struct DeferralSteps {
         if shard.wasRestored(after: deferral.stamp) {
             if await awaitsOperator(payment, deferral) { return nil }
         } else if await AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) {
-            return .deferral(.end(.restored))
+            guard shard.onLoop({ $0.hasReplayed }) else { return .deferral(.end(.restored)) }
+            if await awaitsOperator(payment, deferral) { return nil }
         }
         // A rule may have come into force while it waited.
         do throws(Refusal) {

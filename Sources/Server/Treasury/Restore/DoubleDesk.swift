@@ -184,6 +184,10 @@ struct DoubleDesk {
             id = adopted
         }
         guard let id else { return nil }
+        // Its lost refunds have had no payment until now, and leave less to give back.
+        for open in await replica.openBreaks() where !isTrial {
+            if let line = open.line, line.isRefund { await review(open, line) }
+        }
         return await inLane {
             await refund(id, beside: other, note: note, isTrial: isTrial)
         }

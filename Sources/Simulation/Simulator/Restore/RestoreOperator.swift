@@ -2,6 +2,7 @@ import Clearing
 import Node
 import Payments
 import Primitives
+import Processors
 import Treasury
 
 /// Ends the breaks that a restore leaves, with the commands of the manual. It asks a counterpart
@@ -52,7 +53,13 @@ final class RestoreOperator {
         {
             return try end(id, .adopt(order.merchant), as: "line_given_to_its_merchant")
         }
-        if HeldOrder(breakID: id) != nil, gateway.world.random.chance(1, in: 2) {
+        let isFailed =
+            switch HeldOrder(breakID: id) {
+            case .deferral?: try !isUnknown(found)
+            case .refund?, .payout?: gateway.world.random.chance(1, in: 2)
+            case nil: false
+            }
+        if isFailed {
             return try end(id, .fail, as: "held_order_failed")
         }
         guard try HeldOrder(breakID: id) != nil || commands.contains(.resend) && isUnknown(found)
@@ -64,15 +71,17 @@ final class RestoreOperator {
         return "order_sent_again"
     }
 
-    /// Whether the bank has no such order, or no processor has money of the payment's order.
+    /// Whether the bank has no such order, or no counterpart has money of the payment's order.
     private func isUnknown(_ found: ClearingBreak) throws -> Bool {
-        guard let (id, _) = ClearingBreak.close(ofID: found.id) else {
+        guard let id = PaymentID(found.subject) else {
             return try !others.bankLines().contains { $0.reference == found.subject }
         }
-        let payment = try GatewaySnapshot.read(gateway).payments.first { $0.id == id }
-        return !others.processors.flatMap(JournaledPayment.all(at:)).contains {
-            $0.captured > 0 && $0.captured == payment?.terms.amount.minorUnits
-        }
+        let books = try GatewaySnapshot.read(gateway)
+        let amount = books.payments.first { $0.id == id }?.terms.amount.minorUnits
+        let all =
+            others.processors.flatMap(JournaledPayment.all(at:))
+            + JournaledPayment.all(atHost: books.transactions)
+        return !all.contains { $0.captured > 0 && $0.lines[0].amount == amount }
     }
 
     private func end(_ id: String, _ action: BreakAction, as name: String) throws -> String? {

@@ -153,7 +153,7 @@ private final class RestoreRun: @unchecked Sendable {
         try desk.wait("the device") { device?.isReady != false }
         shops[0].client.send(
             "POST", "/v1/offline_settings",
-            "enabled=true&accept_liability=true&defer_payments=true"
+            "enabled=true&accept_liability=true&defer_payments=true&max_age_seconds=259200"
                 + "&limits[usd][max_amount]=99999&limits[usd][max_sum]=99999999")
         let plan = PayoutPlan(owner: MerchantMode(merchant: gateway.merchant, isLive: false))
         _ = try desk.operate {
@@ -311,10 +311,11 @@ private final class RestoreRun: @unchecked Sendable {
         let end = world.elapsed + .seconds(40)
         try desk.wait("the messages") {
             others.playPayers()
+            let named = try others.openBreaks().map(\.subject)
             return try world.elapsed >= end
                 || !GatewaySnapshot.read(gateway).payments.contains { payment in
-                    payment.nextEffect?.state == .open
-                        || payment.statusName == .processing && payment.unprovenAttempt == nil
+                    (payment.nextEffect?.state == .open || payment.statusName == .processing)
+                        && !named.contains("\(payment.id)")
                 }
         }
     }
