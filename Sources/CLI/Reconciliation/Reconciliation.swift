@@ -359,7 +359,7 @@ public struct Reconciliation {
 
 extension PaymentRecord.Attempt {
     /// The amount that the issuer should hold for us, in minor units.
-    fileprivate var heldAmount: Int64 {
+    var heldAmount: Int64 {
         guard state == .authorized else { return 0 }
         let raised = increments.reduce(0) { $1.state == .authorized ? $0 + $1.amount : $0 }
         return max(0, amount + raised - capturedAmount)

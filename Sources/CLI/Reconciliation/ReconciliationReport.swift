@@ -25,6 +25,8 @@ public struct ReconciliationReport: Codable, Hashable, Sendable {
             case otherAcquirer = "other_acquirer"
             /// A settlement file is missing or refused.
             case file
+            /// A restore has let money move twice.
+            case double
         }
 
         public var kind: Kind
@@ -101,6 +103,9 @@ public struct ReconciliationReport: Codable, Hashable, Sendable {
     public var flows: [Flows] = []
     public var losses: [Loss] = []
     public var payoutCount = 0
+    public var fileSources: [FileSource] = []
+    /// The sources whose open window of doubt is among `inFlight`.
+    public var doubts: [String] = []
     /// The payments, payouts and references whose differences an operator has booked.
     var explained: Set<String> = []
     var unlistedBreakCount = 0
@@ -145,7 +150,7 @@ extension ReconciliationReport {
     }
 
     /// A break that no message names.
-    package mutating func add(
+    mutating func add(
         _ kind: Break.Kind, _ source: String, reference: String, payment: String?, _ detail: String
     ) {
         add(
@@ -157,7 +162,7 @@ extension ReconciliationReport {
     static let refusedCapture = "they refused the capture"
 
     /// Drops the break of a refused capture that the nodes have recorded, and operators resolve.
-    package mutating func leaveRefusedCapture(of payment: String) {
+    mutating func leaveRefusedCapture(of payment: String) {
         breaks.removeAll { $0.payment == payment && $0.detail == Self.refusedCapture }
     }
 

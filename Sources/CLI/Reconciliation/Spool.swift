@@ -23,8 +23,8 @@ package final class Spool {
     private var subjects: [String: [String]] = [:]
     private var report = ReconciliationReport(
         paymentCount: 0, attemptCount: 0, transactionCount: 0, breaks: [], inFlight: [], totals: [])
-    /// Acquirers that payments name, and that have no journal here.
-    package private(set) var missingJournals: Set<String> = []
+    /// The journals that a payment's link has named.
+    private var usedJournals: Set<String> = []
 
     /// As of a moment after the last reading of our side.
     package var removed: RemovedPage?
@@ -127,9 +127,13 @@ package final class Spool {
                 try books.add(attempt, of: payment, json: json)
                 continue
             }
-            if !acquirers.contains(attempt.trace.link) {
-                missingJournals.insert(attempt.trace.link)
+            guard acquirers.contains(attempt.trace.link) else {
+                if isInPeriod(payment.created) {
+                    report.tally(payment.only(attempt: attempt.number))
+                }
+                continue
             }
+            usedJournals.insert(attempt.trace.link)
             try run(
                 "INSERT INTO attempts VALUES (?, ?, \(Self.moved), ?, ?, ?, ?, ?, ?, ?)",
                 [
@@ -141,7 +145,17 @@ package final class Spool {
         }
     }
 
+    /// A host whose journal is needed: it has no folder for the files that its money awaits, or a
+    /// journal was given under a name that no link has.
+    package var missingJournal: String? {
+        let isMisnamed = acquirers.contains { !usedJournals.contains($0) && readThrough[$0] == nil }
+        return report.fileSources.filter {
+            !$0.isBank && (isMisnamed || readThrough[$0.name] == nil && $0.awaited > 0)
+        }.map(\.name).min()
+    }
+
     package func add(_ payout: PayoutRecord, json: [UInt8]) throws {
+        guard banks.contains(payout.bank) else { return report.tally(payout) }
         try run(Self.indexOfBefore)
         try run(
             "INSERT INTO payouts VALUES (?, ?, \(Self.moved), ?)",
@@ -314,7 +328,9 @@ package final class Spool {
             if !(row[6] as Bool) { report.add(shown, currency, to: \.settledByAcquirers) }
             report.add(
                 received == sent ? shown : unit.amount(received), currency, to: \.receivedByBank)
-            guard sent != received, !banks.isEmpty,
+            // The nodes compare the transfers of a host whose files are not at hand here.
+            let isUnseen = sent == 0 && readThrough[source] != nil && !acquirers.contains(source)
+            guard sent != received, !banks.isEmpty, !isUnseen,
                 !report.explained.contains("\(source):\(file)")
             else { return }
             guard received != 0 else {
@@ -336,7 +352,10 @@ extension PaymentRecord {
         part.refunds = refunds.filter { $0.attempt == number }
         part.surpluses = surpluses?.filter { $0.attempt == number }
         part.currency = part.attempts.first?.currency ?? currency
-        if number != attempts.last?.number { (part.settledAmount, part.cases) = (nil, nil) }
+        if number != attempts.last?.number {
+            (part.settledAmount, part.cases) = (nil, nil)
+            (part.settledCaptures, part.settledRefunds) = (nil, nil)
+        }
         return part
     }
 }

@@ -140,6 +140,9 @@ public struct PaymentRecord: Codable, Hashable, Sendable {
     public var effects: [Effect]
     /// The sum that the acquirer has paid for it, less what it took; nil before any.
     public var settledAmount: Int64?
+    /// The sums of its captures and of its refunds that files have settled; nil before any.
+    public var settledCaptures: Int64?
+    public var settledRefunds: Int64?
     /// The numbers of its disputes' cases; nil without any.
     public var cases: [String]?
     /// The part of its disputes that the gateway bears, in the API's units; nil without any.
@@ -183,6 +186,15 @@ extension PaymentRecord {
         let settled = payment.ledger.reduce(0) { $0 + $1.settledAmount }
         if settled != 0, let charged {
             settledAmount = settled.signum() * charged.units(of: abs(settled))
+        }
+        for entry in payment.ledger {
+            guard let charged, case .settlement(let item) = entry.cause else { continue }
+            let units = charged.units(of: abs(entry.settledAmount))
+            switch item {
+            case .capture: settledCaptures = (settledCaptures ?? 0) + units
+            case .refund: settledRefunds = (settledRefunds ?? 0) + units
+            case .dispute, .returnedRefund: break
+            }
         }
         if !payment.surpluses.isEmpty { surpluses = payment.surpluses.map(SurplusRecord.init) }
         if !payment.disputes.isEmpty { cases = payment.disputes.map(\.caseNumber) }

@@ -116,6 +116,9 @@ package struct SettlementPage: Codable, Sendable {
     /// The oldest first; refused files always, and others with `breaks=open` or `breaks=all`.
     package private(set) var breaks: [Break] = []
 
+    /// With `breaks=all`: the open windows of doubt; nil without any.
+    package private(set) var doubts: [DoubtEntry]?
+
     /// Whether `/admin/adjustments` has operators' bookings; nil from an older release.
     package private(set) var hasAdjustments: Bool?
 
@@ -170,6 +173,9 @@ package struct SettlementPage: Codable, Sendable {
         } catch {
             guard case .tooOld = error else { return nil }
         }
+        guard parameters["breaks"] == "all", await MoneyOperations(node).keepsDoubts else { return }
+        guard let open = await DoubtEntry.all(of: node)?.filter(\.isOpen) else { return nil }
+        if !open.isEmpty { doubts = open }
     }
 
     private func time(_ now: Timestamp, isLive: Bool) -> Timestamp {

@@ -1,7 +1,6 @@
 import Acquirer
 import Admin
 import ArgumentParser
-import Clearing
 import CommandKit
 import ConfigText
 import Connectors
@@ -20,16 +19,18 @@ struct ReconcileCommand: ParsableCommand {
             EXAMPLE:
               sunny reconcile --dir /tmp/shop
               sunny reconcile --from 2026-12-01 --to 2026-12-31 --dir /tmp/shop
+              sunny reconcile --admin 127.0.0.1:8081
               sunny reconcile --admin 127.0.0.1:8081 --journal acquirer=acquirer.sqlite
 
             Of a demo, or of any nodes and acquirers; nodes that hold only some of the shards have \
-            to be named all, with an --admin each. A link to a processor needs no journal: \
-            its books are fetched by the link's owner, which has to be among the nodes. Changes \
-            nothing, except with --adopt, which needs no journal: see sunny backup window.
+            to be named all, with an --admin each. A host or a bank is compared by its \
+            files, and a simulated one also by its journal. A processor's books are fetched by \
+            the link's owner, which has to be among the nodes. Changes nothing, except with \
+            --adopt: see sunny backup window.
 
             Exit code 0 when all sides say the same; 1 when they contradict each other anywhere \
-            (a break); 75 when they do not, and payments are still in flight after --wait; 69 when \
-            a node does not answer.
+            (a break); 75 when they do not, and payments are still in flight after --wait, or a \
+            window of doubt is open; 69 when a node does not answer.
             """)
 
     @Option(help: "A demo's folder.", completion: .directory)
@@ -40,10 +41,10 @@ struct ReconcileCommand: ParsableCommand {
 
     @Option(
         parsing: .singleValue,
-        help: "An acquirer's journal: LINK=FILE.")
+        help: "A simulated acquirer's journal: LINK=FILE.")
     var journal: [JournalArgument] = []
 
-    @Option(parsing: .singleValue, help: "A bank's journal: NAME=FILE.")
+    @Option(parsing: .singleValue, help: "A simulated bank's journal: NAME=FILE.")
     var bank: [JournalArgument] = []
 
     @Option(
@@ -109,7 +110,7 @@ struct ReconcileCommand: ParsableCommand {
             dir != nil || !admin.isEmpty
         else {
             throw ValidationError(
-                "name what is to be compared: --dir FOLDER, or --admin and --journal")
+                "name what is to be compared: --dir FOLDER, or --admin ADDRESS")
         }
     }
 
@@ -120,6 +121,8 @@ struct ReconcileCommand: ParsableCommand {
         var report = try compare(sides, until: end)
         // Work in flight resolves by itself; a break may exist only for a moment.
         while report.verdict != .balanced, CivilClock.now < end {
+            // A window of doubt closes by a file of the next day.
+            if report.verdict == .inFlight, report.inFlightCount == report.doubts.count { break }
             usleep(Self.pauseMicroseconds)
             report = try compare(sides, until: end)
             // A payment that has been in flight for days will not end within the wait.
@@ -237,17 +240,8 @@ struct ReconcileCommand: ParsableCommand {
                 Console.progress("comparing")
                 return try spool.compare()
             }
-            for found in page?.breaks ?? [] {
-                if found.id.hasPrefix(ClearingBreak.prefix(ofCapturesOf: found.subject)) {
-                    report.leaveRefusedCapture(of: found.subject)
-                }
-                // The books show whether a close without a proof has left money behind.
-                guard found.resolution == nil, found.kind != ClearingBreak.Kind.unproven.rawValue
-                else { continue }
-                report.add(
-                    .init(rawValue: found.kind) ?? .state, found.source, reference: found.id,
-                    payment: PaymentID(found.subject)?.description, found.detail)
-            }
+            let journals = Set((sides.journals + sides.banks).map(\.name))
+            if let page { report.add(page, journals: journals) }
             return report
         } catch let failure as CommandFailure {
             throw failure
@@ -280,9 +274,17 @@ struct ReconcileCommand: ParsableCommand {
     }
 
     private func fill(_ spool: Spool, _ sides: Sides, _ settlement: SettlementPage?) throws {
-        let hasPayouts = settlement != nil && !sides.banks.isEmpty && period == nil
-        Console.progress("reading the ledger")
-        for page in hasPayouts ? ["payments", "payouts"] : ["payments"] {
+        let hasPayouts =
+            period == nil
+            && settlement.map { !sides.banks.isEmpty || $0.sources.contains(where: \.isBank) }
+                == true
+        // The first reading tells which objects have changed while the other side was read.
+        let readsOthers = !sides.journals.isEmpty || settlement?.linksWithBooks != nil
+        let pages =
+            (readsOthers ? ["payments"] : [])
+            + (hasPayouts && !sides.banks.isEmpty ? ["payouts"] : [])
+        for page in pages {
+            Console.progress("reading the ledger's \(page)")
             try spool.together {
                 try forEach(Version.self, in: page, of: sides) { found, _ in
                     try spool.noteBefore(found.id, version: found.version)
@@ -306,7 +308,7 @@ struct ReconcileCommand: ParsableCommand {
         if let settlement, settlement.linksWithBooks != nil {
             try spool.together { try fill(spool.books, sides, settlement.accounts ?? []) }
         }
-        Console.progress("reading the ledger again")
+        Console.progress("reading the ledger")
         try spool.together {
             try forEach(PaymentRecord.self, in: "payments", of: sides, spool.add)
             if hasPayouts { try forEach(PayoutRecord.self, in: "payouts", of: sides, spool.add) }
@@ -316,10 +318,11 @@ struct ReconcileCommand: ParsableCommand {
             }
         }
         if settlement != nil { spool.removed = try read("retention?removed=true", sides) }
-        guard let missing = spool.missingJournals.min() else { return }
+        guard let missing = spool.missingJournal else { return }
         throw CommandFailure(
             .usage, "payments went to the acquirer \(missing), and no journal is its",
-            remedy: "name it, by the link's name: --journal \(missing)=FILE")
+            remedy: "name it, by the link's name: --journal \(missing)=FILE; "
+                + "a real host needs a folder for its files instead")
     }
 
     private func fill(_ spool: BookSpool, _ sides: Sides, _ read: [SettlementPage.Account]) throws {

@@ -19,6 +19,8 @@ enum ReconcileText {
         let losses: [ReconciliationReport.Loss]
         let breakCount: Int
         let inFlightCount: Int
+        let fileSources: [ReconciliationReport.FileSource]
+        let doubts: [String]
     }
 
     static func json(_ report: ReconciliationReport) -> String {
@@ -29,7 +31,8 @@ enum ReconcileText {
                 breaks: report.breaks, inFlight: report.inFlight, totals: report.totals,
                 payouts: report.payoutCount, flows: report.flows, losses: report.losses,
                 breakCount: report.breakCount,
-                inFlightCount: report.inFlightCount))
+                inFlightCount: report.inFlightCount, fileSources: report.fileSources,
+                doubts: report.doubts))
     }
 
     static func metrics(_ report: ReconciliationReport, at now: Timestamp) -> String {
@@ -48,11 +51,14 @@ enum ReconcileText {
     static func table(_ report: ReconciliationReport, hasBank: Bool) -> String {
         var parts = [
             "\(report.paymentCount) payments with \(report.attemptCount) attempts, "
-                + "\(report.transactionCount) transactions of the acquirers"
+                + (report.transactionCount == 0 && !report.fileSources.isEmpty
+                    ? "compared by files"
+                    : "\(report.transactionCount) transactions of the acquirers")
         ]
         if !report.totals.isEmpty { parts.append(totals(report)) }
         if !report.flows.isEmpty { parts.append(flows(report, hasBank: hasBank)) }
         if report.flows.contains(where: { $0.converted != 0 }) { parts.append(conversions(report)) }
+        if !report.fileSources.isEmpty { parts += [fileSources(report), limitsOfFiles] }
         if !report.losses.isEmpty { parts.append(losses(report)) }
         if !report.breaks.isEmpty { parts.append(breaks(report)) }
         if !report.inFlight.isEmpty {
@@ -62,6 +68,10 @@ enum ReconcileText {
         switch report.verdict {
         case .balanced where report.flows.contains(where: { $0.adjusted != 0 }):
             parts.append("No break. The sums differ by operators' bookings.")
+        case .balanced where !report.fileSources.isEmpty:
+            let count = report.fileSources.reduce(0) { $0 + $1.awaited }
+            parts.append(
+                "No break in the files so far." + (count > 0 ? " \(count) await a file." : ""))
         case .balanced where report.totals.contains(where: { $0.ours != $0.theirs }):
             parts.append("No break. The sums can differ until every processor has reported.")
         case .balanced:
@@ -70,6 +80,21 @@ enum ReconcileText {
         case .broken: parts.append("BREAKS: \(report.breakCount)")
         }
         return parts.joined(separator: "\n\n")
+    }
+
+    private static let limitsOfFiles = """
+        These are compared by their files, line by line as the nodes have read them. Not compared:
+        money that no file has yet, which is a break once it is overdue, and holds and reversals.
+        """
+
+    private static func fileSources(_ report: ReconciliationReport) -> String {
+        var table = TextTable("WITHOUT JOURNAL", "FILES", "CLOSED", "CONFIRMED", "AWAITED", "HOLDS")
+        for source in report.fileSources {
+            table.add(
+                source.name, source.files.map { "\($0)" } ?? "no folder", source.closedDay ?? "-",
+                "\(source.confirmed)", "\(source.awaited)", source.isBank ? "-" : "\(source.holds)")
+        }
+        return table.text
     }
 
     private static func totals(_ report: ReconciliationReport) -> String {
