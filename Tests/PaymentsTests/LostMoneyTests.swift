@@ -97,6 +97,16 @@ private struct Copy {
         #expect(!copy.payment.effects.contains { $0.isOpen && copy.payment.movement(of: $0) != 0 })
     }
 
+    @Test("a double whose refund fails is named again") func failedRefund() throws {
+        var copy = Copy(.automatic)
+        let mark = MetadataEntry(key: Payment.doubleKey, value: "break")
+        try copy.order(.refund(amount: nil, reason: .duplicate, metadata: [mark]))
+        let ordered = copy.payment
+        #expect(ordered.unrefundedDoubles(since: ordered).isEmpty)
+        try copy.order(.effectRefused(number: 0, responseCode: "13"))
+        #expect(copy.payment.unrefundedDoubles(since: ordered) == ["break"])
+    }
+
     @Test("it decides a hold whose answer is lost") func unknownHold() throws {
         var copy = Copy(.manual, answer: .unanswered(.authorization(attempt: 0), .connectionLost))
         try copy.take(copy.line(.capture, 1000, 20))

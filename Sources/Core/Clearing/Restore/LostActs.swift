@@ -156,6 +156,15 @@ extension Payment {
         }
     }
 
+    /// The metadata by which the refund of a double names its break.
+    public static let doubleKey = "sunny_double"
+
+    /// The breaks of doubles whose refunds have failed, or were canceled, since an earlier state.
+    public func unrefundedDoubles(since old: Payment) -> [String] {
+        zip(old.refunds, refunds).filter { $0.counts && !$1.counts && hasPayersMoney }
+            .compactMap { $1.metadata.first { $0.key == Self.doubleKey }?.value }
+    }
+
     /// Whether it holds or keeps money of the payer.
     public var hasPayersMoney: Bool { amountRefundable > 0 || amountCapturable > 0 }
 }

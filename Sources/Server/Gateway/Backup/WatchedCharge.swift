@@ -64,10 +64,18 @@ public struct WatchedCharge: Hashable, Sendable {
 
     package var fact: ShardEvent { .backup(.charge(self)) }
 
-    /// The row for a step that has approved a payment which may repeat a lost one. Loop only.
+    /// The row for a step that has approved a payment which may repeat a lost one; or the break of
+    /// a double, open again, for a step that has failed its refund. Loop only.
     package static func facts(from old: Payment, to new: Payment, in shard: ShardGateway) async
         -> [ShardEvent]
     {
+        for id in new.unrefundedDoubles(since: old) {
+            guard var found = await shard.replica.clearingBreak(id), found.twin != nil,
+                found.twin == new.id || PaymentID(found.subject) == new.id
+            else { continue }
+            found.resolution = nil
+            return [.stored([.break(found)])]
+        }
         guard !old.hasPayersMoney, old.amountReceived == 0, new.hasPayersMoney,
             let attempt = new.attempts.last, let doubt = shard.window.newest(isLive: new.isLive)
         else { return [] }

@@ -214,9 +214,11 @@ struct DoubleDesk {
         }
         let (actor, clearing) = await treasury.hold(isLost ? id : other)
         let payment = clearing.payment
+        let mark = MetadataEntry(key: Payment.doubleKey, value: found.id)
         let command: PaymentCommand =
             payment.amountRefundable > 0
-            ? .refund(amount: nil, reason: .duplicate, metadata: []) : .cancel(reason: .duplicate)
+            ? .refund(amount: nil, reason: .duplicate, metadata: [mark])
+            : .cancel(reason: .duplicate)
         let text = isLost ? "\(id)" : "\(other) in place of \(id), which has no card"
         var answer: BreakAnswer? = .done(Self.refunded + text)
         let context = clearing.context

@@ -367,13 +367,6 @@ struct LostMoney {
         guard attempt.created < doubt.end else { return facts }
         skipTraces(of: payment)
         facts += clerk.requests(behind: clearing.events, of: payment)
-        // The refund of a double has given way to a lost one, so the payer is still owed the rest.
-        for case .refundCanceled(let number, _) in clearing.events
-        where payment.refunds[number].reason == .duplicate && payment.hasPayersMoney {
-            guard var found = await replica.clearingBreak("\(payment.id):double") else { continue }
-            found.resolution = nil
-            facts.append(.stored([.break(found)]))
-        }
         guard doubt.mayExplain(CivilDay(shard.clock.now(isLive: payment.isLive))) else {
             return facts
         }
