@@ -4,7 +4,7 @@
 
 Fills the first of one node's two shards with files of evidence, and adds a second node, to which
 that shard moves. The learner is killed at a third of the transfer, and stays down until the leader
-has compacted its log. The temporary folder needs 3.2 times the size, and 2 GiB: both states, and
+has compacted its log. The temporary folder needs 3.25 times the size, and 2 GiB: both states, and
 the leader's snapshot.
 """
 
@@ -31,6 +31,8 @@ from support.site import must
 
 LEADER, LEARNER = "eu-1", "eu-2"
 FILE_BYTES = 5 << 20
+# The least that such a file takes in a snapshot, with the ids and seals of its rows.
+SNAPSHOT_BYTES_OF_FILE = 5_370_000
 # A merchant uploads up to 200 files a day.
 FILES_OF_MERCHANT = 190
 # More than the 64 MiB of log that a shard keeps in memory.
@@ -200,13 +202,13 @@ def transfer(cluster: MadeCluster, payments: Payments) -> None:
 
 
 def measure(folder: Path, gib: float, rate: float) -> None:
-    needed, free = 3.2 * gib + 2, shutil.disk_usage(folder).free / 2**30
+    needed, free = 3.25 * gib + 2, shutil.disk_usage(folder).free / 2**30
     assert free >= needed, f"{folder} has {free:.0f} GiB free, and needs {needed:.0f}"
     cluster = MadeCluster(folder, f"{LEADER}@eu", options=["--shards", "2"]).start()
     try:
         operate(cluster, "cluster", "flags", "set", "splitting", "off")
         start = time.monotonic()
-        upload(cluster, math.ceil(gib * 2**30 / FILE_BYTES))
+        upload(cluster, math.ceil(gib * 2**30 / SNAPSHOT_BYTES_OF_FILE))
         print(f"filled: {gib} GiB in {time.monotonic() - start:.0f} s", flush=True)
         payments = Payments(cluster)
         with payments.running(rate):
@@ -225,7 +227,7 @@ def measure(folder: Path, gib: float, rate: float) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--gib", type=float, default=17, help="the size of the shard")
+    parser.add_argument("--gib", type=float, default=17, help="the size of the snapshot")
     parser.add_argument("--rate", type=float, default=RATE, help="payments a second")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder:
