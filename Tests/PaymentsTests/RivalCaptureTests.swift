@@ -133,6 +133,32 @@ import Testing
         #expect(held.payment.statusName == .canceled && held.credit(.merchantAvailable) == 0)
     }
 
+    @Test("the break of an early line on a merchant's account keeps that line")
+    func merchantsLine() throws {
+        var held = HeldPayment(asking: Arrangement())
+        let source = BookSource(link: "east", merchant: held.payment.merchant)
+        let (now, subject) = (held.payment.created, "\(held.payment.id)")
+        func broken(_ kind: BookLine.Kind, _ amount: Int64) -> ClearingBreak {
+            let line = BookLine(kind, id: "c", net: BookAmount(amount, "usd"), attemptID: "psp")
+            return ClearingBreak(
+                id: "\(source):1:\(kind.turn)", kind: .state, source: "\(source)", subject: subject,
+                detail: "", since: now
+            ).with(BreakMoney(line, of: source, .standard), in: ClusterFeature.breakActions.version)
+        }
+        #expect(held.read(.capture, "c", 600) == .state)
+        let found = try ClearingBreak(encoded: broken(.capture, 600).encoded)
+        #expect(found.difference == nil && found.commands == [.resolve])
+
+        held.run(.unanswered(.authorization(attempt: 0), .timedOut))
+        #expect(held.hear(.captured(.init("c", 600))) == nil)
+        let line = try #require(found.money?.line)
+        #expect(held.read(line.kind, line.id, line.gross.units) == nil)
+
+        var account = BookAccount(source)
+        let ended = account.pair([found, broken(.captureReturned, -600)], .standard, at: now)
+        #expect(ended.count == 2)
+    }
+
     @Test("a state that cannot safely be left stays, with a break") func breaks() {
         var again = ordered(.close)
         again.run(.effectRefused(number: 0, responseCode: Reading.unproven))

@@ -12,6 +12,8 @@ public enum BreakMoney: Hashable, Sendable {
     case awaited(Money, SettlementItem)
     /// Only for display: a notice's money, which its line will move, or a merchant's own.
     case noted(Money)
+    /// A line has moved it on a merchant's own account. The line is kept for its payment.
+    case ofMerchant(Money, BookLine)
 
     /// The money of a line that is booked against suspense; nil where it is no amount here.
     public init?(_ line: BookLine, of source: BookSource, _ currencies: AcquirerCurrencies) {
@@ -20,7 +22,7 @@ public enum BreakMoney: Hashable, Sendable {
         var line = line
         if CardNumber.masked(in: line.id) != line.id { line.id = "" }
         if let id = line.attemptID, CardNumber.masked(in: id) != id { line.attemptID = nil }
-        self = source.merchant == nil ? .moved(money, line) : .noted(money)
+        self = source.merchant == nil ? .moved(money, line) : .ofMerchant(money, line)
     }
 
     /// A sum in the API's units; nil for zero, and for an unknown currency.
@@ -84,7 +86,18 @@ public enum BreakMoney: Hashable, Sendable {
 
     public var amount: Money {
         switch self {
-        case .moved(let money, _), .awaited(let money, _), .noted(let money): money
+        case .moved(let money, _), .awaited(let money, _), .noted(let money),
+            .ofMerchant(let money, _):
+            money
+        }
+    }
+
+    /// The processor's line, which its payment may take later.
+    public var line: BookLine? {
+        switch self {
+        case .moved(_, let line): line
+        case .ofMerchant(_, let line): line
+        case .awaited, .noted: nil
         }
     }
 
@@ -94,7 +107,7 @@ public enum BreakMoney: Hashable, Sendable {
         switch self {
         case .moved(let money, _): money
         case .awaited(let money, _): money.negated
-        case .noted: nil
+        case .noted, .ofMerchant: nil
         }
     }
 }
@@ -105,6 +118,7 @@ extension BreakMoney: BinaryCodable {
         case .moved(let money, let line): writer.fields(0, money, line)
         case .awaited(let money, let item): writer.fields(1, money, item)
         case .noted(let money): writer.fields(2, money)
+        case .ofMerchant(let money, let line): writer.fields(3, money, line)
         }
     }
 
@@ -114,6 +128,7 @@ extension BreakMoney: BinaryCodable {
         case 0: self = .moved(try reader.field(), try reader.field())
         case 1: self = .awaited(try reader.field(), try reader.field())
         case 2: self = .noted(try reader.field())
+        case 3: self = .ofMerchant(try reader.field(), try reader.field())
         default: throw .invalid(what: "money of a break", offset: start)
         }
     }

@@ -14,7 +14,7 @@ extension BookAccount {
         var ended: [ClearingBreak] = []
         for found in breaks where found.resolution == nil {
             guard found.source == cursor.source, PaymentID(found.subject) != nil,
-                case .moved(_, let line?)? = found.money,
+                let line = found.money?.line,
                 let pair = LinePair(line, of: found.subject)
             else { continue }
             guard let other = waiting[pair]?.last, other.line.kind != line.kind else {

@@ -29,7 +29,9 @@ struct LateLines {
         for found in open
         where !shard.hasEnded && found.kind != .duplicate && !paired.contains(found.id) {
             switch found.money {
-            case .moved(_, let line?)? where line.kind != .other: await book(line, of: found)
+            case .moved?, .ofMerchant?:
+                guard let line = found.money?.line, line.kind != .other else { continue }
+                await book(line, of: found)
             case .noted?, nil:
                 guard let id = PaymentID(found.subject), let payment = await replica.payment(id)
                 else { continue }
@@ -38,7 +40,7 @@ struct LateLines {
                 } else {
                     await NoticeKeeper(treasury: treasury).repeatRefund(of: found, to: payment)
                 }
-            case .moved?, .awaited?: continue
+            case .awaited?: continue
             }
         }
     }
