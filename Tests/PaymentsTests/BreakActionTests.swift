@@ -189,6 +189,28 @@ private struct Desk {
         #expect(!desk.payment.isSettled(.dispute(number: 0)))
     }
 
+    @Test("a further case needs no operator where lines name cases as notices do")
+    func namedCases() throws {
+        let desk = try Desk()
+        func cases(after first: String, _ lines: [(BookLine.Kind, String)]) throws -> [String] {
+            var clearing = PaymentClearing(desk.payment, in: desk.walk.context)
+            let won = ProcessorDispute(id: first, stage: .won, amount: BookAmount(1000, "usd"))
+            try clearing.take(won, attempt: 0)
+            for (kind, id) in lines {
+                let net = BookAmount(kind == .chargeback ? -1000 : 1000, "usd")
+                _ = try clearing.take(
+                    BookLine(kind, id: id, net: net), attempt: 0, casePrefixes: ["du_"])
+            }
+            return clearing.payment.disputes.map { "\($0.caseNumber) \($0.status.holdsMoney)" }
+        }
+        let lines: [(BookLine.Kind, String)] = [
+            (.chargeback, "du_a"), (.chargeback, "du_b"), (.chargebackReversed, "du_a"),
+        ]
+        #expect(try cases(after: "du_a", lines) == ["du_a false", "du_b true"])
+        #expect(throws: LineFault.self) { try cases(after: "du_a", [(.chargeback, "txn_b")]) }
+        #expect(throws: LineFault.self) { try cases(after: "pyr_a", [(.chargeback, "du_b")]) }
+    }
+
     @Test("a failed refund leaves nothing pending, confirmed or not", arguments: [false, true])
     func failedRefund(isConfirmed: Bool) throws {
         var desk = try Desk()

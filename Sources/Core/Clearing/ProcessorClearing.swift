@@ -37,20 +37,22 @@ extension PaymentClearing {
 
     /// Returns the account that the line's gross amount is booked against.
     ///
-    /// - Parameter hasFailed: for a line of a capture that `isUnadoptedFailure`.
-    public mutating func take(_ line: BookLine, attempt number: Int, hasFailed: Bool = false)
-        throws(LineFault) -> LedgerAccount
-    {
+    /// - Parameters:
+    ///   - hasFailed: for a line of a capture that `isUnadoptedFailure`.
+    ///   - casePrefixes: those of the link's abilities.
+    public mutating func take(
+        _ line: BookLine, attempt number: Int, hasFailed: Bool = false, casePrefixes: [String] = []
+    ) throws(LineFault) -> LedgerAccount {
         if hasFailed { return try unpaired("the capture has failed before it was adopted") }
         var next = self
         try next.countCredit(of: line, payment.attempts[number])
-        let account = try next.apply(line, to: next.payment.attempts[number])
+        let account = try next.apply(line, to: next.payment.attempts[number], casePrefixes)
         self = next
         return account
     }
 
-    private mutating func apply(_ line: BookLine, to before: Attempt) throws(LineFault)
-        -> LedgerAccount
+    private mutating func apply(_ line: BookLine, to before: Attempt, _ casePrefixes: [String])
+        throws(LineFault) -> LedgerAccount
     {
         if let (surplus, refund) = surplus(of: line, before) {
             return try apply(line, to: surplus, refund: refund)
@@ -72,7 +74,7 @@ extension PaymentClearing {
         var line = line
         // A debit that comes back is a dispute, whatever the processor calls it.
         if attempt.isRegional, line.kind == .captureReturned { line.kind = .secondChargeback }
-        return try apply(line, amount, attempt)
+        return try apply(line, amount, attempt, casePrefixes)
     }
 
     /// Follows a processor's state of a dispute. An earlier state than ours changes nothing.
@@ -133,9 +135,9 @@ extension PaymentClearing {
         return Money(minorUnits: given.units.signum() * amount, currency: currency)
     }
 
-    private mutating func apply(_ line: BookLine, _ amount: Money, _ attempt: Attempt)
-        throws(LineFault) -> LedgerAccount
-    {
+    private mutating func apply(
+        _ line: BookLine, _ amount: Money, _ attempt: Attempt, _ casePrefixes: [String]
+    ) throws(LineFault) -> LedgerAccount {
         func expect(_ ours: Int64) throws(LineFault) {
             guard ours != amount.minorUnits else { return }
             throw .broken(.amount, "\(ours) with us, \(amount.minorUnits) with them")
@@ -169,10 +171,14 @@ extension PaymentClearing {
                 line.kind == .chargeback ? .open : line.kind == .secondChargeback ? .lost : .won
             let disputed = stage == .won ? amount : amount.negated
             let id = try caseNumber(line.id, namesCase: true, disputed, attempt)
-            // A report that names the case otherwise must not open it twice.
-            let known =
-                payment.disputes.first { $0.caseNumber == id }
-                ?? payment.disputes.first { $0.amount == disputed.minorUnits }
+            // A report that names the case otherwise must not open it twice. Two ids of the kind
+            // that notices and lines share are two cases.
+            let isCase = adopts && casePrefixes.contains { id.hasPrefix($0) }
+            let alike = payment.disputes.filter { one in
+                one.amount == disputed.minorUnits
+                    && !(isCase && casePrefixes.contains { one.caseNumber.hasPrefix($0) })
+            }
+            let known = payment.disputes.first { $0.caseNumber == id } ?? alike.first
             // It may as well be a second case. The return of a debit has no case of its own.
             if adopts, let known, known.caseNumber != id, !id.isEmpty,
                 !attempt.isRegional || line.kind != .secondChargeback

@@ -17,6 +17,9 @@ public struct LinkAbilities: Sendable {
     public var hostsPage = false
     /// The host answers with a reference of its own, by which its files name the payment.
     public var assignsReferences = false
+    /// The beginnings of the ids that name a dispute alike in notices and lines. Empty where a
+    /// report may have another name for it.
+    public var casePrefixes: [String] = []
     /// The parameters that the processor opens only on request, which a link may omit.
     public var parametersOnRequest: [String] = []
     /// The processor's units, unless the link's configuration has others.

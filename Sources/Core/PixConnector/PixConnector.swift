@@ -25,6 +25,8 @@ public struct PixConnector: WebConnector {
         abilities.holdsFirst = true
         abilities.naming = .merchant
         abilities.methods = [.pix]
+        // A dispute is a return, and has the id of that transfer.
+        abilities.casePrefixes = ["D"]
         // Half a minute by default: only then does a repeated refund count as refused.
         abilities.refundQuietPeriodCount = 6
         return abilities

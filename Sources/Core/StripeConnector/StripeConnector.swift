@@ -32,6 +32,7 @@ public struct StripeConnector: WebConnector {
         abilities.methods = [.card] + StripeMethod.kinds
         abilities.prepares = true
         abilities.showsHolds = true
+        abilities.casePrefixes = ["du_", "dp_"]
         abilities.challenges = true
         abilities.hostsPage = true
         abilities.parametersOnRequest = [StripeCalls.exemptionParameter]

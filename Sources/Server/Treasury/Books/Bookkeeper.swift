@@ -235,7 +235,9 @@ struct Bookkeeper {
         if index == held.count { held.append(await treasury.hold(payment.id)) }
         let hasFailed = await NoticeKeeper(treasury: treasury).hasFailed(
             line, in: held[index].clearing, attempt: place.number)
-        return try held[index].clearing.take(line, attempt: place.number, hasFailed: hasFailed)
+        let prefixes = shard.routing.directory.connector(of: link.name).abilities.casePrefixes
+        return try held[index].clearing.take(
+            line, attempt: place.number, hasFailed: hasFailed, casePrefixes: prefixes)
     }
 
     func facts(of held: Held, besides rows: [MoneyRow] = []) async -> [ShardEvent] {

@@ -91,8 +91,10 @@ struct LateLines {
         let now = shard.clock.now(isLive: link.isLive)
         let hasFailed = await NoticeKeeper(treasury: treasury).hasFailed(
             line, in: clearing, attempt: number)
+        let prefixes = shard.routing.directory.connector(of: link.name).abilities.casePrefixes
         if source.made(clearing.payment.attempts[number], of: clearing.payment, named: reference),
-            let against = try? clearing.take(line, attempt: number, hasFailed: hasFailed),
+            let against = try? clearing.take(
+                line, attempt: number, hasFailed: hasFailed, casePrefixes: prefixes),
             (try? account.move(line, to: against, link.currencies, at: now)) != nil
         {
             found.explain("its payment has taken it")
