@@ -25,10 +25,11 @@ import Testing
     // Adyen refuses our capture before it tells its own; a refused refund gets Stripe's 500;
     // one batch has a surplus and its refund by hand; the refund of a surplus is lost; Paystack
     // fails a refund that it has confirmed; a refund waits for the last batch; Adyen replays a 500,
-    // and its notice is lost.
+    // and its notice is lost; a merchant's line is early; a capture is found only at the end of its
+    // hold; only a line tells a second dispute.
     @Test(
         "seeds that have failed", .tags(.long),
-        arguments: [90, 114, 555, 1151, 1279, 1432, 1888] as [UInt64])
+        arguments: [90, 114, 555, 1151, 1279, 1432, 1888, 566, 936, 1040] as [UInt64])
     func regressions(seed: UInt64) throws {
         #expect(try ActScenario.run(seed: seed).violations == [])
     }

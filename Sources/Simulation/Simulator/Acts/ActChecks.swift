@@ -89,6 +89,8 @@ struct ActChecks {
         }
     }
 
+    var awaitsUntoldCapture: Bool { payments.contains(where: \.awaitsUntoldCapture) }
+
     func story(of payment: Payment) -> String? {
         payments.first { $0.payment.id == payment.id }?.story
     }

@@ -96,6 +96,18 @@ private final class ActRun: @unchecked Sendable {
         gateway.start()
         try others.start()
         try live()
+        var checks = try conclude()
+        // Money is overdue days after the gateway has learned of it, so that needs another round.
+        if !checks.violations.isEmpty, checks.awaitsUntoldCapture { checks = try conclude() }
+        let undecided = world.seed % 4 == 1 ? try interruptDecision() : []
+        return MoneyScenario.Verdict(
+            traceHash: world.traceHash,
+            counts: Dictionary((cases + checks.cases).map { ($0, 1) }, uniquingKeysWith: +),
+            violations: checks.violations + undecided + shops.flatMap(checks.deadCaptures)
+                + processors.flatMap(\.process.haltReasons))
+    }
+
+    private func conclude() throws -> ActChecks {
         // A capture or credit that only its batch has told frees a refund, which needs another.
         var count: Int
         repeat {
@@ -107,12 +119,7 @@ private final class ActRun: @unchecked Sendable {
         for number in 1..<Self.checkCountMax where !checks.violations.isEmpty {
             checks = try checkLater(days: number.isMultiple(of: 3) ? 1 : 0)
         }
-        let undecided = world.seed % 4 == 1 ? try interruptDecision() : []
-        return MoneyScenario.Verdict(
-            traceHash: world.traceHash,
-            counts: Dictionary((cases + checks.cases).map { ($0, 1) }, uniquingKeysWith: +),
-            violations: checks.violations + undecided + shops.flatMap(checks.deadCaptures)
-                + processors.flatMap(\.process.haltReasons))
+        return checks
     }
 
     /// The sales beside the gateway have left breaks. A shop is charged only if it has a balance.

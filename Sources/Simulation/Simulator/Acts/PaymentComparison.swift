@@ -159,6 +159,15 @@ struct PaymentComparison {
         return !breaks.isEmpty && causes.contains(where: rivals.contains)
     }
 
+    /// Whether a capture that no notice or line had to tell has been adopted, and has no break yet.
+    /// The gateway may have found it only at the end of its hold.
+    var awaitsUntoldCapture: Bool {
+        losesNotices && theirs.contains { $0.isCapturedUnasked && $0.isElsewhere }
+            && payment.waits.contains { wait in
+                wait.wait == .settlement && !breaks.contains { $0.id == wait.breakID }
+            }
+    }
+
     var violation: String? { fault.map { "\($0); \(story)" } }
 
     private var fault: String? {
