@@ -85,7 +85,7 @@ public struct WatchedCharge: Hashable, Sendable {
             shard.clock.nextStamp() < doubt.until.advanced(byMilliseconds: life)
             || attempt.created < doubt.end.advanced(byMilliseconds: life)
             || attempt.presence.offline.map { $0.storedAt < doubt.end } == true
-        if !isInTime || attempt.created < doubt.end {
+        if !isInTime || attempt.created < doubt.firstEnd {
             guard await shard.replica.payment(new.id.standIn) != nil, new.id.standIn != new.id
             else { return [] }
         }

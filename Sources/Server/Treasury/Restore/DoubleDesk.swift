@@ -21,6 +21,8 @@ struct DoubleDesk {
 
     /// The rows of one entry, and the twins that are looked at for one charge.
     private static let pageSize = 100
+    /// Half of the trace numbers that an opening skips at the least.
+    private static let clusterGap: UInt64 = 5_000_000
     private static let refunded = "it is refunded: "
 
     var hasUnchecked: Bool {
@@ -61,16 +63,7 @@ struct DoubleDesk {
         for var row in page {
             row.state = .listed
             changed[row.payment] = row
-            let side: WatchedCharge.Side = row.side == .lost ? .later : .lost
-            var others: [WatchedCharge] = []
-            for ranks in row.twinRanks {
-                others += page.filter {
-                    $0.side == side && $0.likeness == row.likeness && ranks.contains($0.rank)
-                }
-                others += await rows(
-                    of: WatchedCharge.list(of: side, row.likeness), ranks: ranks,
-                    limit: side == .lost ? AggregateQuery.limitMax : Self.pageSize)
-            }
+            let others = await twins(of: row, on: row.side == .lost ? .later : .lost, page)
             let named = row.side == .lost ? row.namesake : row.payment.standIn
             for other in [named].compactMap({ $0 }) + others.map(\.payment) {
                 let (lost, twin) = row.side == .lost ? (row.payment, other) : (other, row.payment)
@@ -80,12 +73,46 @@ struct DoubleDesk {
             for one in [row] + others where one.side == .lost && breaks[one.payment] != nil {
                 changed[one.payment] = one
             }
+            // A second restore may have lost the repetition too.
+            for other in row.side == .lost ? await twins(of: row, on: .lost, page) : [] {
+                guard let (lost, twin) = await inOrderOfClusters(row, other),
+                    breaks[lost.payment] == nil,
+                    let found = await double(lost.payment, twin.payment, isExact: false)
+                else { continue }
+                (breaks[lost.payment], changed[lost.payment]) = (found, lost)
+            }
         }
         for id in breaks.keys { changed[id]?.state = .named }
         let found = breaks.values.sorted { $0.id < $1.id }.map(MoneyRow.break)
         let facts = changed.values.sorted { $0.payment < $1.payment }.map(\.fact)
         guard !facts.isEmpty else { return false }
         return await shard.proposeCertainly(facts + (found.isEmpty ? [] : [.stored(found)]))
+    }
+
+    private func twins(of row: WatchedCharge, on side: WatchedCharge.Side, _ page: [WatchedCharge])
+        async -> [WatchedCharge]
+    {
+        var found: [WatchedCharge] = []
+        for ranks in row.twinRanks {
+            found += page.filter {
+                $0.side == side && $0.likeness == row.likeness && ranks.contains($0.rank)
+            }
+            found += await rows(
+                of: WatchedCharge.list(of: side, row.likeness), ranks: ranks,
+                limit: row.side == .later ? AggregateQuery.limitMax : Self.pageSize)
+        }
+        return found
+    }
+
+    /// Nil where one cluster has made both charges, and so has known the key of the first.
+    private func inOrderOfClusters(_ one: WatchedCharge, _ other: WatchedCharge) async
+        -> (WatchedCharge, WatchedCharge)?
+    {
+        guard let first = await replica.payment(one.payment)?.attempts.last?.trace.sequence,
+            let second = await replica.payment(other.payment)?.attempts.last?.trace.sequence,
+            max(first, second) - min(first, second) >= Self.clusterGap
+        else { return nil }
+        return first < second ? (one, other) : (other, one)
     }
 
     /// The break of two payments, if both have money and it is new.
@@ -96,7 +123,9 @@ struct DoubleDesk {
         guard id != other, shard.holds(id.stem.slot), let lost = await replica.payment(id),
             let twin = await replica.payment(other), lost.hasPayersMoney, twin.hasPayersMoney,
             lost.merchant == twin.merchant, let first = lost.attempts.last,
-            isExact || twin.attempts.last.map({ $0.created >= first.created }) == true,
+            let second = twin.attempts.last,
+            isExact || second.created >= first.created
+                || second.trace.sequence > first.trace.sequence,
             await replica.clearingBreak("\(id):double") == nil
         else { return nil }
         let hasDigits = first.method.instrument.lastFour != "0000"
