@@ -147,7 +147,8 @@ extension ShardHost {
         appliedTerm = position.term
         snapshots.installedIndex = position.index
         snapshots.generation += 1
-        snapshots.isInstalling = false
+        // An installation that waits for this repair owns the state from here on.
+        snapshots.isInstalling = isRepairOvertaken
         configurationBeingStored = nil
         raft.onApplied(through: position.index, node.moment(), &directives)
         applyCommitted()
