@@ -133,6 +133,9 @@ def test_a_restored_cluster_orders_no_payout_again(site: Site, bank: SilentBank)
     report = must(*bank.cluster.reconcile[:-2], "--adopt")
     assert report["conflicts"] == []
     bank.cluster.await_all_ready()
+    # The folder's records may be those of an older copy of it.
+    assert [it["source"] for it in report["doubts"]] == ["bank"]
+    must("backup", "close-window", "bank", "--note", "it has both", *bank.cluster.asked)
     bank.advance(2)
     states = {it.id: it.status for it in bank.cluster.v1.payouts.list()}
     assert (states, bank.take()) == ({known: "in_transit", lost: "in_transit"}, [])

@@ -36,6 +36,13 @@ def closers(copy: SiteCluster) -> dict[str, str | None]:
     return {it["source"]: it.get("closed_by") for it in must("backup", "window", *copy.asked)}
 
 
+def resolve_repetition(copy: SiteCluster, payment: str) -> None:
+    """Ends the one break: it names the refund that counts as the lost one."""
+    [found] = must("settlement", "breaks", *copy.asked)
+    assert (found["id"], found["kind"]) == (f"{payment}:repeated-0", "unproven")
+    must("settlement", "resolve", found["id"], "--note", "the shop meant one", *copy.asked)
+
+
 def test_a_hosts_daily_file_closes_the_window_and_no_refund_is_paid_twice(site: Site) -> None:
     original = SiteCluster(site).start()
     repeated, new = original.pay(5000), original.pay(6000)
@@ -68,6 +75,7 @@ def test_a_hosts_daily_file_closes_the_window_and_no_refund_is_paid_twice(site: 
     eventually(lambda: [it.status for it in copy.v1.refunds.list()] == ["succeeded"] * 3)
     eventually(lambda: copy.v1.payouts.list().data)
     assert "\nsunny_restore_doubts 0\n" in copy.read("/metrics")
+    resolve_repetition(copy, repeated.id)
     copy.assert_reconciled()
 
 
@@ -125,4 +133,5 @@ def test_a_second_restore_keeps_the_window_until_a_report_has_passed_both(
         eventually(is_reported)
         eventually(lambda: closers(second) == {"adyen": "records"})
         assert [(it.amount, it.status) for it in second.v1.refunds.list()] == [(100, "succeeded")]
+        resolve_repetition(second, sale.id)
         assert must("reconcile", *second.asked)["status"] == "balanced"

@@ -63,6 +63,8 @@ private final class Scene: LinkCredentials, MessageAuthenticator, @unchecked Sen
     }
 
     func credential(of link: String, merchant: MerchantID?) -> LinkCredential? { nil }
+    func refresh() {}
+
     func accounts(of link: String) -> [(merchant: MerchantID?, since: Timestamp)] { [] }
 
     func authenticate(

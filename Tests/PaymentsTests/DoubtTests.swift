@@ -110,6 +110,20 @@ struct DoubtTests {
         #expect(!covers(.numberedFiles, days: -1, cutOver: 47))
         #expect(!covers(.foreignFiles, days: 0, cutOver: 47))
         #expect(covers(.foreignFiles, days: 1, cutOver: 47))
+        #expect(!covers(.statements, days: 4, cutOver: 47))
+        #expect(covers(.statements, days: 5, cutOver: 47))
+    }
+
+    @Test("a missing day keeps it open, unless the source rests on weekends") func days() throws {
+        let friday = try #require(CivilDay("2026-12-11"))
+        let doubt = Self.doubt(
+            "east", .foreignFiles, until: friday.start.advanced(byMilliseconds: Self.hour))
+        func hasAll(_ days: Int64...) -> Bool {
+            doubt.hasAllFiles(of: Set(days.map { friday.advanced(by: $0) }))
+        }
+        #expect(hasAll(0, 1) && hasAll(-2, -1, 0, 1))
+        #expect(!hasAll() && !hasAll(1) && !hasAll(-2, 0, 1) && !hasAll(0, 3))
+        #expect(hasAll(-7, -1, 0, 3) && !hasAll(-7, -6, -1, 0, 3))
     }
 
     @Test("a report closes it by a later capture, or after five days") func reports() throws {

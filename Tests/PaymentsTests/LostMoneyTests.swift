@@ -76,6 +76,16 @@ private struct Copy {
         #expect(copy.payment.effects.filter(\.isOpen).map(\.number) == [0])
     }
 
+    @Test("a refund that counts as the lost one is named, and no other") func named() throws {
+        var copy = Copy(.automatic)
+        for amount in [200, 300] as [Int64] { try copy.refund(amount) }
+        for (amount, numbers) in [(300, [1]), (100, []), (900, [])] as [(Int64, [Int])] {
+            var clearing = copy.clearing
+            clearing.adopt(copy.line(.refund, amount, 20), attempt: 0) { 5000 }
+            #expect(clearing.refundsTakenAsLost.map(\.number) == numbers)
+        }
+    }
+
     @Test("beside one that may have been sent it is a double") func sentRefund() throws {
         var copy = Copy(.automatic)
         try copy.refund(300)

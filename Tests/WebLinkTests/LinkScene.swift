@@ -70,6 +70,8 @@ final class LinkScene: LinkCredentials, @unchecked Sendable {
         }
     }
 
+    func refresh() {}
+
     func accounts(of link: String) -> [(merchant: MerchantID?, since: Timestamp)] { [] }
 
     /// Runs `body` as the transport's own code.

@@ -39,8 +39,9 @@ package struct DoubtEntry: Codable, Sendable {
         closedBy = last.closer?.rawValue
         let records =
             switch last.kind {
-            case .numberedFiles, .foreignFiles:
+            case .numberedFiles:
                 "its \(last.isBank ? "statement" : "file") that closes \(last.lastDay)"
+            case .foreignFiles, .statements: "its files of every day through \(last.lastDay)"
             case .books:
                 "its list, or a report with a capture from after the opening, "
                     + "at the latest that of \(last.lastDay)"

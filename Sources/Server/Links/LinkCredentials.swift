@@ -10,6 +10,9 @@ public protocol LinkCredentials: Sendable {
 
     /// The accounts that have a credential at a link, each with the time of its first one.
     func accounts(of link: String) -> [(merchant: MerchantID?, since: Timestamp)]
+
+    /// Takes the newest credentials that this node or a reachable peer has.
+    func refresh() async
 }
 
 extension LinkCredentials {

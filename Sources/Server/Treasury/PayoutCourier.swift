@@ -33,7 +33,10 @@ struct PayoutCourier {
                 today: today, closed: await replica.cursor(of: bank.name).closing?.day)
             {
             case .wait: break
-            case .write: await order(payout, delivery, at: bank, profile)
+            case .write:
+                // The original may have followed the same operator's word.
+                guard shard.window[bank.name]?.isOpen != true else { return }
+                await order(payout, delivery, at: bank, profile)
             case .report(let kind, let detail):
                 await report(delivery.name, kind, of: id, at: bank, detail)
             }

@@ -3,6 +3,7 @@ import Cluster
 import Gateway
 import Payments
 package import Primitives
+import StateStore
 
 /// A request about a restored shard's window of doubt. From version 21 of the cluster on.
 package enum WindowAsk: Hashable, Sendable {
@@ -16,6 +17,9 @@ package enum WindowAsk: Hashable, Sendable {
 struct WindowKeeper {
     let treasury: Treasury
     private var shard: ShardGateway { treasury.shard }
+
+    /// Three weeks of a file every five minutes. With more, an operator closes the window.
+    private static let fileCountMax = 6000
 
     /// The doubts after the request; nil when a change was not committed.
     func answer(_ ask: WindowAsk) async -> [Doubt]? {
@@ -35,16 +39,26 @@ struct WindowKeeper {
             guard let doubt = shard.window[source.name], doubt.isOpen,
                 doubt.isCovered(by: await treasury.replica.cursor(of: source.name))
             else { continue }
-            // Foreign files have no numbers, so a refused one does not hold up the next.
-            if doubt.kind == .foreignFiles,
-                await treasury.replica.openBreaks().contains(where: {
-                    $0.kind == .file && $0.source == source.name
-                })
-            {
-                continue
-            }
+            if doubt.kind != .numberedFiles, await lacksFile(for: doubt) { continue }
             _ = await close(source.name, by: .records)
         }
+    }
+
+    /// Foreign files have no numbers, so a missing or refused one does not hold up the next.
+    private func lacksFile(for doubt: Doubt) async -> Bool {
+        let breaks = await treasury.replica.openBreaks()
+        if breaks.contains(where: { $0.kind == .file && $0.source == doubt.source }) { return true }
+        // Two weeks show whether the source sends files on weekends.
+        let since = doubt.time().milliseconds - 14 * CivilDay.milliseconds
+        let query = AggregateQuery(
+            group: shard.group, kind: .progress, owner: InboxRow.list(of: doubt.source),
+            createdFrom: since, limit: Self.fileCountMax)
+        var days: Set<CivilDay> = []
+        for case .money(.inbox(.arrival(let file))) in await treasury.replica.list(query)
+        where file.closesDay && file.isDone {
+            days.insert(file.day)
+        }
+        return !doubt.hasAllFiles(of: days)
     }
 
     private func close(_ source: String, by closer: Doubt.Closer) async -> Bool {

@@ -12,6 +12,8 @@ public struct Doubt: Hashable, Sendable {
         case numberedFiles = "numbered_files"
         /// Sends files of its own format, which state only a day.
         case foreignFiles = "foreign_files"
+        /// A bank that takes payouts or debits in ISO 20022, and books them days later.
+        case statements
         /// An account whose list or reports are fetched.
         case books
         /// A link without a folder.
@@ -79,7 +81,7 @@ public struct Doubt: Hashable, Sendable {
         case .numberedFiles, .silent: day
         // The business day of an evening may be the next one.
         case .foreignFiles: day.advanced(by: 1)
-        case .books: day.advanced(by: Wait.silentDayCount)
+        case .books, .statements: day.advanced(by: Wait.silentDayCount)
         }
     }
 
@@ -90,8 +92,25 @@ public struct Doubt: Hashable, Sendable {
             && cursor.next.place == 0
     }
 
-    /// The same for a processor's batch. It settles with a delay of days, so its own day proves
-    /// little; a capture from after the opening shows that the earlier ones were settled.
+    /// Whether no day of the window lacks its file. Files without numbers may come in any order.
+    ///
+    /// - Parameter days: those whose closing files were read whole, also before the window.
+    public func hasAllFiles(of days: Set<CivilDay>) -> Bool {
+        guard let oldest = days.min() else { return false }
+        let first = CivilDay(from.advanced(byMilliseconds: lead))
+        // The business day of an early hour may be the one before.
+        let start = oldest < first ? first.advanced(by: -1) : first
+        return sequence(first: start) { $0.advanced(by: 1) }.prefix { $0 <= lastDay }
+            .allSatisfy { day in
+                let isWeekend = day.advanced(by: 1).isMonday || day.advanced(by: 2).isMonday
+                let weekBefore = day.advanced(by: -7)
+                return days.contains(day)
+                    || isWeekend && oldest < weekBefore && !days.contains(weekBefore)
+            }
+    }
+
+    /// Whether a processor's batch passes it. It settles with a delay of days, so its own day
+    /// proves little; a capture from after the opening shows that the earlier ones were settled.
     public func isCovered(by batch: ProcessorBatch) -> Bool {
         batch.day >= lastDay
             || batch.lines.contains { $0.kind == .capture && $0.at?.seconds ?? 0 > end.seconds }

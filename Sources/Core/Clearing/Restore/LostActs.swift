@@ -128,6 +128,18 @@ extension PaymentClearing {
         }
     }
 
+    /// The waiting refunds that the events have counted as lost ones. No record tells whether the
+    /// shop has repeated its request or meant a second refund.
+    public var refundsTakenAsLost: [Refund] {
+        original.effects.compactMap { effect -> Refund? in
+            guard case .refund(let number) = effect.kind, effect.state == .open,
+                window.holds(effect, of: original, at: context.now),
+                payment.effects[effect.number].state != .open, payment.refunds[number].counts
+            else { return nil }
+            return payment.refunds[number]
+        }
+    }
+
     /// The captures and refunds that the events have adopted, although the payment has ordered the
     /// same again since this time. Refunds are negative.
     public func doubles(since opening: Timestamp) -> [Int64] {

@@ -94,7 +94,7 @@ actor Adopter: LoopActor {
         try await HeldOrders(shard: shard).hold()
         let replayed = await replica.replayPosition()?.stamp
         let now = shard.clock.nextStamp()
-        let jump = try await WindowOpening(shard: shard, exchange: exchange).begin(
+        let jump = try await WindowOpening(shard: shard).begin(
             from: replayed ?? restoration.stamp, until: now, covered: Set(covered),
             archivedFirst: isWhole ? succession.linksArchivedFirst() : [])
         var opened = restoration

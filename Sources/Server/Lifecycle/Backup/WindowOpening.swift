@@ -9,7 +9,6 @@ import Primitives
 /// Prepares a restored shard for the period about which its archive is silent. Loop only.
 struct WindowOpening {
     let shard: ShardGateway
-    let exchange: ExchangeParts?
 
     /// Also covers messages that leave no record, such as verifications of cards.
     private static let traceJumpMin: Int64 = 10_000_000
@@ -33,7 +32,11 @@ struct WindowOpening {
             return .idRangesSkipped(eras: 0, traces: UInt64(Self.traceJumpMin))
         }
         let earlier = await shard.replica.windowOfDoubt()
-        let covered = covered.union(await banksWithRecords())
+        let directory = shard.routing.directory
+        // The replay may have brought a merchant's credential that this node has not seen yet.
+        if directory.linksWithBooks.contains(where: { $0.payee == .merchant }) {
+            await directory.credentials.refresh()
+        }
         var facts: [ShardEvent] = []
         for (name, kind, isBank, isLive) in sources() {
             var doubt = Doubt(
@@ -47,7 +50,7 @@ struct WindowOpening {
         for start in stride(from: 0, to: facts.count, by: Self.rowCountMax) {
             try await shard.commit(Array(facts[start...].prefix(Self.rowCountMax)))
         }
-        for link in shard.routing.directory.allLinks.map(\.name) where !covered.contains(link) {
+        for link in directory.allLinks.map(\.name) where !covered.contains(link) {
             let terminals = shard.traces.terminals(at: link)
             for start in stride(from: 0, to: terminals.count, by: Self.rowCountMax) {
                 shard.traces.use { traces in
@@ -66,7 +69,8 @@ struct WindowOpening {
     private func sources() -> [(String, Doubt.Kind, isBank: Bool, isLive: Bool)] {
         let directory = shard.routing.directory
         func kind(of source: ClearingSource) -> Doubt.Kind {
-            source.mapping == nil && source.profile == nil ? .numberedFiles : .foreignFiles
+            source.profile != nil
+                ? .statements : source.mapping == nil ? .numberedFiles : .foreignFiles
         }
         var found = shard.options.sources.map { ($0.name, kind(of: $0), $0.isBank, $0.isLive) }
         let withBooks = Set(directory.linksWithBooks.map(\.name))
@@ -84,16 +88,5 @@ struct WindowOpening {
             }
         }
         return found
-    }
-
-    /// Each order in ISO 20022 is recorded in its bank's folder before it is written, and the
-    /// takeover has read those. A folder without any record may be a new one.
-    private func banksWithRecords() async -> [String] {
-        var names: [String] = []
-        for bank in shard.options.sources where bank.isBank && bank.profile != nil {
-            let records = try? await exchange?.run { try $0.list(bank.folder.sent) }.get()
-            if records?.isEmpty == false { names.append(bank.name) }
-        }
-        return names
     }
 }

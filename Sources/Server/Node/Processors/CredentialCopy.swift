@@ -78,8 +78,7 @@ package actor CredentialCopy: LoopActor, LinkCredentials {
         }
     }
 
-    /// Takes the newest book that this node or a reachable peer has.
-    func refresh() async {
+    package func refresh() async {
         await readReplica()
         await exchange(with: reachablePeers, offering: false)
     }

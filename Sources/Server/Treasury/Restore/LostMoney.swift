@@ -367,6 +367,15 @@ struct LostMoney {
         guard attempt.created < doubt.end else { return facts }
         skipTraces(of: payment)
         facts += clerk.requests(behind: clearing.events, of: payment)
+        for refund in clearing.refundsTakenAsLost {
+            let found = ClearingBreak(
+                id: "\(payment.id):repeated-\(refund.number)", kind: .unproven,
+                source: attempt.trace.link, subject: "\(payment.id)",
+                detail: "a refund of \(refund.amount) \(payment.terms.amount.currency.code) counts "
+                    + "as the one from before the restore: ask the shop whether it meant a second",
+                since: shard.clock.now(isLive: payment.isLive))
+            facts.append(.stored([.break(found)]))
+        }
         guard doubt.mayExplain(CivilDay(shard.clock.now(isLive: payment.isLive))) else {
             return facts
         }

@@ -48,6 +48,11 @@ final class RestoreOperator {
             _ = try desk.operate { try await MoneyOperations($0).ask(.resolve(id: id, note: "")) }
             return "double_named"
         }
+        // The shops only ever repeat a refund of the same amount.
+        if id.contains(":repeated-") {
+            _ = try desk.operate { try await MoneyOperations($0).ask(.resolve(id: id, note: "")) }
+            return "refund_was_repeated"
+        }
         if commands.contains(.adopt), let amount = found.difference?.minorUnits,
             let order = book.orders.first(where: { $0.has(amount: amount) })
         {
