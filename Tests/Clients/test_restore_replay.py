@@ -62,6 +62,8 @@ def test_later_money_keeps_its_ids_and_unsent_orders_wait_for_an_operator(site: 
         return ["settlement", action, name, "--note", "asked the shop", *copy.asked]
 
     assert "may have sent it" in refused(75, *end("fail", rogue))
+    with pytest.raises(stripe.InvalidRequestError, match="was restored"):
+        copy.v1.payouts.cancel(payout)
     assert "resend or fail" in refused(75, *end("resolve", rogue))
     must("clock", "advance", "2d", *copy.asked)
     eventually(lambda: all(it.get("closed_by") for it in must("backup", "window", *copy.asked)))

@@ -68,6 +68,29 @@ struct DoubtTests {
         #expect(try Self.waits(.capture(amount: nil), on: .authorized, hours: 6 * 24))
     }
 
+    @Test("the reversal of a hold that has expired waits at a host") func expiredHold() throws {
+        #expect(try Self.waits(.expire, on: .authorized, hours: 8 * 24))
+        let isArchived = Self.doubt(hasAllAttempts: true)
+        #expect(try !Self.waits(.expire, on: .authorized, isArchived, hours: 8 * 24))
+    }
+
+    @Test("an older pending payout may be sent while its bank is in doubt") func sent() throws {
+        let owner = MerchantMode(merchant: Fixture.merchant, isLive: false)
+        let terms = PayoutTerms(
+            owner: owner, amount: Money(minorUnits: 100, currency: Fixture.usd),
+            created: Fixture.start, bank: "bank", destination: PayoutPlan(owner: owner).accounts[0],
+            period: nil, description: nil)
+        let payout = try Payout.create(
+            PayoutID(stem: Fixture.stem), terms, metadata: [], payable: 100
+        ).get()
+        var closed = Self.doubt("bank")
+        closed.closer = .records
+        #expect(WindowOfDoubt([Self.doubt("bank")]).mayHaveSent(payout))
+        for other in [closed, Self.doubt(), Self.doubt("bank", until: Fixture.start)] {
+            #expect(!WindowOfDoubt([other]).mayHaveSent(payout))
+        }
+    }
+
     @Test("a second restore adds to an open window, and not to a closed one") func sums() throws {
         var first = Self.doubt()
         let later = Self.opening.advanced(byMilliseconds: Self.hour)

@@ -107,6 +107,15 @@ private struct Copy {
         #expect(!copy.payment.effects.contains { $0.isOpen && copy.payment.movement(of: $0) != 0 })
     }
 
+    @Test("it outranks the hold's expiry, whose reversal is never sent") func expired() throws {
+        var copy = Copy(.manual)
+        copy.walk.now = Copy.opening.advanced(byMilliseconds: 8 * CivilDay.milliseconds)
+        try copy.order(.expire)
+        #expect(copy.payment.statusName == .canceled)
+        try copy.take(copy.line(.capture, 1000, 20))
+        #expect(copy.payment.statusName == .succeeded && copy.payment.nextEffect == nil)
+    }
+
     @Test("a double whose refund fails is named again") func failedRefund() throws {
         var copy = Copy(.automatic)
         let mark = MetadataEntry(key: Payment.doubleKey, value: "break")
@@ -197,6 +206,41 @@ private struct Copy {
             #expect((lost.creation != nil) == isNew && (lost.namesake != nil) == (id != paid.id))
             #expect(ProcessorReference(payment.attempts[0], of: payment).description == text)
         }
+    }
+
+    @Test("a merchant's forged reference reaches neither another's payment nor the sequences")
+    func forgedReference() throws {
+        let (walk, id) = (Walk(.automatic), Fixture.stem.text)
+        func record(of merchant: MerchantID, sequence: String) throws -> ProcessorRecord {
+            let text =
+                "00700000000K\(sequence)\(id.suffix(5))\(id.prefix(12))\(merchant.stem.text)"
+            let line = BookLine(
+                .capture, reference: ProcessorReference(text),
+                net: BookAmount(1000, "usd"), attemptID: "pi_1")
+            let source = BookSource(link: "east", merchant: merchant)
+            return try #require(ProcessorRecord.all(in: [line], of: source).first)
+        }
+        let paid = Copy(.automatic).payment
+        let other = MerchantID(stem: Fixture.payment.standIn.stem)
+        for merchant in [Fixture.merchant, other] {
+            let lost = try LostPayment(
+                record(of: merchant, sequence: "00000000K"),
+                of: MerchantMode(merchant: merchant, isLive: false), beside: [paid], at: walk.now,
+                in: walk.context, random: SeededSource(seed: 1)
+            ).clearing.payment
+            #expect(lost.id == paid.id.standIn)
+            #expect(lost.standsIn(for: paid) == (merchant != other))
+        }
+        #expect(try record(of: other, sequence: "00000000K").isCredible(before: 1000))
+        #expect(try !record(of: other, sequence: "000ZZZZZZ").isCredible(before: 1000))
+    }
+
+    @Test("a line with card digits has no twin on another card") func digits() throws {
+        var line = Copy(.automatic).line(.sale, 700, 20)
+        #expect(LostLine.host(line).mayBeOfCard(endingIn: 4444))
+        line.detail = "A1B2C3-77-4242"
+        let fitting = ([4242, 4444, 0] as [Int64]).filter(LostLine.host(line).mayBeOfCard)
+        #expect(fitting == [4242, 0])
     }
 
     @Test("a break keeps its line and its twin, and offers their commands") func breaks() throws {

@@ -26,6 +26,13 @@ public struct ProcessorRecord: Hashable, Sendable {
 
     public var sequence: UInt64 { Base36.value(reference.attempt.suffix(9)) ?? 0 }
 
+    /// False where a merchant's own account has a sequence that the shard has not reached. Its
+    /// adoption would move the shard's sequences, which all merchants share.
+    public func isCredible(before next: UInt64) -> Bool {
+        source.merchant == nil
+            || sequence < next && lines.allSatisfy { ($0.reference?.sequence ?? 0) < next }
+    }
+
     /// Of several credits the first has paid, unless it had a wrong amount and has gone back.
     fileprivate var capture: BookLine? {
         let captures = lines.filter { $0.kind == .capture }

@@ -92,6 +92,7 @@ extension Treasury {
         guard let payout = await replica.payout(id), payout.terms.owner == owner else {
             throw .money(.noSuchPayout)
         }
+        if case .cancel = command, shard.window.mayHaveSent(payout) { throw .money(.inDoubt) }
         let next = try payout.decide(command, at: shard.clock.now(isLive: owner.isLive)).get()
         if next != payout { facts.append(next.fact(after: payout)) }
         return .payout(next)
@@ -221,6 +222,8 @@ extension Treasury {
             case .success(let next) = payout.decide(
                 .cancel, at: shard.clock.now(isLive: terms.owner.isLive))
         else { return false }
+        // It is neither sent nor canceled until the bank's records tell.
+        if shard.window.mayHaveSent(payout) { return true }
         _ = await shard.proposeCertainly([next.fact(after: payout)])
         return true
     }

@@ -149,6 +149,13 @@ public struct WindowOfDoubt: Hashable, Sendable {
             }
     }
 
+    /// Whether the original may have sent a payout that is pending here. A cancel would then give
+    /// the merchant its amount a second time.
+    public func mayHaveSent(_ payout: Payout) -> Bool {
+        guard payout.state == .pending, let doubt = doubts[payout.terms.bank] else { return false }
+        return doubt.isOpen && payout.terms.created < doubt.end
+    }
+
     /// Whether the original may have sent an attempt of this merchant that the archive lacks.
     public func mayLackAttempts(of owner: MerchantMode) -> Bool {
         openCount > 0
@@ -176,6 +183,10 @@ public struct WindowOfDoubt: Hashable, Sendable {
             let lastDay = attempt.hold?.expires.advanced(byMilliseconds: -CivilDay.milliseconds)
             return attempt.arrangement == nil || now < lastDay ?? now
         case .reversal(let request):
+            // At a host it could undo a lost capture, and an expired hold needs no haste.
+            if let hold = attempt.hold, hold.expires <= effect.trace.transmittedAt {
+                return attempt.arrangement == nil && !doubt.hasAllAttempts
+            }
             // The original may have told the shop an approval.
             return request == .authorization(attempt: attempt.number)
                 && attempt.state == .reversing(.connectionLost)

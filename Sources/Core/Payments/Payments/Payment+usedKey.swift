@@ -48,6 +48,13 @@ extension Payment {
     /// Whether the last attempt waits for the outcome of an earlier call with its key.
     public var awaitsFirstUse: Bool { attempts.last?.awaitsFirstUse == true }
 
+    /// Whether it has the lost attempt of that payment. The id alone proves nothing, as a merchant
+    /// can write any into the references of its own account.
+    public func standsIn(for other: Payment) -> Bool {
+        id == other.id.standIn && merchant == other.merchant && isLive == other.isLive
+            && statusName != .canceled
+    }
+
     /// The events that start an attempt which a restore has lost. Nil where the payment has money,
     /// is canceled, or has an attempt that may hold some.
     ///

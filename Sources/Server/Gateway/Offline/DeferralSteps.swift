@@ -105,7 +105,7 @@ struct DeferralSteps {
     /// The command for a deferred payment whose turn has come; nil while it has to wait on.
     func turn(of payment: Payment) async -> PaymentCommand? {
         guard payment.isDeferred, let deferral = payment.deferral else { return nil }
-        if await shard.hasStandIn(for: payment.id) { return .cancel(reason: .duplicate) }
+        if await shard.hasStandIn(for: payment) { return .cancel(reason: .duplicate) }
         if shard.endsDeferral(from: deferral.stamp) { return .deferral(.end(.restored)) }
         if shard.wasRestored(after: deferral.stamp) {
             if await awaitsOperator(payment, deferral) { return nil }

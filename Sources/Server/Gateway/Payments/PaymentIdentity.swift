@@ -88,7 +88,7 @@ struct StandInParticipant: PaymentParticipant {
         guard case .confirm = order.command else { return nil }
         let isTaken =
             order.creation == nil
-            ? await shard.hasStandIn(for: payment.id)
+            ? await shard.hasStandIn(for: payment)
             : await shard.replica.payment(payment.id) != nil
         return isTaken ? .failure(.adopted(order.creation?.id ?? payment.id.standIn)) : nil
     }
@@ -96,9 +96,9 @@ struct StandInParticipant: PaymentParticipant {
 
 extension ShardGateway {
     /// Whether a restore has adopted money of this payment as another payment. Loop only.
-    nonisolated func hasStandIn(for id: PaymentID) async -> Bool {
+    nonisolated func hasStandIn(for payment: Payment) async -> Bool {
         guard onLoop({ $0.openedAt }) != nil else { return false }
-        return await replica.payment(id.standIn).map { $0.statusName != .canceled } ?? false
+        return await replica.payment(payment.id.standIn)?.standsIn(for: payment) ?? false
     }
 
     /// Whether a key that the last restore has lost would still be kept. Loop only.

@@ -61,7 +61,7 @@ struct ProcessorWatch {
             // Money is adopted before its window closes, so the stand-in is read second.
             let isKnown = areRecordsComplete(for: attempt, of: payment)
             let end = PaymentCommand.notSent(.authorization(attempt: attempt.number))
-            if await shard.hasStandIn(for: id) {
+            if await shard.hasStandIn(for: payment) {
                 await advance(PaymentInput(first: end, then: .cancel(reason: .duplicate)))
             } else if isKnown {
                 await advance(PaymentInput(end))

@@ -56,7 +56,7 @@ extension CommandDraft {
             return .invalid(
                 "The gateway was restored, and payouts are paused until the records of its "
                     + "processors and bank confirm your balance. Check your payouts then, and "
-                    + "order this one with a new idempotency key.", code: "payouts_not_allowed")
+                    + "repeat this call with a new idempotency key.", code: "payouts_not_allowed")
         case .noBankAccount:
             return .invalid(
                 "You have no bank account for this currency. Ask the gateway's operator.",

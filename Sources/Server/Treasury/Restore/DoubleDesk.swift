@@ -165,7 +165,8 @@ struct DoubleDesk {
         } else {
             let likeness = WatchedCharge.likeness(of: money, isLive: link.isLive)
             guard found.twin == nil, !line.isRefund,
-                let twin = await rows(of: WatchedCharge.list(of: .later, likeness), limit: 1).first
+                let twin = await rows(of: WatchedCharge.list(of: .later, likeness))
+                    .first(where: { line.mayBeOfCard(endingIn: $0.rank % 10_000) })
             else { return }
             next.twin = twin.payment
             next.markDouble("\(twin.payment) has the same amount, and was made after the restore")

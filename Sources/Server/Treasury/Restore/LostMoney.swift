@@ -239,7 +239,9 @@ struct LostMoney {
                 guard let doubt = shard.window["\(record.source)"] else { continue }
                 let place = await treasury.attempt(record.reference.attempt, at: record.source.link)
                 if place == nil { try await adoptUnknown(record) }
-                guard let place, place.created < doubt.end else { continue }
+                guard let place, place.created < doubt.end,
+                    record.isCredible(before: shard.traces.use({ $0.next }))
+                else { continue }
                 try await change(place) { try? $0.adopt(record) }
             }
             return true
@@ -273,8 +275,7 @@ struct LostMoney {
             case let time = record.lines.first?.at ?? shard.clock.nextStamp(),
             doubt.mayExplain(CivilDay(time.advanced(byMilliseconds: doubt.lead))),
             await treasury.attempt(reference.attempt, at: source.link) == nil,
-            // A merchant writes the references of its own account, and must not use up a shard's.
-            source.merchant == nil || record.sequence < shard.traces.use({ $0.next })
+            record.isCredible(before: shard.traces.use({ $0.next }))
         else { return }
         var merchant = await treasury.merchantsOfWindow().first(where: record.isOf)
         if merchant == nil, treasury.sources.contains(where: { $0.name == source.link }) {
