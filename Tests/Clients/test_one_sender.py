@@ -57,6 +57,17 @@ def test_a_node_that_rejoins_does_not_wait_for_the_archive(site: Site) -> None:
     eventually(lambda: not any(waits(cluster, node) for node in range(3)))
 
 
+def test_a_node_that_gets_the_first_destination_does_not_wait(site: Site) -> None:
+    cluster = SiteCluster(site, *THREE, backup=None).start()
+    # As a follower of every shard it has only the word of its peers.
+    cluster.kill("eu-1")
+    cluster.configure(cluster.files[0], backup={"destination": str(site.backups)})
+    cluster.start_node("eu-1")
+    eventually(lambda: not waits(cluster, cluster.names.index("eu-1")))
+    # Otherwise it has waited until it led a shard.
+    assert "cause=nothing was archived before" not in cluster.log("eu-1")
+
+
 def test_a_refused_copy_leaves_the_original_usable_and_only_one_opens(site: Site) -> None:
     original = SiteCluster(site).start()
     backup = original.back_up()

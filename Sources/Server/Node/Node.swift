@@ -209,7 +209,7 @@ public actor Node: LoopActor {
     /// Joins the shards' elections, connects the links, and serves afterwards.
     public func start() async {
         cluster.onLoop { [closedBy] in $0.isClosed = closedBy != nil }
-        await startGate.start { [hosts] in hosts.contains { $0.servingTerm != nil } }
+        await startGate.start { [hosts] in hosts.replicas.first { $0.host.servingTerm != nil } }
         let syncs = metrics.histogram(
             "sunny_journal_sync_seconds", "From the write of a batch to the end of its sync.")
         journal.onLoop {

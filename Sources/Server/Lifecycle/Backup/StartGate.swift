@@ -2,6 +2,7 @@ package import Cluster
 package import Environment
 package import Gateway
 package import Primitives
+import Topology
 
 /// Holds work from before a node's start until it is known that no restored copy has taken over.
 ///
@@ -24,11 +25,12 @@ package actor StartGate: LoopActor, AskHandler {
     }
 
     private let node: ClusterNode
-    /// The archive's; nil without one. Such a node never waits, and has no word for its peers.
+    /// The archive's; nil without one. Such a node never waits.
     private let interval: Duration?
     private let onNotice: @Sendable (GatewayNotice) -> Void
     private var state = State.open
     private var isStopped = false
+    private var firstLed: @Sendable () -> Replica<GatewayMachine>? = { nil }
 
     private static let askPause = Duration.milliseconds(250)
     private static let lookPause = Duration.seconds(2)
@@ -44,11 +46,12 @@ package actor StartGate: LoopActor, AskHandler {
         (self.node, self.interval, self.onNotice, loop) = (node, interval, onNotice, node.loop)
     }
 
-    /// - Parameter isLeading: whether this node serves any shard.
-    package func start(isLeading: @escaping @Sendable () -> Bool) async {
+    /// - Parameter firstLed: the lowest shard that this node serves.
+    package func start(firstLed: @escaping @Sendable () -> Replica<GatewayMachine>?) async {
+        self.firstLed = firstLed
         if let interval {
             state = .waiting(since: loop.now, obstacle: nil, isLogged: false)
-            _ = Task { await watch(absenceMax: max(interval * 3, Self.absenceMin), isLeading) }
+            _ = Task { await watch(absenceMax: max(interval * 3, Self.absenceMin)) }
         }
         await node.answer(for: ClusterNode.startGroup, by: self)
     }
@@ -84,10 +87,10 @@ package actor StartGate: LoopActor, AskHandler {
         state = .waiting(since: since, obstacle: reason, isLogged: true)
     }
 
-    private func watch(absenceMax: Duration, _ isLeading: () -> Bool) async {
+    private func watch(absenceMax: Duration) async {
         var inTouchAt = loop.now
         while !isStopped {
-            if node.onLoop({ $0.hearsMajority }) || isLeading() { inTouchAt = loop.now }
+            if node.onLoop({ $0.hearsMajority }) || firstLed() != nil { inTouchAt = loop.now }
             if loop.now - inTouchAt > absenceMax {
                 // A survivor must not vouch for the nodes that return to it after a restore.
                 if isOpen { state = .waiting(since: loop.now, obstacle: nil, isLogged: false) }
@@ -113,8 +116,18 @@ package actor StartGate: LoopActor, AskHandler {
     package nonisolated func answer(
         _ payload: [UInt8], from asker: MemberID, deadline: MonotonicInstant
     ) async -> AskAnswer {
-        .answer([await vouches ? 1 : 0])
+        .answer([await vouches(to: asker) ? 1 : 0])
     }
 
-    private var vouches: Bool { interval != nil && isOpen }
+    /// A node without an archive knows only that there has never been one, as while backups are
+    /// turned on node by node. Another jurisdiction has its own.
+    private func vouches(to asker: MemberID) async -> Bool {
+        guard interval == nil else { return isOpen }
+        let topology = node.confirmedTopology
+        guard let replica = firstLed(), replica.group.rawValue < replica.host.shardCount,
+            topology[asker]?.jurisdiction == topology[node.seat.member]?.jurisdiction,
+            !node.onLoop({ $0.isClosed }), await replica.host.readBarrier()
+        else { return false }
+        return await replica.catalog().history.isEmpty
+    }
 }
