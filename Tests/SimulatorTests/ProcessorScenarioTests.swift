@@ -44,6 +44,15 @@ import Testing
         #expect(try ProcessorScenario.run(seed: seed).violations == [])
     }
 
+    @Test("a key that is reused after Sunny has forgotten it is a new payment at Adyen")
+    func reusedKey() throws {
+        let outcome = try ReusedKeyScenario.run(seed: 1)
+        try #require(outcome.statuses == Array(repeating: "requires_capture", count: 4))
+        let ids = outcome.ids
+        #expect(ids[0] == ids[1] && ids[1] != ids[2] && ids[2] == ids[3])
+        #expect(outcome.holdCount == 2)
+    }
+
     @Test("a seed keeps every promise, and goes the same way twice") func replay() throws {
         let first = try ProcessorScenario.run(seed: 1)
         #expect(first.violations == [])
