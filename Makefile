@@ -381,6 +381,11 @@ bench-snapshot: build setup ## Measure a snapshot of 17 GiB under payments, with
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_snapshot.py $(ARGS)
 
+.PHONY: bench-restore
+bench-restore: build setup ## Measure a restore of a million payments, up to the first new one.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  bench_restore.py $(ARGS)
+
 .PHONY: bench-filings
 bench-filings: build setup ## Measure the time and memory of a CESOP report.
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \

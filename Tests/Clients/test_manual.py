@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import shutil
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -23,11 +24,15 @@ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=p
 export CURL_CA_BUNDLE=api.crt
 """
 
-# The one addition to the pages' commands. A restore waits for three rounds of the archive, and
-# adoption for one and a half of the links' echo: by default half a minute each.
+# Additions to the pages' commands. A restore waits for three rounds of the archive, and adoption
+# for one and a half of the links' echo: by default half a minute each. The host gets the folder
+# that the setup leaves for later.
 ARCHIVE_SECONDS = 0.4
-SHORTER_TIMERS = f"""
+HOST_FOLDER = "/srv/sunny/acquirer"
+SETTINGS = f"""
+mkdir -m 777 {HOST_FOLDER} {HOST_FOLDER}/{{in,out}}
 sed -i -e '/^backup:/a \\  archive_interval: {ARCHIVE_SECONDS * 1000:.0f}ms' \\
+    -e '/mode: live/a \\    folder: {HOST_FOLDER}' \\
     -e '/mode: live/a \\    echo_interval: 500ms' shop/*/node.yaml
 """
 
@@ -52,7 +57,8 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     before.mkdir()
     write_package(before / "sunny.deb")
     setup = commands("production.md") + commands("restore.md", "What to keep")
-    setup = setup.replace("for node in", SHORTER_TIMERS + "for node in", 1)
+    setup = setup.replace("for node in", SETTINGS + "for node in", 1)
+    setup = setup.replace("sunny acquirer ", f"sunny acquirer --folder {HOST_FOLDER} ", 1)
     printed = network.run(PREPARATION + setup, before)
     [key] = re.findall(r"(?m)^sk_live_\w+$", printed)
     [payment] = [json.loads(line) for line in printed.splitlines() if line.startswith("{")]
@@ -65,12 +71,19 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     assert found["restorable"] == "passed", table
     assert {found[it] for it in ("signed-changes", "monitoring-tls", "link-tls")} == {"failed"}
 
+    # The archive is away for the original's last payment, so only the host knows that.
+    backups = tmp_path / "srv/sunny/backups"
+    away = backups.rename(tmp_path / "srv/away")
+    pay = commands("production.md", "7. Pay").replace("amount=1099", "amount=2099")
+    lost = network.run(f"export CURL_CA_BUNDLE=api.crt; key={key}\n{pay}", before)
+    assert json.loads(lost)["status"] == "succeeded"
     for name, number in NODES.items():
         network.destroy(name)
         network.add(name, number)
+    shutil.rmtree(backups, ignore_errors=True)
+    away.rename(backups)
     after.mkdir()
     safe = (before / "safe").rename(after / "safe")
-    (after / "acquirer.sqlite").symlink_to(before / "acquirer.sqlite")
     for number in (4, 5):
         (safe / f"share-{number}.txt").unlink()
     listed = re.findall(r"(?m)^\|([^|]*)", (ROOT / "docs/restore.md").read_text())
@@ -82,12 +95,21 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
 
     printed = network.run(commands("restore.md", "Restore", "Open the copy", "Check it"), after)
     assert f"{payment['id']}  1099 eur  succeeded" in printed
-    retrieve = (
-        f"curl -fsS --cacert safe/https.crt -u {key}: "
-        f"https://pay.example.com/v1/payment_intents/{payment['id']}"
-    )
-    found = eventually(lambda: network.run(retrieve, after))
-    assert json.loads(found)["amount_received"] == 1099
+    assert "window of doubt at acquirer" in printed
+
+    def received() -> list[int]:
+        url = "https://pay.example.com/v1/payment_intents"
+        listed = network.run(f"curl -fsS --cacert safe/https.crt -u {key}: {url}", after)
+        return sorted(it["amount_received"] for it in json.loads(listed)["data"])
+
+    assert eventually(received) == [1099]
+
+    # The host's day ends. The second day is for an opening just before midnight.
+    (tmp_path / HOST_FOLDER[1:] / "clock").write_text(f"{2 * 86_400_000}\n")
+    operator = "export SUNNY_OPERATOR=$PWD/copy/anna SUNNY_ADMIN=127.0.0.1:8081\n"
+    printed = network.run(operator + commands("restore.md", "The next day"), after)
+    assert "No break in the files so far.\n" in printed
+    assert received() == [1099, 2099]
 
 
 SANDBOX = """
