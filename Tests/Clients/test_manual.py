@@ -29,8 +29,9 @@ export CURL_CA_BUNDLE=api.crt
 # that the setup leaves for later.
 ARCHIVE_SECONDS = 0.4
 HOST_FOLDER = "/srv/sunny/acquirer"
+# The host's files can be read by their group.
+SHARE = f"ssh eu-1 install -d -m 2770 -g sunny {HOST_FOLDER}{{,/in,/out}}\n"
 SETTINGS = f"""
-mkdir -m 777 {HOST_FOLDER} {HOST_FOLDER}/{{in,out}}
 sed -i -e '/^backup:/a \\  archive_interval: {ARCHIVE_SECONDS * 1000:.0f}ms' \\
     -e '/mode: live/a \\    folder: {HOST_FOLDER}' \\
     -e '/mode: live/a \\    echo_interval: 500ms' shop/*/node.yaml
@@ -58,7 +59,7 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     write_package(before / "sunny.deb")
     setup = commands("production.md") + commands("restore.md", "What to keep")
     setup = setup.replace("for node in", SETTINGS + "for node in", 1)
-    setup = setup.replace("sunny acquirer ", f"sunny acquirer --folder {HOST_FOLDER} ", 1)
+    setup = setup.replace("sunny acquirer ", f"{SHARE}sunny acquirer --folder {HOST_FOLDER} ", 1)
     printed = network.run(PREPARATION + setup, before)
     [key] = re.findall(r"(?m)^sk_live_\w+$", printed)
     [payment] = [json.loads(line) for line in printed.splitlines() if line.startswith("{")]
