@@ -2,6 +2,8 @@ import Simulator
 import Testing
 
 @Suite struct RestoreScenarioTests {
+    // These have failed: 3, a double's refund before a lost one; 4, a deferred repetition expires;
+    // 5, an offline payment's lost capture; 6, a device's lost sale; 22, two lost halves.
     @Test("no money moves twice without a name, at any kind of link", .tags(.long))
     func seeds() throws {
         var seen: Set<String> = []

@@ -69,7 +69,8 @@ struct DeferralSteps {
         guard shard.onLoop({ $0.hasReplayed }), let payment = await shard.replica.payment(id),
             payment.isDeferred, let deferral = payment.deferral
         else { return .expire }
-        if !shard.wasRestored(after: deferral.stamp) {
+        // One from after the opening may repeat a request that the original has charged.
+        if !shard.wasRestored(after: deferral.stamp), !shard.wasRestoredLately {
             guard await AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) else {
                 return .expire
             }
