@@ -233,10 +233,12 @@ struct DoubleDesk {
         guard var found = stored, let lost = await replica.payment(id), lost.hasPayersMoney,
             let twin = await replica.payment(other), twin.hasPayersMoney
         else { return .refused("one of the two has been refunded or disputed: resolve the break") }
+        // A mere hold gives way to a charge: its shop may never capture it.
+        let isHold = twin.amountRefundable == 0 && lost.amountRefundable > 0
         // No record has the number of a lost card or account, and the twin has its own.
-        let isLost = await canRefund(lost)
+        let isLost = await canRefund(lost) && !isHold
         let fits = twin.amountRefundable == lost.amountRefundable && twin.amountRefundable > 0
-        guard await canRefund(twin) && fits || isLost else {
+        guard await canRefund(twin) && fits || isLost || isHold else {
             return .refused(
                 "\(found.source) needs the payer's number for a refund: have it refund \(id), "
                     + "whose line is then adopted or charged to the merchant, and resolve the break"
@@ -249,7 +251,8 @@ struct DoubleDesk {
             payment.amountRefundable > 0
             ? .refund(amount: nil, reason: .duplicate, metadata: [mark])
             : .cancel(reason: .duplicate)
-        let text = isLost ? "\(id)" : "\(other) in place of \(id), which has no card"
+        let cause = isHold ? "is captured" : "has no card"
+        let text = isLost ? "\(id)" : "\(other) in place of \(id), which \(cause)"
         var answer: BreakAnswer? = .done(Self.refunded + text)
         let context = clearing.context
         switch shard.traces.use({ payment.decide(command, in: context, traces: &$0) }) {
