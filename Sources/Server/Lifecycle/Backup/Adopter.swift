@@ -96,7 +96,8 @@ actor Adopter: LoopActor {
         let now = shard.clock.nextStamp()
         let jump = try await WindowOpening(shard: shard).begin(
             from: replayed ?? restoration.stamp, until: now, covered: Set(covered),
-            archivedFirst: isWhole ? succession.linksArchivedFirst() : [])
+            archivedFirst: isWhole ? succession.linksArchivedFirst() : [],
+            clusterCount: succession.silentHistories().count)
         var opened = restoration
         opened.phase = .open(since: now)
         try await shard.commit([jump, .backup(.restoration(opened))])

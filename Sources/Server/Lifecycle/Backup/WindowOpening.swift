@@ -25,7 +25,12 @@ struct WindowOpening {
     ///   - from: the stamp up to which the archive was replayed.
     ///   - covered: the sources whose journals or lists were adopted.
     ///   - archivedFirst: the links whose messages the archive has without exception.
-    func begin(from: Timestamp, until: Timestamp, covered: Set<String>, archivedFirst: Set<String>)
+    ///   - clusterCount: the original and its earlier copies. A copy that has archived nothing has
+    ///     made a jump that no log shows.
+    func begin(
+        from: Timestamp, until: Timestamp, covered: Set<String>, archivedFirst: Set<String>,
+        clusterCount: Int
+    )
         async throws -> ShardEvent
     {
         guard shard.host.clusterVersion.supports(.windowOfDoubt) else {
@@ -62,8 +67,8 @@ struct WindowOpening {
             }
         }
         let length = min(until.milliseconds - from.milliseconds, Self.traceJumpMax / Self.traceRate)
-        return .idRangesSkipped(
-            eras: 0, traces: UInt64(max(Self.traceJumpMin, length * Self.traceRate)))
+        let jump = max(Self.traceJumpMin, length * Self.traceRate) * Int64(max(1, clusterCount))
+        return .idRangesSkipped(eras: 0, traces: UInt64(jump))
     }
 
     private func sources() -> [(String, Doubt.Kind, isBank: Bool, isLive: Bool)] {
