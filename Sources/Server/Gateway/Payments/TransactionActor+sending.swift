@@ -151,6 +151,12 @@ extension TransactionActor {
     func giveUp(_ request: AcquirerRequest, of payment: Payment) async {
         let attempt = payment.attempts[request.attempt]
         await shard.untilArchiveIsRead()
+        // The original may have gone on to ask for money, which the processor's list then tells.
+        let account = BookSource(
+            link: attempt.trace.link, merchant: payment.isPaidToMerchant ? payment.merchant : nil)
+        while attempt.isPreparing, attempt.arrangement?.usesPage != true, !shard.hasEnded,
+            let doubt = shard.window["\(account)"], doubt.isOpen, attempt.created < doubt.end
+        { await loop.sleep(for: .seconds(1)) }
         // It needs no reversal, so its retry is decided at once.
         if attempt.isPreparing { await untilOwned(attempt.trace.link) }
         await advance(.unanswered(request, .connectionLost))
