@@ -21,6 +21,13 @@ import Testing
         #expect(paths.filter { !seen.contains($0) } == [])
     }
 
+    // A double's twin is a mere hold; the archive ends amid Stripe's preparation; a copy dies
+    // before it has archived its opening.
+    @Test("further seeds that have failed", .tags(.long), arguments: [39, 56, 61] as [UInt64])
+    func regressions(seed: UInt64) throws {
+        #expect(try RestoreScenario.run(seed: seed).violations == [])
+    }
+
     @Test("two seeds keep every promise, and one goes the same way twice") func replay() throws {
         let verdicts = try [11, 2, 11].map { try RestoreScenario.run(seed: $0) }
         #expect(verdicts.flatMap(\.violations) == [])
