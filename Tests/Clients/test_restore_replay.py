@@ -36,6 +36,7 @@ def test_later_money_keeps_its_ids_and_unsent_orders_wait_for_an_operator(site: 
     sales = [original.pay(5000, key="first", **terms), original.pay(6000)]
     v1.products.create({"name": "Cap"})
     sales.append(original.pay(7000, "bypassPending"))
+    eventually(lambda: v1.balance.retrieve().available[0].amount >= 1000)
     payout = v1.payouts.create({"amount": 1000, "currency": "usd"}).id
     site.tell_acquirer("disconnect before advice count 100000")
     for sale in sales[:2]:
@@ -120,6 +121,9 @@ def test_a_second_restore_follows_the_first_copy_and_books_nothing_twice(site: S
         expected[amount] = cluster.pay(amount).id
         cluster.v1.refunds.create({"payment_intent": expected[1000], "amount": 100})
         must("clock", "advance", "1d", *cluster.asked)
+        # At a copy the refund waits for that day's file, and an unsent one would be held.
+        refunds = cluster.v1.refunds
+        eventually(lambda refunds=refunds: all(it.status == "succeeded" for it in refunds.list()))
         cluster.back_up()
         cluster.kill(*cluster.names)
         cluster = SiteCluster(site, like=original).restore("--backup", backup)

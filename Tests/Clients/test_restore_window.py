@@ -29,6 +29,9 @@ def lost_after(original: SiteCluster, unarchived: Callable[[], object]) -> SiteC
 def opened(copy: SiteCluster) -> list[str]:
     """Adopts without any journal, and returns the sources in doubt."""
     report = eventually(lambda: must("reconcile", *copy.asked, "--adopt", "--original-is-off"))
+    # Adyen dates a capture by the second, and only a later one closes its window.
+    second = int(time.time())
+    eventually(lambda: int(time.time()) > second)
     return [it["source"] for it in report["doubts"]]
 
 
