@@ -282,8 +282,16 @@ private final class RestoreRun: @unchecked Sendable {
                 if found.isEmpty { return [] }
             }
             if doubts.isEmpty { try awaitMessages() }
-            // The first round outlasts all holds.
-            try readRecords(afterDays: round == 0 ? 8 : 1)
+            // The first round outlasts all holds, but for those of deferred payments that are sent
+            // only when it has closed the window.
+            let now = world.parameters.wallStart.advanced(
+                byMilliseconds: others.clockLead + world.elapsed.wholeMilliseconds)
+            let hasLateHold =
+                try !found.isEmpty
+                && GatewaySnapshot.read(gateway).payments.contains {
+                    $0.statusName == .requiresCapture && ($0.expires ?? now) > now
+                }
+            try readRecords(afterDays: round == 0 || hasLateHold ? 8 : 1)
         }
         return found.isEmpty ? ["P3 no end of the breaks: \(staff.cases.suffix(3))"] : found
     }
