@@ -256,9 +256,15 @@ def test_a_sale_that_a_processor_may_have_charged_waits_for_an_operator(site: Si
 
         assert charged["code"] == "duplicate_of_adopted_payment"
         assert [device.payment(it)["amount_received"] for it in others] == [700, 450]
-        [held] = eventually(lambda: must("settlement", "breaks", *copy.asked))
-        assert held["id"] == f"{alike['payment_intent']}:restored"
-        must("settlement", "resend", held["id"], "--note", "it is another sale", *copy.asked)
+
+        def breaks() -> dict[str, str]:
+            return {it["kind"]: it["id"] for it in must("settlement", "breaks", *copy.asked)}
+
+        # Only its amount is known of the adopted charge, so the new sale of 450 is named too.
+        eventually(lambda: sorted(breaks()) == ["double", "unproven"])
+        held = breaks()["unproven"]
+        assert held == f"{alike['payment_intent']}:restored"
+        must("settlement", "resend", held, "--note", "it is another sale", *copy.asked)
         assert device.payment(alike)["status"] == "succeeded"
         assert len({line.payment for line in processor.lines(450)}) == 3
 
