@@ -243,6 +243,25 @@ private struct Copy {
         #expect(fitting == [4242, 0])
     }
 
+    @Test("the refund of a double ends its mirror, and leaves a third charge a twin with money")
+    func afterRefund() throws {
+        let (kept, gone) = (Fixture.payment, Fixture.payment.standIn)
+        let third = try #require(PaymentID("pi_4j7qoSVzxZpXRlNJZ"))
+        func after(_ subject: PaymentID, twin: PaymentID) -> ClearingBreak? {
+            var found = ClearingBreak(
+                id: "\(subject):double", kind: .double, source: "east", subject: "\(subject)",
+                detail: "", since: Copy.opening)
+            found.twin = twin
+            return found.after(refunding: gone, keeping: kept, resolution: "refunded")
+        }
+        #expect(after(kept, twin: gone)?.resolution == "refunded")
+        #expect(after(gone, twin: kept)?.resolution == "refunded")
+        let open = try #require(after(third, twin: gone))
+        #expect(open.twin == kept && open.resolution == nil)
+        #expect(after(third, twin: kept) == nil)
+        #expect(after(kept, twin: third) == nil)
+    }
+
     @Test("a break keeps its line and its twin, and offers their commands") func breaks() throws {
         let copy = Copy(.automatic)
         let line = copy.line(.sale, 700, 20)

@@ -66,6 +66,22 @@ public struct ClearingBreak: Hashable, Sendable {
         (kind, detail) = (.double, "\(detail); \(reason)")
     }
 
+    /// This open break after another has given one of two equal charges back. A break of the same
+    /// two ends with it; one of a third charge gets the kept one as its twin. Nil for any other.
+    public func after(refunding gone: PaymentID, keeping kept: PaymentID, resolution: String)
+        -> ClearingBreak?
+    {
+        var next = self
+        let own = PaymentID(subject)
+        if own == kept && twin == gone || own == gone && twin == kept {
+            next.resolution = resolution
+        } else if twin == gone {
+            next.twin = kept
+            next.markDouble("\(gone) has been refunded as a double of \(kept)")
+        }
+        return next == self ? nil : next
+    }
+
     /// The detail for a capture, or with a negative amount a refund, that was made twice.
     public static func text(ofRepeated money: Money) -> String {
         "a \(money.minorUnits < 0 ? "refund" : "capture") of \(money.minorUnits.magnitude) "

@@ -244,7 +244,9 @@ struct DoubleDesk {
                     + "whose line is then adopted or charged to the merchant, and resolve the break"
             )
         }
-        let (actor, clearing) = await treasury.hold(isLost ? id : other)
+        let (gone, kept) = isLost ? (id, other) : (other, id)
+        let others = await replica.openBreaks().filter { $0.id != found.id }
+        let (actor, clearing) = await treasury.hold(gone)
         let payment = clearing.payment
         let mark = MetadataEntry(key: Payment.doubleKey, value: found.id)
         let command: PaymentCommand =
@@ -259,10 +261,16 @@ struct DoubleDesk {
         case .failure(let refusal): answer = .refused("\(payment.id) refuses that: \(refusal)")
         case .success where isTrial: break
         case .success(let events):
-            found.resolution = "\(Self.refunded)\(text): \(note)"
+            let resolution = "\(Self.refunded)\(text): \(note)"
+            found.resolution = resolution
+            // After a second restore, other breaks may name this charge too.
+            let changed = others.compactMap {
+                $0.after(refunding: gone, keeping: kept, resolution: resolution)
+            }
+            let rows = ([found] + changed).map(MoneyRow.break)
             let fact = ShardEvent.payment(
                 PaymentScope(payment), base: payment.version, events: events)
-            if await !shard.proposeCertainly([fact, .stored([.break(found)])]) { answer = nil }
+            if await !shard.proposeCertainly([fact, .stored(rows)]) { answer = nil }
         }
         await actor.release()
         await treasury.wake()
