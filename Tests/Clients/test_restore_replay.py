@@ -100,6 +100,8 @@ def test_behind_a_cut_object_deferrals_wait_and_a_polling_shop_misses_nothing(si
     copy = SiteCluster(site, like=original).restore("--backup", backup)
     told = eventually(lambda: refused(1, "reconcile", *copy.asked, "--adopt", "--original-is-off"))
     assert "has a gap" in told
+    with pytest.raises(stripe.APIError, match="is being restored"):
+        events(copy, ending_before=lost)
     adopt(copy, "--accept-conflicts")
     assert copy.payments()[1000].id == whole.id
     assert events(copy, ending_before=lost) == []

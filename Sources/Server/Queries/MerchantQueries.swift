@@ -65,6 +65,11 @@ extension Replica where Machine == GatewayMachine {
         _ page: EventPage, of owner: MerchantMode, _ scan: ListScan
     ) async -> QueryReply {
         guard let found = await scan.lines(page, of: owner) else { return .failure(.unavailable) }
+        // A copy that adopts may never open, and the next one gives its events' ids to others.
+        // Asked after the scan, during which the adoption may have begun.
+        if host.clusterVersion.supports(.laterMoney), await restoration()?.phase == .adopting {
+            return .failure(.closed)
+        }
         var events: [MerchantEvent] = []
         for (number, line) in found.matches {
             // An event that has expired since the scan is left out.

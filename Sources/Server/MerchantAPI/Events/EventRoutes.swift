@@ -24,13 +24,15 @@ enum EventRoutes {
     private static func list(_ call: inout APICall) async throws(APIError) -> Answer {
         var (page, cursor) = try call.parameters.eventPage(of: call.caller)
         try call.parameters.finish()
+        // The page comes first: after the check, a copy's new events could pass a lost cursor.
+        var (events, hasMore) = try await call.reader.events(page, in: call.viewer.version)
         if let cursor, let last = try await call.reader.lastEvent(beforeLost: cursor) {
             page = EventPage(
                 limit: page.limit, cursor: page.isBefore ? .before(last) : .after(last + 1),
                 types: page.types, createdFrom: page.createdFrom,
                 createdThrough: page.createdThrough)
+            (events, hasMore) = try await call.reader.events(page, in: call.viewer.version)
         }
-        let (events, hasMore) = try await call.reader.events(page, in: call.viewer.version)
         return Answer(for: call.viewer, list: events, url: "/v1/events", hasMore: hasMore) {
             writer, event in
             writer.event(event)
