@@ -85,7 +85,7 @@ def test_a_slow_acquirer_is_waited_for(own_demo: Demo) -> None:
 
 
 def test_what_overtakes_a_slow_answer_is_not_mixed_up_with_it(own_demo: Demo) -> None:
-    own_demo.control("late authorization 1500 count 1")
+    own_demo.control("late authorization 5000 count 1")
     slow, quick = sale(), sale(currency="eur")
     with ThreadPoolExecutor(1) as threads:
         slow_answer = threads.submit(own_demo.post, PAYMENTS, slow)

@@ -266,7 +266,7 @@ def test_an_expiry_that_races_a_payment_leaves_one_of_them(shop):
 
 def test_a_session_is_not_expired_while_its_issuer_is_asked(shop):
     session = new_session(shop.v1, next_amount())
-    shop.demo.control("delay authorization 1500 count 1")
+    shop.demo.control("delay authorization 5000 count 1")
     with ThreadPoolExecutor(1) as pool:
         paying = pool.submit(send_form, session.url)
         eventually(lambda: fresh(shop, session).payment_intent)

@@ -323,7 +323,7 @@ def test_every_state_is_accessible_on_a_phone(browser, own_demo, v1, scheme, loc
 def test_a_page_that_is_opened_during_the_payment_waits_for_its_end(browser, own_demo, v1):
     with visitor(browser) as page:
         session = order(v1)
-        own_demo.control("delay authorization 1500 count 1")
+        own_demo.control("delay authorization 5000 count 1")
         with ThreadPoolExecutor(1) as pool:
             pool.submit(send_form, session.url)
             eventually(lambda: v1.checkout.sessions.retrieve(session.id).payment_intent)

@@ -79,12 +79,15 @@ def test_a_cluster_is_upgraded_under_load_and_held_until_it_is_confirmed(demo, t
 @pytest.mark.long
 def test_an_upgrade_that_does_harm_goes_back(demo, tmp_path):
     first, second, _ = (node["id"] for node in demo.nodes)
-    slow = f"bash -c 'echo delay all 1500 >/dev/tcp/{demo.acquirer['control'].replace(':', '/')}'"
+    # One pause of a busy machine can set the usual p99, which is the bound of a bucket: 1, 2.5 or
+    # 5 s. The delay lies beyond these, and within the link's `answer_timeout`.
+    control = demo.acquirer["control"].replace(":", "/")
+    slow = f"bash -c 'echo delay authorization 5100 >/dev/tcp/{control}'"
     load = Load(demo, thread_count=1)
     try:
         load.await_answers(100)
-        # On a busy machine a request may take up to a second before, too.
-        limits = ["--max-slowdown", 1, "--observe", 5]
+        # A delayed request ends in each period, and only the p99 can stop the upgrade.
+        limits = ["--max-slowdown", 1, "--observe", 10, "--max-errors", 100]
         harmful = [*upgrade(f"{restart(binary(), 'new')} && {slow}"), *limits]
         assert "the p99 at" in refused(1, *harmful)
         demo.control("reset")

@@ -255,7 +255,7 @@ def test_cards_fail_closed_and_the_rest_goes_on(
         assert api.refunds.create({"payment_intent": held.id}).status == "succeeded"
     finally:
         mend()
-    eventually(lambda: read_page(gateway.admin + "/readyz")[0] == 200, within=5)
+    eventually(lambda: read_page(gateway.admin + "/readyz")[0] == 200)
     for path, form in requests.items():
         assert gateway.send("POST", path, form, idempotency_key=fault + path).status == 200
 

@@ -43,7 +43,7 @@ links:
   - name: other
     address: {address}
     mode: test
-    answer_timeout: 1s
+    answer_timeout: 3s
     quiet_period: 100ms
     connect_timeout: 1s
     echo_interval: 500ms
