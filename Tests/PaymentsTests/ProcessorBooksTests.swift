@@ -4,6 +4,14 @@ import Payments
 import Primitives
 import Testing
 
+/// Payouts of one day. Those with an odd number are automatic, and so are batches.
+private struct Payouts: ProcessorBooks {
+    func batch(after last: String?, since: Timestamp, send: Send) -> ProcessorBatch? { nil }
+    func isBatch(_ name: String, before other: String, send: Send) -> Bool { name < other }
+    func batchNames(since: Timestamp, send: Send) -> [String] { ["po_3", "po_5", "po_7"] }
+    func submit(_ evidence: DisputeEvidence, send: Send) {}
+}
+
 /// A sale of 1000 at a processor, and the books of that account.
 private struct Books {
     var walk = Walk(.automatic)
@@ -271,6 +279,44 @@ private struct Books {
         _ = account.skip(through: begun, at: Fixture.start, isCut: cut != nil)
         #expect(account.last == begun && account.skipped(after: before.last) == begun)
         #expect(account.cursor.next.file == 2 && account.cursor.obstacle == nil)
+    }
+
+    @Test("a batch that was half read before version 20 is not read again") func unnamedBatch()
+        async throws
+    {
+        let source = BookSource(link: "east", merchant: nil)
+        let lines = Array(repeating: BookLine(.fee, net: BookAmount(0, "usd")), count: 9)
+        let file = try ProcessorBatch(name: "1", day: CivilDay(Fixture.start), lines: lines)
+            .summary(of: source, number: 1)
+        func skipped(from last: String?, through name: String) -> BookAccount {
+            var account = BookAccount(source)
+            account.last = last
+            account.cursor.advance(in: file, to: 2, applied: 2, broken: 0)
+            account.cursor.obstacle = .init(text: "changed", since: Fixture.start)
+            _ = account.skip(through: name, at: Fixture.start)
+            return account
+        }
+        func rewound(_ account: BookAccount) async throws -> String? {
+            try await account.rewound(in: Payouts(), since: Fixture.start) {
+                (_: WebCall) throws(BooksFault) -> WebAnswer in throw .unavailable("no call")
+            }
+        }
+        var first = skipped(from: nil, through: "po_1")
+        #expect(try await rewound(first) == "po_3")
+        _ = first.skip(through: "po_3", at: Fixture.start, isCut: true)
+        #expect(first.last == "po_3")
+        #expect(try await rewound(first) == nil)
+        #expect(try await rewound(skipped(from: nil, through: "po_5")) == nil)
+        #expect(try await rewound(skipped(from: "po_1", through: "po_0")) == "po_3")
+
+        // Behind a batch of the same day it is unknown which one was begun, so the account is held.
+        var later = skipped(from: "po_3", through: "po_4")
+        #expect(try await rewound(later) == "po_3")
+        _ = later.skip(through: "po_3", at: Fixture.start, isCut: true)
+        #expect(later.last == "po_4")
+        #expect(try await rewound(skipped(from: "po_3", through: "po_5")) == nil)
+
+        #expect(skipped(from: nil, through: "0").last == nil)
     }
 
     @Test("all shards read a batch in the way in which one has begun it") func changeover() throws {

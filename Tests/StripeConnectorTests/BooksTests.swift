@@ -107,6 +107,8 @@ import WebWire
             let isOlder = try await connector.isBatch(name, before: other) { sandbox.send($0) }
             #expect(isOlder == (name == first))
         }
+        let names = try await connector.batchNames(since: start) { sandbox.send($0) }
+        #expect(names.starts(with: [first, second]))
     }
 
     @Test("a payout whose transactions are cut, changed or no JSON is not read")

@@ -211,9 +211,37 @@ extension BookAccount {
     /// The last batch with booked lines, while no batch behind a later skip has been begun.
     public var lastBeforeSkip: String? { openSkip.flatMap { begunName ?? $0.from } }
 
+    /// The day of the latest batch that was begun, if that was before version 20, which stored no
+    /// name, and no batch behind a later skip has been begun.
+    public var unnamedDayBeforeSkip: CivilDay? {
+        openSkip != nil && begunName == nil ? cursor.progress?.file.header.day : nil
+    }
+
+    /// The batch to skip through instead, if a skip may have led back before booked lines.
+    ///
+    /// - Parameter since: the time of the account's first credential.
+    public func rewound(in books: any ProcessorBooks, since: Timestamp, send: ProcessorBooks.Send)
+        async throws(BooksFault) -> String?
+    {
+        guard let named = last else { return nil }
+        var (read, next) = (lastBeforeSkip, String?.none)
+        if let day = unnamedDayBeforeSkip {
+            let start = read == nil && CivilDay(since) == day ? since : day.start
+            let names = try await books.batchNames(since: start, send: send)
+            next = names.reversed().prefix { $0 != read }.last
+            // Unless `read` is of that day, the skip has certainly cut the batch behind it.
+            if !names.contains(where: { $0 == read }) { (read, next) = (next ?? read, nil) }
+        }
+        for case let name? in [read, next] {
+            guard name != named else { return nil }
+            if try await books.isBatch(named, before: name, send: send) { return read }
+        }
+        return nil
+    }
+
     /// Gives up all batches up to the one with this name, and returns a break for the rest of one
     /// that was begun. It never goes back before lines that it has booked. Where names tell no
-    /// order, the reader asks the processor about `lastBeforeSkip`, and takes such a skip back.
+    /// order, the reader asks `rewound`, and takes such a skip back.
     ///
     /// - Parameter isCut: whether there is a break with `idOfCut`.
     public mutating func skip(through name: String, at now: Timestamp, isCut: Bool = false)
@@ -224,6 +252,8 @@ extension BookAccount {
         let isAgain = openSkip != nil
         let from = isAgain ? openSkip?.from : last
         guard name != last, !isAgain || !isCut || name != from else { return nil }
+        // Numbers begin at 1, so this is before any batch that was begun, with a name or without.
+        if cursor.progress != nil, rank(name) == 0 { return nil }
         let booked: String? = begunName ?? from
         if let next = rank(name), let least = rank(booked ?? (isCut ? last : nil)) {
             guard next >= least else { return nil }

@@ -26,6 +26,9 @@ public protocol ProcessorBooks: Sendable {
     /// Whether a batch is older than another. Only needed where names are neither numbers nor days.
     func isBatch(_ name: String, before other: String, send: Send) async throws(BooksFault) -> Bool
 
+    /// The names of the batches since a time, the oldest first. Needed only with `isBatch`.
+    func batchNames(since: Timestamp, send: Send) async throws(BooksFault) -> [String]
+
     /// A part of a period's captures and refunds, in a batch or not. Nil, the default, where the
     /// processor has no such list.
     func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
@@ -53,6 +56,8 @@ extension ProcessorBooks {
     {
         false
     }
+
+    public func batchNames(since: Timestamp, send: Send) async throws(BooksFault) -> [String] { [] }
 
     public func listing(of period: BookPeriod, send: Send) async throws(BooksFault) -> BookListing?
     {

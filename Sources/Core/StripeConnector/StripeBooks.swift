@@ -31,12 +31,22 @@ extension StripeConnector: ProcessorBooks {
         return later.contains(other)
     }
 
+    public func batchNames(since: Timestamp, send: Send) async throws(BooksFault) -> [String] {
+        try await StripeLists.all("/payouts", [Self.created(since)], send) {
+            Self.isBatch($0) ? $0.objectID : nil
+        }
+    }
+
+    private static func isBatch(_ payout: JSONValue) -> Bool {
+        payout["automatic"] == true && payout["reconciliation_status"] != "not_applicable"
+    }
+
     private func read(after last: String?, since: Timestamp, isFormer: Bool, _ send: Send)
         async throws(BooksFault) -> ProcessorBatch?
     {
         let query: Form = last == nil ? [Self.created(since)] : []
         let payouts = try await StripeLists.all("/payouts", query, newerThan: last, send) {
-            $0["automatic"] == true && $0["reconciliation_status"] != "not_applicable" ? $0 : nil
+            Self.isBatch($0) ? $0 : nil
         }
         guard let payout = payouts.first, payout["reconciliation_status"] == "completed" else {
             return nil

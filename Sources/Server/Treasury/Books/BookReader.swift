@@ -163,6 +163,7 @@ actor BookReader: LoopActor {
             func isAlike(_ other: BookAccount) -> Bool {
                 other.last == first.last && other.changeover == first.changeover
                     && other.lastBeforeSkip == first.lastBeforeSkip
+                    && other.unnamedDayBeforeSkip == first.unnamedDayBeforeSkip
             }
             let alike = waiting.filter { isAlike($0.account) }
             waiting.removeAll { isAlike($0.account) }

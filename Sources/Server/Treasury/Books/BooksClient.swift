@@ -56,10 +56,7 @@ package struct BooksClient: Sendable {
 
     /// The last batch that a shard has begun, if a skip has led it back before that one.
     func rewound(_ account: BookAccount) async throws(BooksFault) -> String? {
-        guard let read = account.lastBeforeSkip, let named = account.last, named != read else {
-            return nil
-        }
-        return try await books.isBatch(named, before: read, send: send) ? read : nil
+        try await account.rewound(in: books, since: since, send: send)
     }
 
     package func listing(of period: BookPeriod) async throws(BooksFault) -> BookListing? {
