@@ -1,6 +1,9 @@
 """Refusals of processors, and fallbacks without a routing policy."""
 
+import threading
 from collections.abc import Iterator
+from functools import partial
+from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
@@ -121,14 +124,32 @@ def test_a_refused_report_key_fails_the_check(shop: ProcessorDemo, tmp_path: Pat
     assert "HTTP 401" in cases["reports"]["detail"] and "report_key" in cases["reports"]["detail"]
 
 
-def test_the_check_tells_a_wrong_address_from_a_missing_report(shop: ProcessorDemo) -> None:
+@pytest.fixture
+def empty_server(tmp_path: Path) -> Iterator[str]:
+    """The host and port of a server without files."""
+    handler = partial(SimpleHTTPRequestHandler, directory=tmp_path)
+    with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
+        threading.Thread(target=server.serve_forever, args=[0.02]).start()
+        yield f"127.0.0.1:{server.server_port}"
+        server.shutdown()
+
+
+@pytest.mark.parametrize("part", ["path", "host"])
+def test_the_check_tells_a_wrong_address_from_a_missing_report(
+    shop: ProcessorDemo, empty_server: str, part: str
+) -> None:
     def reports() -> tuple[str, str]:
         case = check(shop, ADYEN, "--wait", 0)[1]["reports"]
         return case["result"], case["detail"]
 
+    shop.await_all_ready()
     result, detail = reports()
     assert result == "skipped" and "report 1 is not there" in detail
-    wrong = f"kind: adyen\n    addresses: {{reports: '{shop.processor('adyen').base}/download'}}"
+    address, cause = {
+        "path": (f"{shop.processor('adyen').base}/download", "/reports/download/MerchantAccount"),
+        "host": (f"http://{empty_server}", f"its host is {empty_server}"),
+    }[part]
+    wrong = f"kind: adyen\n    addresses: {{reports: '{address}'}}"
     shop.kill_node()
     try:
         with node_with(shop, "kind: adyen", wrong):
@@ -136,7 +157,7 @@ def test_the_check_tells_a_wrong_address_from_a_missing_report(shop: ProcessorDe
             result, detail = reports()
     finally:
         shop.restart_node()
-    assert result == "failed" and "/reports/download/MerchantAccount" in detail
+    assert result == "failed" and cause in detail
 
 
 @pytest.mark.parametrize("first", ["payment", "setup"])

@@ -55,13 +55,8 @@ struct ReportCheck: Sendable {
                 "report \(last) was read before, and is not there now \(facts): check "
                     + "addresses.reports and the credential's account")
         }
-        let options = account.link.options
-        if let usual = account.link.connector.address(of: .reports, isLive: options.isLive),
-            let path = HTTPURL(usual)?.target,
-            options.web?.addresses[.reports]?.target.hasSuffix(path) == false
-        {
-            return result(
-                .failed, "nothing is at addresses.reports \(facts): its path should end in \(path)")
+        if let addressFault {
+            return result(.failed, "nothing is at addresses.reports \(facts): \(addressFault)")
         }
         let causes =
             last == 0
@@ -71,6 +66,23 @@ struct ReportCheck: Sendable {
             .skipped,
             "the key is not refused, but report \(UInt64(last) + 1) is not there \(facts): "
                 + "\(causes), or the report is off, or its name has more than the batch's number")
+    }
+
+    /// The way in which the address of reports differs from the processor's own.
+    private var addressFault: String? {
+        let options = account.link.options
+        guard let text = account.link.connector.address(of: .reports, isLive: options.isLive),
+            let usual = HTTPURL(text), let given = options.web?.addresses[.reports]
+        else { return nil }
+        guard given.target.hasSuffix(usual.target) else {
+            return "its path should end in \(usual.target)"
+        }
+        // A simulator or a relay serves payments too. The processor's own servers do not.
+        let isStandIn =
+            given.authority == options.web?.addresses[.payments]?.authority
+            && !given.host.hasSuffix(usual.host.drop { $0 != "." })
+        guard !isStandIn, given.authority != usual.authority else { return nil }
+        return "its host is \(given.authority), and the processor has reports at \(usual.authority)"
     }
 
     private func result(_ verdict: CheckResult.Verdict, _ detail: String) -> CheckResult {
