@@ -116,6 +116,72 @@ private struct Copy {
         #expect(copy.payment.statusName == .succeeded && copy.payment.nextEffect == nil)
     }
 
+    /// The archive has a partial capture and two refunds, and none of their answers.
+    private func copyWithOpenOutbox() throws -> Copy {
+        var copy = Copy(.manual)
+        copy.walk.now = Copy.opening.advanced(byMilliseconds: -1)
+        try copy.order(.capture(amount: 800))
+        for amount in [100, 200] as [Int64] { try copy.refund(amount) }
+        copy.walk.now = Copy.opening
+        return copy
+    }
+
+    @Test("a line confirms an archived refund behind open orders, and its capture")
+    func openOutbox() throws {
+        var copy = try copyWithOpenOutbox()
+        let line = copy.line(.refund, 200, copy.payment.refunds[1].trace.sequence)
+        var unrestored = PaymentClearing(copy.payment, in: copy.walk.context)
+        #expect(throws: LineFault.broken(.state, "it moved no money with us")) {
+            try unrestored.take(line, attempt: 0)
+        }
+        copy.doubt.closer = .operator
+        #expect(try copy.take(line) == [])
+        #expect(copy.payment.unansweredRefunds == [0] && !copy.payment.effects[0].isOpen)
+        try copy.take(copy.line(.capture, 800, copy.payment.effects[0].trace.sequence))
+        #expect(copy.payment.isSettled(.capture(attempt: 0, number: 0)))
+    }
+
+    @Test("such a refund is not canceled within the window, and a later one is")
+    func canceledRefund() throws {
+        var copy = try copyWithOpenOutbox()
+        try copy.refund(300)
+        func waiting() -> [Int] {
+            let (window, payment) = (WindowOfDoubt([copy.doubt]), copy.payment)
+            return (0..<3).filter { window.awaitsRecords(ofRefund: $0, of: payment) }
+        }
+        #expect(waiting() == [0, 1])
+        copy.doubt.closer = .records
+        #expect(waiting() == [])
+    }
+
+    @Test("a hold that is captured in part is like the lost capture of that part")
+    func partialTwin() throws {
+        var copy = Copy(.manual)
+        let hold = WatchedCharge(copy.payment, .later)
+        #expect(hold.capture(of: copy.payment) == nil)
+        var whole = copy
+        try whole.order(.capture(amount: 1000))
+        #expect(hold.capture(of: whole.payment) == nil)
+        try copy.order(.capture(amount: 800))
+        let part = try #require(hold.capture(of: copy.payment))
+        let lost = try LostPayment(
+            copy.line(.capture, 800, 20), of: Copy.owner, from: copy.payment.attempts[0].trace,
+            in: copy.walk.context, random: SeededSource(seed: 1))
+        #expect(part.likeness == WatchedCharge(lost.clearing.payment, .lost).likeness)
+        #expect(try part.id != hold.id && WatchedCharge(encoded: part.encoded) == part)
+    }
+
+    @Test("a second restore explains the first one's lines, however far the test clock has moved")
+    func movedClock() {
+        let first = Copy(.automatic).doubt
+        let both = Doubt(
+            about: "east", .numberedFiles, isLive: false, from: Copy.opening, until: Copy.opening,
+            lead: 3 * CivilDay.milliseconds
+        ).including(first)
+        #expect(both.mayExplain(CivilDay(first.from)))
+        #expect(!both.mayExplain(CivilDay(first.from).advanced(by: -2)))
+    }
+
     @Test("a double whose refund fails is named again") func failedRefund() throws {
         var copy = Copy(.automatic)
         let mark = MetadataEntry(key: Payment.doubleKey, value: "break")

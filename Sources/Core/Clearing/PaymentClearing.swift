@@ -136,8 +136,18 @@ public struct PaymentClearing: Sendable {
         guard let name = MessageName(line),
             let effect = payment.effects.last(where: { name.names($0.trace) })
         else { throw Self.unknown(line) }
-        // An effect behind an open one was never sent.
-        if effect == payment.nextEffect { try run(.effectAcknowledged(number: effect.number)) }
+        // An effect behind an open one was never sent, unless a restore has lost the answers.
+        guard effect == payment.nextEffect || window.mayHaveSent(effect, of: payment) else {
+            return effect.kind
+        }
+        if case .refund = effect.kind {
+            // The refusal of an earlier capture would have ended this refund.
+            for earlier in payment.effects.prefix(effect.number) {
+                guard case .capture = earlier.kind, !waits(earlier) else { continue }
+                try run(.effectAcknowledged(number: earlier.number))
+            }
+        }
+        try run(.effectAcknowledged(number: effect.number))
         return effect.kind
     }
 

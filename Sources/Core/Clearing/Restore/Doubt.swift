@@ -165,14 +165,35 @@ public struct WindowOfDoubt: Hashable, Sendable {
             }
     }
 
+    /// Whether the original may have sent an effect that is open here, also one behind another:
+    /// the archive may lack the answers that let its outbox go on.
+    public func mayHaveSent(_ effect: Effect, of payment: Payment) -> Bool {
+        guard effect.state == .open, let doubt = doubt(about: effect, of: payment) else {
+            return false
+        }
+        return effect.trace.transmittedAt < doubt.end
+    }
+
+    /// Whether a refund must not be canceled until the records tell if the original has paid it.
+    public func awaitsRecords(ofRefund number: Int, of payment: Payment) -> Bool {
+        payment.effects.contains {
+            $0.kind == .refund(number: number) && mayHaveSent($0, of: payment)
+                && doubt(about: $0, of: payment)?.isOpen == true
+        }
+    }
+
+    private func doubt(about effect: Effect, of payment: Payment) -> Doubt? {
+        let merchant = payment.isPaidToMerchant ? payment.merchant : nil
+        return doubts["\(BookSource(link: effect.trace.link, merchant: merchant))"]
+    }
+
     /// Whether an open effect must not be sent yet. Those from before the opening go: the
     /// counterpart recognizes their traces.
     ///
     /// - Parameter now: by the clock of the payment's mode.
     public func holds(_ effect: Effect, of payment: Payment, at now: Timestamp) -> Bool {
         guard openCount > 0, let attempt = payment.attempts.last,
-            case let merchant = payment.isPaidToMerchant ? payment.merchant : nil,
-            let doubt = doubts["\(BookSource(link: effect.trace.link, merchant: merchant))"],
+            let doubt = doubt(about: effect, of: payment),
             doubt.isOpen, attempt.created < doubt.end, effect.trace.transmittedAt >= doubt.firstEnd
         else { return false }
         switch effect.kind {

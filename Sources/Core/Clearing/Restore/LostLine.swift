@@ -78,9 +78,9 @@ extension Doubt {
 
     /// Whether a record of this day, by the clock of the mode, may be of the window.
     public func mayExplain(_ day: CivilDay) -> Bool {
-        // A day for the counterpart's time zone.
-        day >= CivilDay(from.advanced(byMilliseconds: lead)).advanced(by: -1)
-            && day <= lastDay.advanced(by: Self.lateDayCount)
+        // A day for the counterpart's time zone. The test clock's lead is left out, as it may have
+        // been smaller at the window's start than at the last opening.
+        day >= CivilDay(from).advanced(by: -1) && day <= lastDay.advanced(by: Self.lateDayCount)
     }
 
     /// The time of a lost act, by the clock of the mode. It is always before the opening.

@@ -69,7 +69,7 @@ package struct AdoptionClerk {
         if creation != nil, payment.hasPayersMoney,
             shard.host.clusterVersion.supports(.windowOfDoubt)
         {
-            facts.append(WatchedCharge(payment, .lost, namesake: namesake).fact)
+            facts += WatchedCharge(payment, .lost, namesake: namesake).facts(of: payment)
         }
         return facts + requests(behind: events, of: payment)
     }

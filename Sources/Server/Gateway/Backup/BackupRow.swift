@@ -87,7 +87,7 @@ extension BackupRow {
         case .restoration: .backup("restoration", in: group)
         case .replay: .backup("replay", in: group)
         case .adopted(let request, _): .backup(request, in: group)
-        case .charge(let charge): .backup("charge \(charge.payment)", in: group)
+        case .charge(let charge): .backup(charge.id, in: group)
         case .doubt(let doubt): .backup("doubt \(doubt.source)", in: group)
         }
     }

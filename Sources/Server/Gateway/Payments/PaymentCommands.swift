@@ -1,3 +1,4 @@
+import Clearing
 import Cluster
 import Environment
 import Links
@@ -197,7 +198,12 @@ struct PaymentCommands {
     }
 
     /// The refund's money may go to a dispute, from the available balance.
-    func cancelRefund(_ number: Int, of payment: PaymentID) async -> CommandReply {
+    func cancelRefund(_ number: Int, of payment: PaymentID) async throws(Refusal) -> CommandReply {
+        if let found = await context.payment(payment),
+            shard.window.awaitsRecords(ofRefund: number, of: found)
+        {
+            throw .refundNotCancelable(number: number)
+        }
         await shard.lanes.enter(.treasury)
         defer { shard.lanes.leave(.treasury) }
         return await run(.cancelRefund(number: number), on: payment)

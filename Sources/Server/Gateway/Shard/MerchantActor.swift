@@ -151,7 +151,7 @@ package actor MerchantActor: LoopActor {
                 payment, charge: charge, .refund(amount: amount, reason: reason, metadata: metadata)
             )
         case .cancelRefund(let payment, let number):
-            await payments.cancelRefund(number, of: payment)
+            try await payments.cancelRefund(number, of: payment)
         case .updatePayment(let payment, let update, let source):
             try await payments.update(payment, update, source)
         case .updateRefund(let payment, let number, let metadata):

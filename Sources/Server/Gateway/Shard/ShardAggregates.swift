@@ -1,3 +1,4 @@
+import Clearing
 public import Cluster
 public import Payments
 public import Primitives

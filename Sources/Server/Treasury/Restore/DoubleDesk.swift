@@ -59,10 +59,10 @@ struct DoubleDesk {
     /// False when there is no more to check. In the lane.
     private func checkPage() async -> Bool {
         let page = await rows(of: WatchedCharge.uncheckedList)
-        var (changed, breaks) = ([PaymentID: WatchedCharge](), [PaymentID: ClearingBreak]())
+        var (changed, breaks) = ([String: WatchedCharge](), [PaymentID: ClearingBreak]())
         for var row in page {
             row.state = .listed
-            changed[row.payment] = row
+            changed[row.id] = row
             let others = await twins(of: row, on: row.side == .lost ? .later : .lost, page)
             let named = row.side == .lost ? row.namesake : row.payment.standIn
             for other in [named].compactMap({ $0 }) + others.map(\.payment) {
@@ -71,7 +71,7 @@ struct DoubleDesk {
                 breaks[lost] = await double(lost, twin, isExact: other == named)
             }
             for one in [row] + others where one.side == .lost && breaks[one.payment] != nil {
-                changed[one.payment] = one
+                changed[one.id] = one
             }
             // A second restore may have lost the repetition too.
             for other in row.side == .lost ? await twins(of: row, on: .lost, page) : [] {
@@ -79,12 +79,12 @@ struct DoubleDesk {
                     breaks[lost.payment] == nil,
                     let found = await double(lost.payment, twin.payment, isExact: false)
                 else { continue }
-                (breaks[lost.payment], changed[lost.payment]) = (found, lost)
+                (breaks[lost.payment], changed[lost.id]) = (found, lost)
             }
         }
-        for id in breaks.keys { changed[id]?.state = .named }
+        for (id, row) in changed where breaks[row.payment] != nil { changed[id]?.state = .named }
         let found = breaks.values.sorted { $0.id < $1.id }.map(MoneyRow.break)
-        let facts = changed.values.sorted { $0.payment < $1.payment }.map(\.fact)
+        let facts = changed.values.sorted { $0.id < $1.id }.map(\.fact)
         guard !facts.isEmpty else { return false }
         return await shard.proposeCertainly(facts + (found.isEmpty ? [] : [.stored(found)]))
     }

@@ -1,0 +1,95 @@
+public import Payments
+public import Primitives
+
+/// A charge that may be one half of a double. From version 21 of the cluster on.
+///
+///     unchecked ─ compared with the other side's list ─▶ listed ─ a break names it ─▶ named
+public struct WatchedCharge: Hashable, Sendable {
+    public enum Side: String, Hashable, Sendable, BinaryCodable {
+        /// Adopted from the window of doubt.
+        case lost
+        /// Made after the opening, while a shop or a device could still repeat a lost request.
+        case later
+    }
+
+    public enum State: String, Hashable, Sendable, BinaryCodable { case unchecked, listed, named }
+
+    public let payment: PaymentID
+    public let side: Side
+    /// A digest of the mode and the amount.
+    public private(set) var likeness: String
+    /// A checksum of the merchant, and behind it the card's last four digits; zeros if unknown.
+    public let rank: Int64
+    /// The payment that the lost reference names.
+    public let namesake: PaymentID?
+    public var state = State.unchecked
+    /// Whether it is the payment's second row, with the amount of its first capture.
+    private var isCapture = false
+
+    public static let uncheckedList = "unchecked"
+
+    public init(_ charged: Payment, _ side: Side, namesake: PaymentID? = nil) {
+        (payment, self.side, self.namesake) = (charged.id, side, namesake)
+        likeness = Self.likeness(of: charged.terms.amount, isLive: charged.isLive)
+        let digits = Int64(charged.attempts.last?.method.instrument.lastFour ?? "") ?? 0
+        let merchant = CRC32C.checksum(Array(charged.merchant.stem.text.utf8), from: 0)
+        rank = Int64(merchant) * 10_000 + abs(digits) % 10_000
+    }
+
+    public var id: String { "charge \(payment)" + (isCapture ? " capture" : "") }
+
+    /// The second row of a hold that is captured with another amount. Files and reports have only
+    /// the capture of a lost hold, so its twin has that amount.
+    public func capture(of charged: Payment) -> WatchedCharge? {
+        guard let first = charged.effects.map(charged.movement).first(where: { $0 > 0 }) else {
+            return nil
+        }
+        let amount = Money(minorUnits: first, currency: charged.terms.amount.currency)
+        var row = self
+        row.likeness = Self.likeness(of: amount, isLive: charged.isLive)
+        (row.state, row.isCapture) = (.unchecked, true)
+        return row.likeness == likeness ? nil : row
+    }
+
+    public static func likeness(of amount: Money, isLive: Bool) -> String {
+        ForeignDigest.of("\(isLive) \(amount.minorUnits) \(amount.currency.code)")
+    }
+
+    public static func list(of side: Side, _ likeness: String) -> String {
+        "\(side.rawValue) \(likeness)"
+    }
+
+    public var list: String {
+        switch state {
+        case .unchecked: Self.uncheckedList
+        case .listed: Self.list(of: side, likeness)
+        case .named: ""
+        }
+    }
+
+    /// The ranks of its possible twins: a lost charge without digits fits every card.
+    public var twinRanks: [ClosedRange<Int64>] {
+        let blank = rank - rank % 10_000
+        guard side == .lost else {
+            return rank == blank ? [rank...rank] : [rank...rank, blank...blank]
+        }
+        return [rank...(rank == blank ? blank + 9999 : rank)]
+    }
+}
+
+extension WatchedCharge: BinaryCodable {
+    public func encode(to writer: inout ByteWriter) {
+        writer.fields(payment, side, likeness, rank)
+        writer.fields(namesake, state, isCapture)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodingError) {
+        payment = try reader.field()
+        side = try reader.field()
+        likeness = try reader.field()
+        rank = try reader.field()
+        namesake = try reader.field()
+        state = try reader.field()
+        isCapture = try reader.field()
+    }
+}

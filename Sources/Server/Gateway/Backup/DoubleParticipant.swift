@@ -1,0 +1,63 @@
+package import Clearing
+import Cluster
+import Environment
+package import Payments
+import Primitives
+
+extension WatchedCharge {
+    package var fact: ShardEvent { .backup(.charge(self)) }
+
+    /// The rows of a charge that is not watched yet.
+    func facts(of charged: Payment) -> [ShardEvent] {
+        [self, capture(of: charged)].compactMap { $0?.fact }
+    }
+
+    /// The rows for a step that has approved or captured a payment which may repeat a lost one; or
+    /// the break of a double, open again, for a step that has failed its refund. Loop only.
+    package static func facts(from old: Payment, to new: Payment, in shard: ShardGateway) async
+        -> [ShardEvent]
+    {
+        for id in new.unrefundedDoubles(since: old) {
+            guard var found = await shard.replica.clearingBreak(id), found.twin != nil,
+                found.twin == new.id || PaymentID(found.subject) == new.id
+            else { continue }
+            found.resolution = nil
+            return [.stored([.break(found)])]
+        }
+        if old.hasPayersMoney, old.amountReceived == 0, new.amountReceived > 0,
+            case let key = BackupRow.charge(WatchedCharge(new, .later)).key(in: shard.group),
+            case .backup(.charge(let hold))? = await shard.replica.fetch(key)
+        {
+            return hold.capture(of: new).map { [$0.fact] } ?? []
+        }
+        guard !old.hasPayersMoney, old.amountReceived == 0, new.hasPayersMoney,
+            let attempt = new.attempts.last, let doubt = shard.window.newest(isLive: new.isLive)
+        else { return [] }
+        let life = IdempotencyRecord.lifetimeMilliseconds
+        // The test clock may have moved, and a key's life is real time.
+        let isInTime =
+            shard.clock.nextStamp() < doubt.until.advanced(byMilliseconds: life)
+            || attempt.created < doubt.end.advanced(byMilliseconds: life)
+            || attempt.presence.offline.map { $0.storedAt < doubt.end } == true
+        if !isInTime || attempt.created < doubt.firstEnd {
+            guard await shard.replica.payment(new.id.standIn) != nil, new.id.standIn != new.id
+            else { return [] }
+        }
+        return WatchedCharge(new, .later).facts(of: new)
+    }
+}
+
+/// Lists the charges that may repeat lost ones.
+struct DoubleParticipant: PaymentParticipant {
+    func takesPart(in payment: Payment, of shard: ShardGateway) -> Bool {
+        guard let openedAt = shard.onLoop({ $0.openedAt }) else { return false }
+        let lead = payment.isLive ? 0 : shard.clock.testLead
+        return payment.deferral != nil
+            || payment.created
+                < openedAt.advanced(byMilliseconds: IdempotencyRecord.lifetimeMilliseconds + lead)
+    }
+
+    func facts(of step: PaymentStep, in shard: ShardGateway) async -> [ShardEvent] {
+        await WatchedCharge.facts(from: step.old, to: step.new, in: shard)
+    }
+}
