@@ -111,9 +111,45 @@ def test_behind_a_cut_object_deferrals_wait_and_a_polling_shop_misses_nothing(si
         assert [it.id for it in events(copy, ending_before=lost)] == new != []
     assert events(copy, starting_after=lost)[0].id == archived
 
+    must("settlement", "resend", f"{deferred.id}:restored", "--note", "it is wanted", *copy.asked)
     assert copy.v1.payment_intents.retrieve(deferred.id).status == "processing"
     must("backup", "close-window", "acquirer", "--note", "nothing in its portal", *copy.asked)
     assert outcome(copy.v1, deferred.id).status == "succeeded"
+
+
+def test_orders_whose_cancels_are_lost_wait_for_an_operator_or_their_shop(site: Site) -> None:
+    original = SiteCluster(site).start()
+    v1 = original.v1
+    opt_in(original.base, original.key)
+    original.pay(7000, "bypassPending")
+    eventually(lambda: v1.balance.retrieve().available[0].amount >= 1000)
+    payout = v1.payouts.create({"amount": 1000, "currency": "usd"}).id
+    must("links", "drain", "acquirer", *original.asked)
+    failed, repeated, wanted = sales = [original.pay(it).id for it in (2100, 2200, 2300)]
+    backup = original.back_up()
+    with site.without_archive():
+        v1.payouts.cancel(payout)
+        for sale in failed, repeated:
+            v1.payment_intents.cancel(sale)
+        original.kill(*original.names)
+
+    copy = SiteCluster(site, like=original).restore("--backup", backup)
+    held = sorted(f"{it}:restored" for it in [*sales, payout])
+    assert sorted(it.split(": ")[0] for it in adopt(copy)["held"]) == held == breaks(copy)
+
+    def end(action: str, order: str) -> list[object]:
+        return ["settlement", action, f"{order}:restored", "--note", "asked the shop", *copy.asked]
+
+    assert "may have sent it" in refused(75, *end("fail", failed))
+    copy.v1.payment_intents.cancel(repeated)
+    must("clock", "advance", "2d", *copy.asked)
+    eventually(lambda: all(it.get("closed_by") for it in must("backup", "window", *copy.asked)))
+    for action, order in ("resend", wanted), ("fail", failed), ("fail", payout):
+        must(*end(action, order))
+    assert [outcome(copy.v1, it).status for it in sales] == ["canceled", "canceled", "succeeded"]
+    assert copy.v1.payouts.retrieve(payout).status == "canceled"
+    assert [len(site.journal.movements(it)) for it in (2100, 2200, 2300)] == [0, 0, 1]
+    eventually(lambda: not set(held) & set(breaks(copy)), within=60)
 
 
 def test_a_second_restore_follows_the_first_copy_and_books_nothing_twice(site: Site) -> None:

@@ -74,6 +74,17 @@ struct DoubtTests {
         #expect(try !Self.waits(.expire, on: .authorized, isArchived, hours: 8 * 24))
     }
 
+    @Test("a lost request may have canceled a deferral, or a refund behind another message")
+    func cancelable() {
+        let deferred = Walk(.automatic).after(.deferring())
+        for walk in [deferred, deferred.after(.sendDeferred)] {
+            #expect(walk.payment.cancelableOrders == [.deferral(walk.payment.id)])
+        }
+        #expect(Walk.paid.after(Self.refund).payment.cancelableOrders == [])
+        let twice = Walk.paid.after(Self.refund, Self.refund).payment
+        #expect(twice.cancelableOrders == [.refund(twice.id, number: 1)])
+    }
+
     @Test("an older pending payout may be sent while its bank is in doubt") func sent() throws {
         let owner = MerchantMode(merchant: Fixture.merchant, isLive: false)
         let terms = PayoutTerms(

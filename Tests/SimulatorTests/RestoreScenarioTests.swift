@@ -28,6 +28,13 @@ import Testing
         #expect(try RestoreScenario.run(seed: seed).violations == [])
     }
 
+    @Test("an order whose cancel the archive lacks moves no money", .tags(.long))
+    func lostCancels() throws {
+        let verdicts = try [15, 57, 85].map { try RestoreScenario.run(seed: $0) }
+        #expect(verdicts.flatMap(\.violations) == [])
+        #expect(verdicts.contains { $0.counts["lost_cancel_repeated"] != nil })
+    }
+
     @Test("two seeds keep every promise, and one goes the same way twice") func replay() throws {
         let verdicts = try [11, 2, 11].map { try RestoreScenario.run(seed: $0) }
         #expect(verdicts.flatMap(\.violations) == [])

@@ -75,7 +75,7 @@ public struct ClearingBreak: Hashable, Sendable {
         let own = PaymentID(subject)
         if own == kept && twin == gone || own == gone && twin == kept {
             next.resolution = resolution
-        } else if twin == gone {
+        } else if twin == gone, HeldOrder(breakID: id) == nil {
             next.twin = kept
             next.markDouble("\(gone) has been refunded as a double of \(kept)")
         }

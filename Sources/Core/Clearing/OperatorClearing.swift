@@ -53,8 +53,8 @@ extension PaymentClearing {
                 try next.settleByHand(own)
             }
         } else if HeldOrder(breakID: found.id) == .deferral(payment.id) {
-            // The adopted payment has its money, so it has not failed.
-            try next.run(.cancel(reason: .duplicate))
+            // Its shop has canceled it, or an adopted payment has its money: it has not failed.
+            try next.run(.cancel(reason: found.twin == nil ? nil : .duplicate))
         } else if case .dispute(let number)? = wait {
             try next.run(.closeDispute(number: number, .lost))
         }

@@ -27,7 +27,7 @@ struct Adoption {
         var conflicts: [String] = []
         /// Later fraud rules and settings that the cluster lacks.
         var dropped: [String] = []
-        /// Later refunds and payouts that wait for an operator.
+        /// Refunds, payouts and deferred payments that wait for an operator.
         var held: [String] = []
         var isOpen = false
         var original: OriginalFence.Report?

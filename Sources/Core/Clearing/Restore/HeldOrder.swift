@@ -1,8 +1,8 @@
 public import Payments
 
-/// A refund or payout that was ordered after a restored moment, and that no counterpart has
-/// confirmed. An operator may have returned to that moment to undo it, so it is not sent while its
-/// break is open.
+/// An order of a restored shard that no counterpart has confirmed, and that is not sent while its
+/// break is open. Either it follows the restored moment, to which an operator may have returned to
+/// undo it, or its shop may have canceled it in the window of doubt, which no record shows.
 ///
 ///     held ─┬─ resend ───────────────▶ sent as a repetition, which the counterpart recognizes
 ///           ├─ fail ─────────────────▶ failed or canceled; refused within the window of doubt
@@ -10,7 +10,7 @@ public import Payments
 public enum HeldOrder: Hashable, Sendable {
     case refund(PaymentID, number: Int)
     case payout(PayoutID)
-    /// A deferred payment that an adopted charge resembles. Sending it may charge it twice.
+    /// The `twin` of its break is an adopted charge that may be its own.
     case deferral(PaymentID)
 
     public var breakID: String {
@@ -43,5 +43,13 @@ extension Payment {
             guard case .refund(let number) = effect.kind, effect.state == .open else { return nil }
             return number
         }
+    }
+
+    /// The orders that its shop could have withdrawn since. The head of the outbox cannot be
+    /// canceled, and an offline attempt without an outcome may end in a deferral again.
+    public var cancelableOrders: [HeldOrder] {
+        guard !isAtRisk else { return [.deferral(id)] }
+        return unansweredRefunds.filter { nextEffect?.kind != .refund(number: $0) }
+            .map { .refund(id, number: $0) }
     }
 }

@@ -71,9 +71,7 @@ struct DeferralSteps {
         else { return .expire }
         // One from after the opening may repeat a request that the original has charged.
         if !shard.wasRestored(after: deferral.stamp), !shard.wasRestoredLately {
-            guard await AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) else {
-                return .expire
-            }
+            if await !AdoptedRequests(shard: shard).mayHaveCharged(sale: payment) { return .expire }
         }
         if shard.doubtsDeferral(from: deferral.stamp, of: payment.mode) {
             return .deferral(.extend)
@@ -82,9 +80,11 @@ struct DeferralSteps {
     }
 
     /// Opens a break where a charge that was adopted without its payment may be this deferral's.
+    /// An operator's word that the shop has not canceled it does not answer that.
     private func awaitsOperator(_ payment: Payment, _ deferral: Deferral) async -> Bool {
         let id = HeldOrder.deferral(payment.id).breakID
-        if let found = await shard.replica.clearingBreak(id) { return found.resolution == nil }
+        let held = await shard.replica.clearingBreak(id)
+        if let held, held.twin != nil { return held.resolution == nil }
         // A processor's books have no digits of the card, which adoption fills with zeros.
         for digits in [deferral.method.instrument.lastFour, "0000"] {
             let likeness = AdoptedRequests.likeness(of: payment, digits)
@@ -92,15 +92,15 @@ struct DeferralSteps {
                 let adopted = await shard.replica.payment(other), adopted.deferral == nil,
                 let link = adopted.attempts.last?.trace.link
             else { continue }
-            let found = ClearingBreak(
+            var found = ClearingBreak(
                 id: id, kind: .unproven, source: link, subject: "\(payment.id)",
-                detail:
-                    "the offline payment waits, as the adopted payment \(other) may be its charge",
+                detail: "it waits, as the adopted payment \(other) may be its charge",
                 since: shard.clock.now(isLive: payment.isLive))
+            found.twin = other
             _ = await shard.proposeCertainly([.stored([.break(found)])])
             return true
         }
-        return false
+        return held != nil && held?.resolution == nil
     }
 
     /// The command for a deferred payment whose turn has come; nil while it has to wait on.

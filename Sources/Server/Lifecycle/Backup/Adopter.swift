@@ -91,7 +91,7 @@ actor Adopter: LoopActor {
         let succession = Succession(shard, archiver, restoration)
         try await succession.shutOut()
         try await cancelUnsent()
-        try await HeldOrders(shard: shard).hold()
+        try await HeldOrders(shard: shard, covered: Set(covered)).hold()
         let replayed = await replica.replayPosition()?.stamp
         let now = shard.clock.nextStamp()
         let jump = try await WindowOpening(shard: shard).begin(

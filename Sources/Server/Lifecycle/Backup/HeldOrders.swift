@@ -1,6 +1,7 @@
 import Clearing
 import Cluster
 import Gateway
+import Links
 import Payments
 import Primitives
 import StateStore
@@ -8,6 +9,8 @@ import StateStore
 /// Finds the `HeldOrder`s of a closed shard. Loop only.
 struct HeldOrders {
     let shard: ShardGateway
+    /// The sources whose journals or lists were adopted.
+    var covered: Set<String> = []
 
     /// The rows of one entry.
     private static let rowCountMax = 256
@@ -24,38 +27,66 @@ struct HeldOrders {
         guard let position = await shard.replica.replayPosition() else { return [] }
         var found: [ClearingBreak] = []
         for case .payment(let recorded) in await shard.replica.openAggregates(.payment) {
-            let payment = recorded.payment
-            for refund in payment.unansweredRefunds.map({ payment.refunds[$0] })
-            where position.isLater(refund.created, isLive: payment.isLive) {
-                found.append(
-                    report(
-                        .refund(payment.id, number: refund.number), of: "\(payment.id)",
-                        over: Money(
-                            minorUnits: refund.amount, currency: payment.terms.amount.currency),
-                        at: refund.trace.link, isLive: payment.isLive))
-            }
+            found += breaks(of: recorded.payment, position)
         }
         for case .record(.money(.payout(let payout))) in await shard.replica.openAggregates(.payout)
         where payout.state == .pending {
-            let (terms, isLive) = (payout.terms, payout.terms.owner.isLive)
-            guard position.isLater(terms.created, isLive: isLive) else { continue }
+            let terms = payout.terms
             found.append(
                 report(
-                    .payout(payout.id), of: "\(payout.id)", over: terms.amount, at: terms.bank,
-                    isLive: isLive))
+                    .payout(payout.id), of: terms.owner, over: terms.amount, at: terms.bank,
+                    isLater: position.isLater(terms.created, isLive: terms.owner.isLive)))
         }
         return found
     }
 
+    private func breaks(of payment: Payment, _ position: ReplayPosition) -> [ClearingBreak] {
+        let owner = MerchantMode(merchant: payment.merchant, isLive: payment.isLive)
+        let (amount, cancelable) = (payment.terms.amount, payment.cancelableOrders)
+        var found: [ClearingBreak] = []
+        if cancelable.contains(.deferral(payment.id)), let link = linkOfDeferrals(of: owner) {
+            found.append(
+                report(.deferral(payment.id), of: owner, over: amount, at: link, isLater: false))
+        }
+        for refund in payment.unansweredRefunds.map({ payment.refunds[$0] }) {
+            let order = HeldOrder.refund(payment.id, number: refund.number)
+            let isLater = position.isLater(refund.created, isLive: payment.isLive)
+            guard isLater || cancelable.contains(order) else { continue }
+            let money = Money(minorUnits: refund.amount, currency: amount.currency)
+            found.append(
+                report(order, of: owner, over: money, at: refund.trace.link, isLater: isLater))
+        }
+        return found
+    }
+
+    /// The source of a deferral's break. Nil where it needs none: in test mode, if every link has
+    /// given a journal, which only a simulated host has.
+    private func linkOfDeferrals(of owner: MerchantMode) -> String? {
+        let directory = shard.routing.directory
+        let links = directory.allLinks.filter { $0.isLive == owner.isLive }.map(\.name)
+        let journaled = covered.subtracting(directory.linksWithBooks.map(\.name))
+        let isSimulated = !owner.isLive && !links.isEmpty && journaled.isSuperset(of: links)
+        return isSimulated ? nil : links.first ?? "offline"
+    }
+
     private func report(
-        _ order: HeldOrder, of subject: String, over amount: Money, at source: String, isLive: Bool
+        _ order: HeldOrder, of owner: MerchantMode, over amount: Money, at source: String,
+        isLater: Bool
     ) -> ClearingBreak {
-        let name = if case .refund = order { "refund" } else { "payout" }
+        let (name, subject) =
+            switch order {
+            case .refund(let id, _): ("refund", "\(id)")
+            case .payout(let id): ("payout", "\(id)")
+            case .deferral(let id): ("deferred payment", "\(id)")
+            }
+        let cause =
+            isLater
+            ? "was ordered after the restored moment, and is not known as sent"
+            : "may have been canceled by \(owner.merchant) in the window of doubt"
         return ClearingBreak(
             id: order.breakID, kind: .unproven, source: source, subject: subject,
-            detail: "a \(name) of \(amount.minorUnits) \(amount.currency.code) was ordered after "
-                + "the restored moment, and is not known as sent",
-            since: shard.clock.now(isLive: isLive)
+            detail: "a \(name) of \(amount.minorUnits) \(amount.currency.code) \(cause)",
+            since: shard.clock.now(isLive: owner.isLive)
         ).with(.noted(amount), in: shard.host.clusterVersion)
     }
 }

@@ -18,7 +18,11 @@ struct HeldOrderDesk {
         if let resolution = found.resolution {
             return resolution.hasPrefix(Self.released) ? .repeated : .knownToBank
         }
-        guard await waits(order) else { return .knownToBank }
+        guard await waits(order) else {
+            // A cluster without folders and processors has no chores.
+            await review(order)
+            return .knownToBank
+        }
         found.resolution = Self.released + note
         guard await treasury.store([.break(found)]) else { return nil }
         await treasury.wake()
@@ -33,6 +37,12 @@ struct HeldOrderDesk {
             payment.isPaidToMerchant
         {
             source = "\(BookSource(link: source, merchant: payment.merchant))"
+        }
+        if case .deferral(let id) = order, let payment = await replica.payment(id),
+            shard.window.mayLackAttempts(
+                of: MerchantMode(merchant: payment.merchant, isLive: payment.isLive))
+        {
+            return "the original may have sent it over any link: see sunny backup window"
         }
         guard shard.window[source]?.isOpen == true else { return nil }
         return "the original may have sent it: wait for the records of \(source), "
@@ -52,7 +62,7 @@ struct HeldOrderDesk {
         switch order {
         case .refund(let id, let number):
             await replica.payment(id)?.unansweredRefunds.contains(number) == true
-        case .deferral(let id): await replica.payment(id)?.isDeferred == true
+        case .deferral(let id): await replica.payment(id)?.isAtRisk == true
         case .payout(let id): await replica.payout(id)?.state == .pending
         }
     }

@@ -41,6 +41,7 @@ struct RestoreChecks {
             return "P2 another merchant has the payment"
         }
         guard !charges.isEmpty else { return nil }
+        if !book.canceled.isDisjoint(with: order.payments) { return "P2 charged after its cancel" }
         // The shops refund only parts, and the operator only what a break has named.
         let kept = charges.filter { $0.captured > $0.refunded }
         if kept.count > 1 { return "P2 charged twice and not named" }
@@ -69,6 +70,9 @@ struct RestoreChecks {
             let ids = paid.filter { $0.amount == amount }.map(\.reference).sorted()
             return ids.count - 1 > ids.count(where: named.contains)
                 ? "P2 the payout of \(amount) was paid as \(ids), and no break names that" : nil
+        }
+        for id in book.canceled.intersection(paid.map(\.reference)).sorted() {
+            found.append("P2 \(id) was paid after its cancel")
         }
         if Set(paid.map(\.reference)).count < paid.count {
             found.append("P2 an order was paid twice")

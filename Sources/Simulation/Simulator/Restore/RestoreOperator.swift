@@ -58,6 +58,9 @@ final class RestoreOperator {
         {
             return try end(id, .adopt(order.merchant), as: "line_given_to_its_merchant")
         }
+        if HeldOrder(breakID: id) != nil, book.canceled.contains(found.subject) {
+            return try end(id, .fail, as: "lost_cancel_repeated")
+        }
         let isFailed =
             switch HeldOrder(breakID: id) {
             case .deferral?: try !isUnknown(found)

@@ -119,6 +119,8 @@ private final class RestoreRun: @unchecked Sendable {
         archived = book.orders.flatMap(\.payments)
         try world.run(for: .milliseconds(2500))
         let (original, isTwice) = (gateway.nodes, happens("second_restore", 4))
+        // By the seed's number, so that the other seeds draw as they would without it.
+        if world.seed % 14 == 1, device != nil { try loseCancels() }
         try live(stepCount: 16, isDoomed: true)
         if !isTwice, happens("archive_cut", 10) {
             archive.cutNewestLog()
@@ -199,6 +201,17 @@ private final class RestoreRun: @unchecked Sendable {
                 for: .microseconds(Int64.random(in: 0...pause * 1000, using: &world.random)))
         }
         if isDoomed { for node in gateway.nodes { node.crash(.powerLoss) } }
+    }
+
+    /// The archive gets a deferred payment and a pending payout, and fails before their cancels.
+    private func loseCancels() throws {
+        setDark(true)
+        try world.run(for: .milliseconds(500))
+        shops[0].orderUnwanted()
+        try world.run(for: .seconds(3))
+        archive.isDown = true
+        let paths = shops[0].cancelUnwanted()
+        try desk.wait("the cancels") { !shops[0].unwanted.contains(where: paths.contains) }
     }
 
     private func beginDay() {

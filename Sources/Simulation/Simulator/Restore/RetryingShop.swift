@@ -19,6 +19,8 @@ final class OrderBook {
     var orders: [Order] = []
     /// The amounts of payouts by hand, which no scheduled one has.
     var payouts: [Int64] = []
+    /// The ids of the payments and payouts whose cancel a shop has seen succeed.
+    var canceled: Set<String> = []
 
     /// Returns its place. Amounts are whole shillings.
     func add(for merchant: MerchantID, atLeast base: Int64 = 2000) -> Int {
@@ -40,6 +42,8 @@ final class RetryingShop {
     private var sales: [(id: String, place: Int)] = []
     private var refundCounts: [Int: Int64] = [:]
     private var answered: [() -> Void] = []
+    /// The paths of orders whose cancel has no answer yet.
+    private(set) var unwanted: [String] = []
 
     /// They leave a part of the smallest order.
     private static let refundCountMax: Int64 = 3
@@ -86,6 +90,36 @@ final class RetryingShop {
                 sales.append((id, place))
             }
         }
+    }
+
+    /// Asks for a payment and a payout in dollars, which it never repeats.
+    func orderUnwanted() {
+        let (place, amount) = (book.add(for: merchant), 101 + 10 * Int64(book.payouts.count))
+        book.payouts.append(amount)
+        let sale = "amount=\(book.orders[place].amount)&confirm=true&payment_method=pm_card_visa"
+        client.send("POST", "/v1/payment_intents", sale + "&currency=usd") { [self] payment in
+            guard let id = payment["id"]?.text else { return }
+            book.orders[place].payments.append(id)
+            unwanted.append("/v1/payment_intents/\(id)")
+        }
+        client.send("POST", "/v1/payouts", "amount=\(amount)&currency=usd") { [self] payout in
+            if let id = payout["id"]?.text { unwanted.append("/v1/payouts/\(id)") }
+        }
+    }
+
+    /// Returns the paths of those that were answered so far, which leave `unwanted` in turn.
+    func cancelUnwanted() -> [String] {
+        let paths = unwanted
+        for path in paths {
+            client.send("POST", path + "/cancel", "") { [self] answer in
+                unwanted.removeAll { $0 == path }
+                guard answer["status"]?.text == "canceled", let id = answer["id"]?.text else {
+                    return
+                }
+                book.canceled.insert(id)
+            }
+        }
+        return paths
     }
 
     private func capture() {
