@@ -274,6 +274,76 @@ private struct Copy {
         }
     }
 
+    /// Adopts a processor's charge of 1000 whose reference names the payment.
+    private func adopted(beside known: Payment, keysEnd: Timestamp? = nil) throws -> Payment {
+        let id = Fixture.stem.text
+        let text =
+            "00700000000K00000000K\(id.suffix(5))\(id.prefix(12))\(Fixture.merchant.stem.text)"
+        let line = BookLine(
+            .capture, reference: ProcessorReference(text),
+            net: BookAmount(1000, "usd"), attemptID: "pi_1")
+        let source = BookSource(link: "east", merchant: nil)
+        let record = try #require(ProcessorRecord.all(in: [line], of: source).first)
+        var lost = try LostPayment(
+            record, of: Copy.owner, beside: [known], at: Fixture.start, keysEnd: keysEnd,
+            in: Walk().context, random: SeededSource(seed: 1))
+        try lost.adopt(record)
+        return lost.clearing.payment
+    }
+
+    @Test("a new order under a reused key does not get the lost charge") func reusedKey() throws {
+        let open = Walk(.automatic).payment
+        #expect(try adopted(beside: open, keysEnd: Copy.opening).id == open.id)
+        let standIn = try adopted(beside: open, keysEnd: open.created)
+        #expect(standIn.standsIn(for: open))
+        let afterRetention = PaymentCreated(
+            id: open.id, merchant: open.merchant, isLive: false,
+            at: open.created.advanced(byMilliseconds: 540 * CivilDay.milliseconds),
+            terms: open.terms, clientSecret: "secret", method: nil)
+        #expect(!standIn.standsIn(for: Payment(afterRetention)))
+    }
+
+    @Test("lost money of a payment that seemed unpaid may be half of a double")
+    func unawaited() throws {
+        let open = Walk(.automatic).payment
+        let resumed = try adopted(beside: open)
+        #expect(resumed.hasUnawaitedMoney(since: open, opening: Copy.opening))
+        #expect(!resumed.hasUnawaitedMoney(since: open, opening: Fixture.start))
+        let unknown = PaymentCommand.unanswered(.authorization(attempt: 0), .connectionLost)
+        var (canceled, waiting) = (Copy(.manual), Copy(.manual, answer: unknown))
+        try canceled.order(.cancel(reason: nil))
+        let before = (canceled: canceled.payment, waiting: waiting.payment)
+        try canceled.take(canceled.line(.capture, 1000, 20))
+        try waiting.take(waiting.line(.capture, 1000, 20))
+        #expect(canceled.payment.hasUnawaitedMoney(since: before.canceled, opening: Copy.opening))
+        #expect(!waiting.payment.hasUnawaitedMoney(since: before.waiting, opening: Copy.opening))
+    }
+
+    @Test("a second capture of a lost hold is credited by an operator") func secondCapture() throws
+    {
+        var copy = Copy(.manual)
+        let (first, second) = (copy.line(.capture, 400, 20), copy.line(.capture, 600, 30))
+        let hold = copy.payment.attempts[0].trace
+        copy.walk.payment = try LostPayment(
+            first, of: Copy.owner, from: hold, in: Walk().context, random: SeededSource(seed: 1)
+        ).clearing.payment
+        try copy.take(first)
+        #expect(throws: LineFault.broken(.missingWithUs, "the payment has no such capture")) {
+            try copy.take(second)
+        }
+        let found = ClearingBreak(
+            id: "east:1:2", kind: .missingWithUs, source: "east", subject: "\(copy.payment.id)",
+            detail: "", since: Copy.opening
+        ).with(BreakMoney(second, .standard), in: SupportedVersions.current.newest)
+        let context = BreakBooking.Context(
+            isLive: false, account: .suspense, merchant: Fixture.merchant, now: Copy.opening)
+        let credit = try BreakBooking(
+            .charge(nil), on: found, given: nil, in: context, random: SeededSource(seed: 1)
+        ).adjustment
+        #expect(credit.owner == Copy.owner && credit.to == .merchantAvailable)
+        #expect(copy.payment.amountReceived + credit.amount.minorUnits == 1000)
+    }
+
     @Test("a merchant's forged reference reaches neither another's payment nor the sequences")
     func forgedReference() throws {
         let (walk, id) = (Walk(.automatic), Fixture.stem.text)

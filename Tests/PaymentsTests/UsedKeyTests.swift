@@ -72,6 +72,19 @@ import Testing
         }
     }
 
+    @Test("an original and its copy both keep a key that the rate limit has turned away")
+    func rateLimit() throws {
+        for (code, turns) in [("rate_limit", [0, 0]), ("lock_timeout", [1, 0])] {
+            let walk = confirmed()
+            let refusal = ProcessorRefusal(status: 429, code: code, cause: .temporary)
+            let sequence = walk.payment.attempts[0].trace.sequence
+            let refused = walk.after(
+                .processor(.refused(sequence: sequence, refusal)), .notSent(Self.first))
+            #expect(try nextTurn(of: refused, isRestored: false) == turns[0])
+            #expect(try nextTurn(of: refused, isRestored: true) == turns[1])
+        }
+    }
+
     @Test("a used key neither fails nor expires, and the lost attempt is resumed in its place")
     func resumed() throws {
         var walk = try waiting()

@@ -177,6 +177,16 @@ extension Payment {
             .compactMap { $1.metadata.first { $0.key == Self.doubleKey }?.value }
     }
 
+    /// Whether its money is of an attempt from before the opening that an earlier state lacked, or
+    /// showed as ended. The shop may have charged the payer in another payment meanwhile.
+    public func hasUnawaitedMoney(since old: Payment, opening: Timestamp) -> Bool {
+        guard hasPayersMoney, !old.hasPayersMoney, let attempt = attempts.last,
+            attempt.created < opening
+        else { return false }
+        return old.attempts.count < attempts.count || old.statusName == .canceled
+            || old.statusName == .requiresPaymentMethod
+    }
+
     /// Whether it holds or keeps money of the payer.
     public var hasPayersMoney: Bool { amountRefundable > 0 || amountCapturable > 0 }
 }

@@ -48,10 +48,11 @@ public struct LostPayment: Sendable {
     /// - Parameters:
     ///   - known: the payments with the id that the reference names, and with its stand-in's.
     ///   - began: the attempt's time.
+    ///   - keysEnd: the end of the lost keys' lives. A later payment with that id is another order.
     public init(
         _ record: ProcessorRecord, isHold: Bool = false, of owner: MerchantMode,
-        beside known: [Payment], at began: Timestamp, in context: DecisionContext,
-        random: any RandomSource
+        beside known: [Payment], at began: Timestamp, keysEnd: Timestamp? = nil,
+        in context: DecisionContext, random: any RandomSource
     ) throws(ClearingError) {
         let named = record.payment(of: owner.merchant)
         let free = [named, named?.standIn].first { id in !known.contains { $0.id == id } } ?? nil
@@ -76,8 +77,11 @@ public struct LostPayment: Sendable {
         let fits =
             own?.merchant == owner.merchant && own?.terms.amount.currency == amount.currency
             && (amount.minorUnits == asked || mayBePart)
+        // A device never uses a number again.
+        var isRetry = true
+        if let own, let keysEnd { isRetry = own.created < keysEnd || own.offline?.device != nil }
         let events: [PaymentEvent]
-        if let own, fits, let resumed = start(in: own) {
+        if let own, fits, isRetry, let resumed = start(in: own) {
             (clearing, events) = (PaymentClearing(own, in: context), resumed)
             method = own.method == nil ? new.method : nil
         } else {

@@ -31,6 +31,8 @@ extension Payment {
         else { return 0 }
         let isUsedUp =
             switch last.state {
+            // Stripe limits the rate before it looks at the key.
+            case .notSent where last.refusal?.code == "rate_limit": false
             // A processor keeps some refusals under their key. A preparation has its own.
             case .notSent:
                 last.refusal == .keyUsed
@@ -49,10 +51,12 @@ extension Payment {
     public var awaitsFirstUse: Bool { attempts.last?.awaitsFirstUse == true }
 
     /// Whether it has the lost attempt of that payment. The id alone proves nothing, as a merchant
-    /// can write any into the references of its own account.
+    /// can write any into the references of its own account. An id also returns once retention has
+    /// removed its payment, which takes more than a year.
     public func standsIn(for other: Payment) -> Bool {
         id == other.id.standIn && merchant == other.merchant && isLive == other.isLive
             && statusName != .canceled
+            && other.created < created.advanced(byMilliseconds: 365 * CivilDay.milliseconds)
     }
 
     /// The events that start an attempt which a restore has lost. Nil where the payment has money,

@@ -34,14 +34,14 @@ extension WatchedCharge {
             let attempt = new.attempts.last, let doubt = shard.window.newest(isLive: new.isLive)
         else { return [] }
         let life = IdempotencyRecord.lifetimeMilliseconds
-        // The test clock may have moved, and a key's life is real time.
         let isInTime =
-            shard.clock.nextStamp() < doubt.until.advanced(byMilliseconds: life)
-            || attempt.created < doubt.end.advanced(byMilliseconds: life)
+            shard.mayRepeatLostAttempt(of: new)
+            || new.created < doubt.end.advanced(byMilliseconds: life)
             || attempt.presence.offline.map { $0.storedAt < doubt.end } == true
-        if !isInTime || attempt.created < doubt.firstEnd {
+        let isLost = new.hasUnawaitedMoney(since: old, opening: doubt.end)
+        if isLost || !isInTime || attempt.created < doubt.firstEnd {
             guard await shard.replica.payment(new.id.standIn) != nil, new.id.standIn != new.id
-            else { return [] }
+            else { return isLost ? WatchedCharge(new, .lost).facts(of: new) : [] }
         }
         return WatchedCharge(new, .later).facts(of: new)
     }
@@ -52,7 +52,7 @@ struct DoubleParticipant: PaymentParticipant {
     func takesPart(in payment: Payment, of shard: ShardGateway) -> Bool {
         guard let openedAt = shard.onLoop({ $0.openedAt }) else { return false }
         let lead = payment.isLive ? 0 : shard.clock.testLead
-        return payment.deferral != nil
+        return payment.deferral != nil || shard.mayRepeatLostAttempt(of: payment)
             || payment.created
                 < openedAt.advanced(byMilliseconds: IdempotencyRecord.lifetimeMilliseconds + lead)
     }

@@ -67,8 +67,10 @@ struct DoubleDesk {
             let named = row.side == .lost ? row.namesake : row.payment.standIn
             for other in [named].compactMap({ $0 }) + others.map(\.payment) {
                 let (lost, twin) = row.side == .lost ? (row.payment, other) : (other, row.payment)
-                guard breaks[lost] == nil else { continue }
-                breaks[lost] = await double(lost, twin, isExact: other == named)
+                guard breaks[lost] == nil || other == named,
+                    let found = await double(lost, twin, isExact: other == named)
+                else { continue }
+                breaks[lost] = found
             }
             for one in [row] + others where one.side == .lost && breaks[one.payment] != nil {
                 changed[one.id] = one
@@ -117,7 +119,8 @@ struct DoubleDesk {
 
     /// The break of two payments, if both have money and it is new.
     ///
-    /// - Parameter isExact: whether the lost reference names the twin.
+    /// - Parameter isExact: whether the lost reference names the twin. Such a break replaces one
+    ///   with another twin, which an operator may have resolved as a second purchase.
     private func double(_ id: PaymentID, _ other: PaymentID, isExact: Bool) async -> ClearingBreak?
     {
         guard id != other, shard.holds(id.stem.slot), let lost = await replica.payment(id),
@@ -126,7 +129,7 @@ struct DoubleDesk {
             let second = twin.attempts.last,
             isExact || second.created >= first.created
                 || second.trace.sequence > first.trace.sequence,
-            await replica.clearingBreak("\(id):double") == nil
+            await replica.clearingBreak("\(id):double").map({ isExact && $0.twin != other }) ?? true
         else { return nil }
         let hasDigits = first.method.instrument.lastFour != "0000"
         let sign = isExact ? "request" : hasDigits ? "amount and card digits" : "amount"

@@ -302,9 +302,13 @@ struct LostMoney {
         var fault: LineFault?
         do {
             let began = doubt.time(ofActAt: record.lines.first?.at)
+            // A key's life is real time, and the test clock may have moved.
+            let lead = owner.isLive ? 0 : shard.clock.testLead
+            let keysEnd = doubt.until.advanced(
+                byMilliseconds: IdempotencyRecord.lifetimeMilliseconds + lead)
             var lost = try LostPayment(
                 record, isHold: approval != nil, of: owner,
-                beside: await clerk.namesakes(of: record, merchant), at: began,
+                beside: await clerk.namesakes(of: record, merchant), at: began, keysEnd: keysEnd,
                 in: approval == nil ? context.at(began) : context, random: shard.random)
             if let approval {
                 try lost.approve(by: approval, next: freshTrace(at: record.source.link))
