@@ -27,6 +27,13 @@ struct BackupWireTests {
         #expect(try BackupAnswer(encoded: answer.encoded) == answer)
     }
 
+    @Test("carry the accounts that need a window of doubt")
+    func accounts() throws {
+        #expect(try BackupAsk(encoded: BackupAsk.accounts.encoded) == .accounts)
+        let answer = BackupAnswer.accounts(["stripe"])
+        #expect(try BackupAnswer(encoded: answer.encoded) == answer)
+    }
+
     @Test("count bytes in a varint, as released nodes do")
     func releasedBytes() {
         #expect(BackupAnswer.working(byteCount: 300).encoded == [0, 0xAC, 0x02])

@@ -183,7 +183,8 @@ package struct AdoptionInput: AdminInput {
                         payments: payments, payouts: payouts, through: stamp.milliseconds,
                         held: held))
             case .failed(let reason): throw AdminError(409, reason)
-            case .working, .stamp, .restoration, .claims: await node.pause(for: .milliseconds(50))
+            case .working, .stamp, .restoration, .claims, .accounts:
+                await node.pause(for: .milliseconds(50))
             }
         }
         return ChangeAnswer(json: step)

@@ -1,7 +1,9 @@
 package import Archive
+import Clearing
 import Cluster
 package import Environment
 package import Gateway
+import Payments
 package import Primitives
 import Topology
 
@@ -43,6 +45,10 @@ package actor BackupService: AnsweringService {
     package func answer(_ ask: BackupAsk, deadline: MonotonicInstant) async -> BackupAnswer? {
         guard await shard.confirmLeadership() else { return nil }
         if ask == .restoration { return .restoration(await shard.replica.restoration()) }
+        if ask == .accounts {
+            let entries = await shard.replica.credentialBook()?.entries ?? []
+            return .accounts(entries.map { "\(BookSource(link: $0.link, merchant: $0.merchant))" })
+        }
         shard.host.noteInUse(.backups)
         do {
             if await shard.isClosed {

@@ -33,6 +33,8 @@ package enum BackupAsk: Hashable, Sendable {
     case shutOut
     /// Takes that back, while no shard is open.
     case withdraw
+    /// To the operators' shard: the accounts that have a credential. From version 21 on.
+    case accounts
 
     package var isOfAdoption: Bool {
         switch self {
@@ -40,7 +42,7 @@ package enum BackupAsk: Hashable, Sendable {
         case .checkOriginal, .takeOver, .adopt, .adoptListed, .adoptNamed, .keepSTANs, .open,
             .claim, .openCovered:
             true
-        case .lastBackup, .prepare, .finish, .restoration: false
+        case .lastBackup, .prepare, .finish, .restoration, .accounts: false
         }
     }
 }
@@ -68,6 +70,8 @@ package enum BackupAnswer: Hashable, Sendable {
     case claims([AdoptionClaim])
     /// With a line for each `HeldOrder`.
     case replayed(payments: Int, payouts: Int, through: Timestamp, held: [String])
+    /// As `BookSource.description`.
+    case accounts([String])
 }
 
 extension BackupAsk: ServiceAsk {
@@ -84,6 +88,7 @@ extension BackupAsk: ServiceAsk {
         case .shutOut: writer.fields(50)
         case .withdraw: writer.fields(51)
         case .summary: writer.fields(60)
+        case .accounts: writer.fields(61)
         case .restoration: writer.fields(3)
         case .checkOriginal: writer.fields(4)
         case .takeOver: writer.fields(5)
@@ -107,6 +112,7 @@ extension BackupAsk: ServiceAsk {
         case 50: self = .shutOut
         case 51: self = .withdraw
         case 60: self = .summary
+        case 61: self = .accounts
         case 3: self = .restoration
         case 4: self = .checkOriginal
         case 5: self = .takeOver
@@ -148,6 +154,7 @@ extension BackupAnswer: BinaryCodable {
         case .tookOver(let count, let conflicts, let dropped):
             writer.fields(5, count, conflicts, dropped)
         case .claims(let claims): writer.fields(6, claims)
+        case .accounts(let names): writer.fields(31, names)
         case .replayed(let payments, let payouts, let stamp, let held):
             writer.fields(30, payments, payouts, stamp)
             writer.fields(held)
@@ -167,6 +174,7 @@ extension BackupAnswer: BinaryCodable {
                 count: try reader.field(), conflicts: try reader.field(),
                 dropped: try reader.field())
         case 6: self = .claims(try reader.field())
+        case 31: self = .accounts(try reader.field())
         case 30:
             self = .replayed(
                 payments: try reader.field(), payouts: try reader.field(),

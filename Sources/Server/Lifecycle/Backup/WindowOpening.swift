@@ -1,3 +1,4 @@
+import Archive
 import Clearing
 import Cluster
 import Environment
@@ -38,12 +39,13 @@ struct WindowOpening {
         }
         let earlier = await shard.replica.windowOfDoubt()
         let directory = shard.routing.directory
-        // The replay may have brought a merchant's credential that this node has not seen yet.
-        if directory.linksWithBooks.contains(where: { $0.payee == .merchant }) {
-            await directory.credentials.refresh()
+        let paysMerchants = directory.linksWithBooks.contains { link in
+            link.payee == .merchant
+                || directory.credentials.accounts(of: link.name).contains { $0.merchant != nil }
         }
+        let accounts = paysMerchants ? try await committedAccounts() : []
         var facts: [ShardEvent] = []
-        for (name, kind, isBank, isLive) in sources() {
+        for (name, kind, isBank, isLive) in sources(accounts) {
             var doubt = Doubt(
                 about: name, kind, isBank: isBank, isLive: isLive, from: from, until: until,
                 lead: isLive ? 0 : shard.clock.testLead,
@@ -71,7 +73,19 @@ struct WindowOpening {
         return .idRangesSkipped(eras: 0, traces: UInt64(jump))
     }
 
-    private func sources() -> [(String, Doubt.Kind, isBank: Bool, isLive: Bool)] {
+    /// A node's copy of the credentials may lag, so the shard that has them is asked.
+    private func committedAccounts() async throws -> [BookSource] {
+        let keeper = shard.place.directory[
+            CredentialBook.id.stem.slot.shard(of: shard.host.shardCount)]
+        let deadline = shard.loop.now + .seconds(10)
+        guard case .accounts(let names)? = await keeper.ask(BackupAsk.accounts, deadline: deadline)
+        else { throw ArchiveError("the shard with the links' credentials does not answer") }
+        return names.compactMap { BookSource($0) }
+    }
+
+    private func sources(_ accounts: [BookSource]) -> [(
+        String, Doubt.Kind, isBank: Bool, isLive: Bool
+    )] {
         let directory = shard.routing.directory
         func kind(of source: ClearingSource) -> Doubt.Kind {
             source.profile != nil
@@ -84,8 +98,8 @@ struct WindowOpening {
                 found.append((link.name, .silent, false, link.isLive))
                 continue
             }
-            var merchants = directory.credentials.accounts(of: link.name).map(\.merchant)
-            // The link's credential may not have reached this node yet.
+            var merchants = accounts.filter { $0.link == link.name }.map(\.merchant)
+            // The link's credential may be set later.
             if link.payee == .gateway, !merchants.contains(nil) { merchants.append(nil) }
             for merchant in merchants where merchant.map({ shard.holds($0.stem.slot) }) ?? true {
                 let account = BookSource(link: link.name, merchant: merchant)

@@ -147,7 +147,7 @@ package actor BackupCoordinator: LoopActor {
                     backupRun?.byteCounts[shard] = Int(clamping: byteCount)
                 case .stamp(let stamp): stamps.append(stamp)
                 case .failed(let reason): throw ArchiveError(reason)
-                case .restoration, .tookOver, .claims, .replayed:
+                case .restoration, .tookOver, .claims, .replayed, .accounts:
                     throw ArchiveError("shard \(shard) answered another question")
                 }
             }
