@@ -166,6 +166,23 @@ struct StatementTests {
         #expect(pages[0].id != pages[1].id)
     }
 
+    @Test("a statement that does not open with another's closing balance follows a missing one")
+    func chain() throws {
+        func gap(_ balances: (Int, Int)...) throws -> Bool {
+            let files = try balances.map { opening, closing in
+                let ends =
+                    Sample.balance("OPBD", "\(opening)") + Sample.balance("CLBD", "\(closing)")
+                let entry = opening == closing ? "" : Sample.entry("\(closing - opening)")
+                let facts = try Reading(Sample.statements(Sample.report(ends + entry))).facts
+                return (day: Sample.day, steps: facts.steps)
+            }
+            return FileStep.gap(in: files, from: Sample.day) != nil
+        }
+        #expect(try !gap((0, 0), (5, 9), (0, 5), (9, 9)))
+        #expect(try gap((0, 0), (5, 9)))
+        #expect(try gap((0, 5), (9, 9)))
+    }
+
     @Test("another account's statement decides nothing")
     func otherAccount() throws {
         let content =

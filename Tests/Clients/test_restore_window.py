@@ -3,6 +3,7 @@
 import time
 from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
 import pytest
 import stripe
@@ -80,6 +81,68 @@ def test_a_hosts_daily_file_closes_the_window_and_no_refund_is_paid_twice(site: 
     assert "\nsunny_restore_doubts 0\n" in copy.read("/metrics")
     resolve_repetition(copy, repeated.id)
     copy.assert_reconciled()
+
+
+def test_a_file_that_never_comes_needs_an_operator_and_its_late_lines_are_named(
+    site: Site, tmp_path: Path
+) -> None:
+    inbox = tmp_path / "exports" / "in"
+    inbox.mkdir(parents=True)
+    columns = {"kind": "Type", "reference": "Reference", "date": "Date", "gross": "Amount"}
+    mapping = {"currency": "usd", "kinds": {"sale": "Sale", "refund": "Refund"}, "columns": columns}
+    link = {"name": "host", "mode": "test", "address": f"127.0.0.1:{site.port}"}
+    link |= {"echo_interval": "500ms", "quiet_period": "1s", "folder": str(inbox.parent)}
+    original = SiteCluster(site, links=[link | {"settlement": mapping}], banks=None).start()
+    sales = [original.pay(5000, expand=["latest_charge"]) for _ in range(2)]
+
+    def refund(cluster: SiteCluster) -> list[str]:
+        orders = [{"payment_intent": it.id, "amount": 100} for it in sales]
+        return [cluster.v1.refunds.create(it).status for it in orders]
+
+    copy = lost_after(original, lambda: refund(original))
+    assert opened(copy) == ["host"]
+    copy.await_all_ready()
+    assert refund(copy) == ["pending"] * 2
+
+    must("clock", "advance", "20d", "--wait", 0, *copy.asked)
+    eventually(lambda: "stays open: its last file is overdue" in copy.log("eu-1"))
+    [window] = must("backup", "window", *copy.asked)
+    assert window["awaits"].endswith("(its last file is overdue)")
+    eventually(lambda: "\nsunny_restore_doubts 1\n" in copy.read("/metrics"))
+    assert [it.status for it in copy.v1.refunds.list()] == ["pending"] * 2
+
+    must("backup", "close-window", "host", "--note", "the host has no file", *copy.asked)
+    eventually(lambda: [it.status for it in copy.v1.refunds.list()] == ["succeeded"] * 2)
+    eventually(lambda: "\nsunny_restore_doubts 0\n" in copy.read("/metrics"))
+
+    def deliver(name: str, days: int, *rows: str) -> None:
+        day = time.strftime("%Y-%m-%d", time.gmtime(sales[1].created + days * 86400))
+        lines = [f"{day},{row}" for row in rows]
+        (inbox / name).write_text("\n".join(["Date,Type,Reference,Amount", *lines, ""]))
+        eventually(
+            lambda: any(
+                it.get("name") == name and it["is_read"]
+                for it in must("settlement", "list", *copy.asked)["files"]
+            )
+        )
+
+    def doubles() -> dict[str, tuple[int, int | None]]:
+        found = must("settlement", "breaks", *copy.asked)
+        return {
+            it["subject"]: (it["amount"], it.get("difference"))
+            for it in found
+            if it["kind"] == "double"
+        }
+
+    # The first payment's second row is of the window and adopted; the other's is too late for that.
+    charges: list[Any] = [it.latest_charge for it in sales]
+    references = [it.payment_method_details.card.acquirer_reference for it in charges]
+    first, second = [f"Refund,{it},-1.00" for it in references]
+    deliver("a.csv", 20, *[f"Sale,{it},50.00" for it in references], first)
+    deliver("b.csv", 0, first, second)
+    deliver("c.csv", 20, second)
+    eventually(lambda: doubles() == {sales[0].id: (-100, None), sales[1].id: (-100, -100)})
+    assert len(copy.v1.refunds.list({"payment_intent": sales[0].id}).data) == 2
 
 
 def test_a_dark_processor_does_not_stop_the_opening(site: Site, tmp_path: Path) -> None:

@@ -160,19 +160,57 @@ struct DoubtTests {
         #expect(hasAll(-7, -1, 0, 3) && !hasAll(-7, -6, -1, 0, 3))
     }
 
-    @Test("a report closes it by a later capture, or after five days") func reports() throws {
-        func covers(days: Int64, capturedAfter hours: Int64) throws -> Bool {
-            let time = Self.opening.advanced(byMilliseconds: hours * Self.hour)
+    @Test("a gap in batch numbers shows a missing file of a day that has others") func batches() {
+        let start = CivilDay(Self.opening)
+        // The batches of each day, from two days before the start on.
+        func gap(_ days: [String]...) -> Int64? {
+            let files = days.enumerated().map { place, batches in
+                (
+                    day: start.advanced(by: Int64(place) - 2),
+                    steps: batches.compactMap { FileStep(batch: $0) }
+                )
+            }
+            return FileStep.gap(in: files, from: start).map { Int64($0.number - start.number) }
+        }
+        #expect(gap(["1"], ["2"], ["4", "3"], ["5"]) == nil)
+        #expect(gap(["1"], ["2"], ["3"], ["5"]) == 1)
+        #expect(gap(["A 1", "B 7"], ["A 2", "B 8"], ["A 3"], ["A 4", "B 10"]) == 1)
+        // An older gap, an empty batch, a new series, and names that count nothing.
+        #expect(gap(["1"], ["3"], ["4"]) == nil && gap(["1"], ["2"], [], ["4"]) == nil)
+        #expect(gap(["A 1"], ["A 2"], ["A 3", "B 9"]) == nil)
+        #expect(gap(["20261224"], ["20261228"], ["20261231"], ["po_7"]) == nil)
+    }
+
+    @Test("a mapped file tells each of its batches once") func mappedBatches() throws {
+        var mapping = SettlementMapping.plain
+        mapping.columns[.batch] = ["Batch"]
+        let rows = ["7", "08", "7"].map { "Fee;;2026-12-01;;;-1.00;\($0)\n" }
+        let text = "Type;Ref;Date;Gross;Fee;Net;Batch\n" + rows.joined()
+        let file = try mapping.scan(Array(text.utf8)).scan.file(named: "a.csv", revision: [1])
+        let admission = Admission(file, of: "east", copy: nil, namesake: nil, at: Self.opening)
+        let arrival = try #require(admission.arrival)
+        #expect(arrival.steps == ["7", "8"].compactMap { FileStep(batch: $0) })
+        #expect(try Arrival(encoded: arrival.encoded) == arrival)
+        #expect(try ForeignFile(encoded: file.encoded).steps == file.steps)
+    }
+
+    @Test("a report closes it by a later capture, or after a week") func reports() throws {
+        func covers(days: Int64, capturedAfter hours: Int64...) throws -> Bool {
+            let captures = hours.map {
+                BookLine(
+                    .capture, net: BookAmount(100, "usd"),
+                    at: Self.opening.advanced(byMilliseconds: $0 * Self.hour))
+            }
             let batch = try ProcessorBatch(
                 name: "7", day: CivilDay(Self.opening).advanced(by: days),
-                lines: [
-                    BookLine(.capture, net: BookAmount(100, "usd"), at: time),
-                    BookLine(.payout, net: BookAmount(-100, "usd")),
-                ])
+                lines: captures + [BookLine(.payout, net: BookAmount(-100, "usd"))])
             return Self.doubt("east", .books).isCovered(by: batch)
         }
-        #expect(try !covers(days: 4, capturedAfter: -1))
+        #expect(try !covers(days: 6, capturedAfter: -1))
         #expect(try covers(days: 1, capturedAfter: 1))
-        #expect(try covers(days: 5, capturedAfter: -1))
+        #expect(try covers(days: 1, capturedAfter: -20, 1))
+        // A slower payment method has only come as far as four days before the opening.
+        #expect(try !covers(days: 1, capturedAfter: -96, 1))
+        #expect(try covers(days: 7, capturedAfter: -1))
     }
 }

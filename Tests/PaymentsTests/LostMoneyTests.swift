@@ -94,6 +94,27 @@ private struct Copy {
         #expect(copy.payment.amountRefunded == 600)
     }
 
+    @Test("a host's line that is too late to be adopted is a break with its difference")
+    func lateLines() throws {
+        var (refunded, captured, canceled) = (Copy(.automatic), Copy(.manual), Copy(.manual))
+        try refunded.refund(300)
+        try captured.order(.capture(amount: 300))
+        try canceled.order(.cancel(reason: nil))
+        let cases: [(Copy, ClearingLine.Kind, Int64)] = [
+            (Copy(.automatic), .refund, -300), (refunded, .refund, -300),
+            (Copy(.manual), .capture, 300), (captured, .capture, 300), (canceled, .capture, 300),
+        ]
+        for (before, kind, difference) in cases {
+            var copy = before
+            copy.doubt.closer = .records
+            var clearing = copy.clearing
+            let line = copy.line(kind, 300, 20)
+            #expect(throws: LineFault.self) { try clearing.take(line, attempt: 0) }
+            #expect(clearing.events.isEmpty)
+            #expect(BreakMoney(line, .standard)?.difference?.minorUnits == difference)
+        }
+    }
+
     @Test(
         "a lost capture outranks all that the copy has ordered",
         arguments: [

@@ -27,10 +27,17 @@ package struct DoubtEntry: Codable, Sendable {
         for case .doubts(let found) in answers {
             for doubt in found { bySource[doubt.source, default: []].append(doubt) }
         }
-        return bySource.sorted { $0.key < $1.key }.map { DoubtEntry($0.value) }
+        var obstacles: [String: String] = [:]
+        if bySource.values.joined().contains(where: \.isOpen) {
+            let told = try? await MoneyOperations(node).ask(.window(.obstacles))
+            for case .breaks(let found) in told ?? [] {
+                for one in found { obstacles[one.source] = one.detail }
+            }
+        }
+        return bySource.sorted { $0.key < $1.key }.map { DoubtEntry($0.value, obstacles[$0.key]) }
     }
 
-    private init(_ doubts: [Doubt]) {
+    private init(_ doubts: [Doubt], _ obstacle: String?) {
         let open = doubts.filter(\.isOpen)
         let last = (open.isEmpty ? doubts : open).max { $0.until < $1.until } ?? doubts[0]
         let start = doubts.map(\.from).min() ?? last.from
@@ -43,11 +50,11 @@ package struct DoubtEntry: Codable, Sendable {
                 "its \(last.isBank ? "statement" : "file") that closes \(last.lastDay)"
             case .foreignFiles, .statements: "its files of every day through \(last.lastDay)"
             case .books:
-                "its list, or a report with a capture from after the opening, "
+                "its list, or a report whose captures have passed the opening, "
                     + "at the latest that of \(last.lastDay)"
             case .silent: "an operator's word, as it has no folder for files"
             }
-        awaits = last.isOpen ? records : nil
+        awaits = last.isOpen ? records + (obstacle.map { " (\($0))" } ?? "") : nil
     }
 }
 

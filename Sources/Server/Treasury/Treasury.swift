@@ -44,6 +44,8 @@ package actor Treasury: AnsweringService, TreasuryRole {
     nonisolated let deadlines: DeadlineWatch
     /// Nil until a lost payment has needed them.
     var windowMerchants: [MerchantID]?
+    /// By source, the last reason for an open window of doubt that was logged.
+    var windowObstacles: [String: String] = [:]
 
     package init(_ shard: ShardGateway, exchange: ExchangeParts?) {
         self.shard = shard
@@ -151,8 +153,7 @@ package actor Treasury: AnsweringService, TreasuryRole {
             }
             return .breaks(found)
         case .break(let ask): return await BreakDesk(treasury: self).answer(ask).map { .break($0) }
-        case .window(let ask):
-            return await WindowKeeper(treasury: self).answer(ask).map { .doubts($0) }
+        case .window(let ask): return await WindowKeeper(treasury: self).answer(ask)
         case .resolve(let id, let note):
             return await inLane { treasury in
                 guard var found = await treasury.replica.clearingBreak(id) else {

@@ -10,6 +10,8 @@ package enum WindowAsk: Hashable, Sendable {
     /// That of one source, or all.
     case doubts(source: String?)
     case close(source: String, Doubt.Closer)
+    /// The reasons why files do not close a window, in the form of breaks.
+    case obstacles
 }
 
 /// Closes a shard's doubts. The waiting work finds that by itself: payouts at the next chores,
@@ -21,11 +23,12 @@ struct WindowKeeper {
     /// Three weeks of a file every five minutes. With more, an operator closes the window.
     private static let fileCountMax = 6000
 
-    /// The doubts after the request; nil when a change was not committed.
-    func answer(_ ask: WindowAsk) async -> [Doubt]? {
+    /// Nil when a change was not committed.
+    func answer(_ ask: WindowAsk) async -> ClearingAnswer? {
         switch ask {
-        case .doubts(nil): return shard.window.all
-        case .doubts(let source?): return shard.window[source].map { [$0] } ?? []
+        case .obstacles: return .breaks(await obstacles())
+        case .doubts(nil): return .doubts(shard.window.all)
+        case .doubts(let source?): return .doubts(shard.window[source].map { [$0] } ?? [])
         case .close(let source, let closer):
             guard await !shard.isClosed, await close(source, by: closer) else { return nil }
             return await answer(.doubts(source: source))
@@ -39,26 +42,56 @@ struct WindowKeeper {
             guard let doubt = shard.window[source.name], doubt.isOpen,
                 doubt.isCovered(by: await treasury.replica.cursor(of: source.name))
             else { continue }
-            if doubt.kind != .numberedFiles, await lacksFile(for: doubt) { continue }
+            if doubt.kind != .numberedFiles, await obstacle(to: doubt) != nil { continue }
             _ = await close(source.name, by: .records)
         }
+        for found in await obstacles() { await treasury.log(found) }
     }
 
-    /// Foreign files have no numbers, so a missing or refused one does not hold up the next.
-    private func lacksFile(for doubt: Doubt) async -> Bool {
-        let breaks = await treasury.replica.openBreaks()
-        if breaks.contains(where: { $0.kind == .file && $0.source == doubt.source }) { return true }
+    private func obstacles() async -> [ClearingBreak] {
+        var found: [ClearingBreak] = []
+        for source in treasury.sources {
+            guard let doubt = shard.window[source.name], doubt.isOpen,
+                let reason = await obstacle(to: doubt)
+            else { continue }
+            found.append(
+                ClearingBreak(
+                    id: source.name, kind: .file, source: source.name,
+                    subject: source.folder.incoming, detail: reason, since: doubt.end))
+        }
+        return found
+    }
+
+    /// Nil while no file is refused, missing or overdue.
+    private func obstacle(to doubt: Doubt) async -> String? {
+        let cursor = await treasury.replica.cursor(of: doubt.source)
+        if let obstacle = cursor.obstacle { return "file \(cursor.next.file): \(obstacle.text)" }
+        // A foreign file that is missing or refused does not hold up the next.
+        for found in await treasury.replica.openBreaks()
+        where found.kind == .file && found.source == doubt.source {
+            return "\(found.subject): \(found.detail)"
+        }
+        guard doubt.isCovered(by: cursor) else {
+            let today = CivilDay(shard.clock.now(isLive: doubt.isLive))
+            return today > doubt.lastDay.advanced(by: 1) ? "its last file is overdue" : nil
+        }
+        guard doubt.kind != .numberedFiles else { return nil }
         // Two weeks show whether the source sends files on weekends.
         let since = doubt.time().milliseconds - 14 * CivilDay.milliseconds
         let query = AggregateQuery(
             group: shard.group, kind: .progress, owner: InboxRow.list(of: doubt.source),
             createdFrom: since, limit: Self.fileCountMax)
-        var days: Set<CivilDay> = []
+        var files: [Arrival] = []
         for case .money(.inbox(.arrival(let file))) in await treasury.replica.list(query)
-        where file.closesDay && file.isDone {
-            days.insert(file.day)
+        where file.isDone && (file.closesDay || !file.steps.isEmpty) {
+            files.append(file)
         }
-        return !doubt.hasAllFiles(of: days)
+        guard doubt.hasAllFiles(of: Set(files.filter(\.closesDay).map(\.day))) else {
+            return "the file of a day is missing"
+        }
+        let start = doubt.firstDay.advanced(by: -1)
+        return FileStep.gap(in: files.map { ($0.day, $0.steps) }, from: start)
+            .map { "by its balance or batch number, a file of \($0) follows a missing one" }
     }
 
     private func close(_ source: String, by closer: Doubt.Closer) async -> Bool {
@@ -72,11 +105,22 @@ struct WindowKeeper {
     }
 }
 
+extension Treasury {
+    fileprivate func log(_ found: ClearingBreak) {
+        guard windowObstacles.updateValue(found.detail, forKey: found.source) != found.detail
+        else { return }
+        let reason = "the window of doubt stays open: \(found.detail)"
+        shard.onNotice(
+            .foreignFileRefused(source: found.source, name: found.subject, reason: reason))
+    }
+}
+
 extension WindowAsk: BinaryCodable {
     package func encode(to writer: inout ByteWriter) {
         switch self {
         case .doubts(let source): writer.fields(0, source)
         case .close(let source, let closer): writer.fields(1, source, closer)
+        case .obstacles: writer.fields(2)
         }
     }
 
@@ -85,6 +129,7 @@ extension WindowAsk: BinaryCodable {
         switch try reader.readByte() {
         case 0: self = .doubts(source: try reader.field())
         case 1: self = .close(source: try reader.field(), try reader.field())
+        case 2: self = .obstacles
         default: throw .invalid(what: "ask about a window of doubt", offset: start)
         }
     }

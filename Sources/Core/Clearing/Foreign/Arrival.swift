@@ -32,12 +32,13 @@ public struct Arrival: Hashable, Sendable {
     public private(set) var brokenCount = 0
     public fileprivate(set) var isDone = false
     public private(set) var moved: Timestamp
+    public fileprivate(set) var steps: [FileStep] = []
 
     fileprivate init(_ file: ForeignFile, label: String, of source: String, at now: Timestamp) {
         self.source = source
         self.label = label
         (name, key, lines) = (file.name, file.version.key, file.lines)
-        (day, closesDay) = (file.day ?? CivilDay(now), file.closesDay)
+        (day, closesDay, steps) = (file.day ?? CivilDay(now), file.closesDay, file.steps)
         (seen, moved, ignoredCount) = (now, now, file.ignoredCount)
     }
 
@@ -147,7 +148,7 @@ public struct Admission: Sendable {
             var grown = first
             (grown.name, grown.key, grown.lines) = (file.name, file.version.key, file.lines)
             (grown.day, grown.closesDay) = (file.day ?? first.day, file.closesDay)
-            (grown.isDone, grown.ignoredCount) = (false, file.ignoredCount)
+            (grown.isDone, grown.ignoredCount, grown.steps) = (false, file.ignoredCount, file.steps)
             register(file, grown)
         } else {
             verdict = .refused(
@@ -166,9 +167,10 @@ public struct Admission: Sendable {
 extension Arrival: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(source, label, name, key)
-        writer.fields(seen, day, closesDay, lines)
-        writer.fields(original, place, appliedCount, brokenCount)
-        writer.fields(isDone, moved, ignoredCount)
+        writer.fields(seen, day)
+        FileStep.write(steps, closesDay: closesDay, to: &writer)
+        writer.fields(lines, original, place, appliedCount)
+        writer.fields(brokenCount, isDone, moved, ignoredCount)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -178,7 +180,7 @@ extension Arrival: BinaryCodable {
         key = try reader.field()
         seen = try reader.field()
         day = try reader.field()
-        closesDay = try reader.field()
+        (closesDay, steps) = try FileStep.read(from: &reader)
         lines = try reader.field()
         original = try reader.field()
         place = try reader.field()

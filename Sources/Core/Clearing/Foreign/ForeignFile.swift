@@ -57,6 +57,7 @@ public struct ForeignFile: Hashable, Sendable {
     public let transfers: [BookAmount]
     /// Known only to the node that has read the file.
     var emptyTransfers: [Int] = []
+    public var steps: [FileStep] = []
 
     /// Names it for operators, in every copy.
     public var label: String { String(content.prefix(12)) }
@@ -132,7 +133,7 @@ public struct ForeignScan: Sendable {
             id: facts.id.map(ForeignDigest.of) ?? firstLine, day: day,
             closesDay: facts.closesDay && day != nil, lines: lines, ignoredCount: ignoredCount,
             prefix: prefix,
-            transfers: facts.transfers, emptyTransfers: facts.emptyTransfers)
+            transfers: facts.transfers, emptyTransfers: facts.emptyTransfers, steps: facts.steps)
     }
 }
 
@@ -157,8 +158,9 @@ extension LinePrefix: BinaryCodable {
 extension ForeignFile: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(name, version, bytes, content)
-        writer.fields(id, day, closesDay, lines)
-        writer.fields(ignoredCount, prefix, transfers)
+        writer.fields(id, day)
+        FileStep.write(steps, closesDay: closesDay, to: &writer)
+        writer.fields(lines, ignoredCount, prefix, transfers)
     }
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
@@ -168,7 +170,7 @@ extension ForeignFile: BinaryCodable {
         content = try reader.field()
         id = try reader.field()
         day = try reader.field()
-        closesDay = try reader.field()
+        (closesDay, steps) = try FileStep.read(from: &reader)
         lines = try reader.field()
         ignoredCount = try reader.field()
         prefix = try reader.field()

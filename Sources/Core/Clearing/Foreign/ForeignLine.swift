@@ -26,6 +26,7 @@ public struct ForeignFacts: Hashable, Sendable {
     public var transfers: [BookAmount] = []
     /// The numbers, as in `RowMark.transfer`, of those that are left out since they are zero.
     var emptyTransfers: [Int] = []
+    public var steps: [FileStep] = []
 
     public init(format: String, id: String? = nil, day: CivilDay? = nil, closesDay: Bool = false) {
         self.format = format

@@ -23,6 +23,7 @@ public struct MappedReader: ForeignReader {
     private var sumsAtTotal: [String: Int128] = [:]
     private var endsWithTotal = false
     private var transfers: [Announced] = []
+    private var batches: Set<String> = []
     public private(set) var facts = ForeignFacts(format: "CSV by a mapping", closesDay: true)
 
     /// A year of daily batches in two currencies.
@@ -134,6 +135,9 @@ public struct MappedReader: ForeignReader {
         if let day = line.day { facts.day = max(day, facts.day ?? day) }
         // The least, which is the same in any order of rows.
         if !batch.isEmpty { facts.id = min(batch, facts.id ?? batch) }
+        if batches.count < FileStep.countMax, batches.insert(batch).inserted {
+            facts.steps += [FileStep(batch: batch)].compactMap { $0 }
+        }
         var (number, share) = (0, Int64(0))
         if mapping.paysEachBatch {
             let place = transfers.lastIndex { $0.batch == batch && $0.currency == net.currency }

@@ -74,6 +74,12 @@ public struct Doubt: Hashable, Sendable {
         return sum
     }
 
+    /// The test clock may have advanced between the restores that it adds up.
+    public var firstDay: CivilDay {
+        let length = until.milliseconds - from.milliseconds
+        return CivilDay(max(from, firstEnd.advanced(byMilliseconds: -length)))
+    }
+
     /// The day of the file or batch that closes it at the latest.
     public var lastDay: CivilDay {
         let day = CivilDay(end.advanced(byMilliseconds: Self.marginMilliseconds))
@@ -81,7 +87,9 @@ public struct Doubt: Hashable, Sendable {
         case .numberedFiles, .silent: day
         // The business day of an evening may be the next one.
         case .foreignFiles: day.advanced(by: 1)
-        case .books, .statements: day.advanced(by: Wait.silentDayCount)
+        case .statements: day.advanced(by: Wait.silentDayCount)
+        // Adyen's pass-through payout spreads a day's sales over the next six, in its time zone.
+        case .books: day.advanced(by: 7)
         }
     }
 
@@ -97,9 +105,8 @@ public struct Doubt: Hashable, Sendable {
     /// - Parameter days: those whose closing files were read whole, also before the window.
     public func hasAllFiles(of days: Set<CivilDay>) -> Bool {
         guard let oldest = days.min() else { return false }
-        let first = CivilDay(from.advanced(byMilliseconds: lead))
         // The business day of an early hour may be the one before.
-        let start = oldest < first ? first.advanced(by: -1) : first
+        let start = oldest < firstDay ? firstDay.advanced(by: -1) : firstDay
         return sequence(first: start) { $0.advanced(by: 1) }.prefix { $0 <= lastDay }
             .allSatisfy { day in
                 let isWeekend = day.advanced(by: 1).isMonday || day.advanced(by: 2).isMonday
@@ -110,10 +117,12 @@ public struct Doubt: Hashable, Sendable {
     }
 
     /// Whether a processor's batch passes it. It settles with a delay of days, so its own day
-    /// proves little; a capture from after the opening shows that the earlier ones were settled.
+    /// proves little. A capture from after the opening does, unless the batch shows that others
+    /// take longer, as where each payment method has its own delay.
     public func isCovered(by batch: ProcessorBatch) -> Bool {
-        batch.day >= lastDay
-            || batch.lines.contains { $0.kind == .capture && $0.at?.seconds ?? 0 > end.seconds }
+        let times = batch.lines.filter { $0.kind == .capture }.compactMap { $0.at?.seconds }
+        return batch.day >= lastDay
+            || times.contains { $0 > end.seconds } && times.allSatisfy { $0 > end.seconds - 86_400 }
     }
 }
 

@@ -91,6 +91,7 @@ extension ForeignFacts {
             next.closesDay == closesDay ? day.map { $0 < next.day ?? $0 } ?? true : next.closesDay
         var joined = isLater ? next : self
         joined.id = id.flatMap { id in next.id.map { digest(of: [id, $0]) } }
+        joined.steps = Array((steps + next.steps).prefix(FileStep.countMax))
         return joined
     }
 }

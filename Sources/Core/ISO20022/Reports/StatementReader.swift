@@ -138,15 +138,16 @@ struct StatementReader: MessageReader {
             let text = "\(fault): if it is yours, add it and ask the bank for its statement alone"
             return lines.append(ForeignLine(row: report.line, .unclear(text)))
         }
-        try report.sums.check(report.page, at: report.line)
+        let steps = try report.sums.check(report.page, of: account, at: report.line)
         // Banks count statements from 1 each year, and make up the ids of notifications freely.
         let closed = report.sums.closingDay
         let names = channel == .statement && closed != nil ? ["\(closed!)"] : [messageID, created]
         let id = [channel.rawValue, account, report.currency, report.sums.currency, report.id]
-        let own = ForeignFacts(
+        var own = ForeignFacts(
             format: format, id: digest(of: id + names + ["\(report.page.number)"]),
             day: closed ?? day,
             closesDay: channel == .statement && report.page.isLast && closed != nil)
+        if channel == .statement { own.steps = steps }
         facts = facts?.joined(with: own) ?? own
     }
 }

@@ -63,17 +63,19 @@ struct StatementSums: Sendable {
         if let booked { books[booked.currency, default: Books()].sum += booked.value }
     }
 
-    func check(_ page: Page, at line: Int) throws(ClearingError) {
+    /// Returns the pairs of balances that it has checked.
+    func check(_ page: Page, of account: String, at line: Int) throws(ClearingError) -> [FileStep] {
         let (isFirst, remedy) = (
             page.number <= 1, "fetch it again, or ask the bank for a whole one"
         )
-        var isChecked = false
+        var steps: [FileStep] = []
         for (_, own) in books.sorted(by: { $0.key < $1.key }) {
             guard isFirst || page.isLast || own.interimCount > 1,
                 let opening = isFirst ? own.opening : own.firstInterim,
                 let closing = page.isLast ? own.closing : own.lastInterim
             else { continue }
-            isChecked = true
+            let series = "\(account) \(opening.currency)"
+            steps.append(FileStep(series: series, from: "\(opening)", to: "\(closing)"))
             let reached = opening.with(value: opening.value + own.sum)
             guard reached != closing else { continue }
             throw ClearingError(
@@ -81,7 +83,7 @@ struct StatementSums: Sendable {
                 "the statement does not add up: it opens with \(opening), its entries lead to "
                     + "\(reached), and it closes with \(closing)", remedy: remedy)
         }
-        guard !isChecked, isFirst, page.isLast else { return }
+        guard steps.isEmpty, isFirst, page.isLast else { return steps }
         if books.values.contains(where: { $0.opening != nil }), closingDay != nil {
             throw ClearingError(
                 line: line, "the statement opens and closes in different currencies", remedy: remedy
@@ -92,5 +94,6 @@ struct StatementSums: Sendable {
                 line: line, "it has \(entryCount) entries, and its summary says \(announcedCount)",
                 remedy: remedy)
         }
+        return []
     }
 }

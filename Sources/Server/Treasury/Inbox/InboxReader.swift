@@ -220,7 +220,9 @@ actor InboxReader: LoopActor {
             return .failure(error)
         }
         guard pass.hasEnded else { return .failure(.changed) }
-        return .success(pass.scan.file(named: name, revision: folder.files[name]!.version.revision))
+        var file = pass.scan.file(named: name, revision: folder.files[name]!.version.revision)
+        if !view.shards[0].host.clusterVersion.supports(.windowOfDoubt) { file.steps = [] }
+        return .success(file)
     }
 
     // MARK: Feeding

@@ -381,9 +381,6 @@ struct LostMoney {
                 since: shard.clock.now(isLive: payment.isLive))
             facts.append(.stored([.break(found)]))
         }
-        guard doubt.mayExplain(CivilDay(shard.clock.now(isLive: payment.isLive))) else {
-            return facts
-        }
         for (place, amount) in clearing.doubles(since: doubt.firstEnd).enumerated() {
             let money = Money(minorUnits: amount, currency: payment.terms.amount.currency)
             let found = ClearingBreak(
