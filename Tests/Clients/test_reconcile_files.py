@@ -7,7 +7,7 @@ import pytest
 from support.demo import run
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
-from test_restore_window import lost_after, opened
+from test_restore_window import adopt_line, lost_after, opened
 
 pytestmark = pytest.mark.long
 
@@ -51,6 +51,7 @@ def test_files_confirm_money_and_show_a_restores_window_and_double(site: Site) -
     assert (report["status"], report["doubts"]) == ("in_flight", ["acquirer", "bank"])
 
     must("clock", "advance", "2d", *copy.asked)
+    adopt_line(copy, 7000)
     [double] = eventually(lambda: compared(copy, 1)["breaks"])
     assert double["kind"] == "double"
     must("settlement", "refund", double["reference"], "--note", "one order", *copy.asked)

@@ -8,7 +8,7 @@ from support.processors import running_processor
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
 from test_processor_books import cluster_at
-from test_restore_window import lost_after, opened
+from test_restore_window import adopt_line, lost_after, opened
 
 pytestmark = pytest.mark.long
 
@@ -35,8 +35,11 @@ def test_a_hosts_file_brings_lost_money_and_one_command_refunds_a_double(site: S
     copy.await_all_ready()
     retry = copy.pay(7000, key="order")
     must("clock", "advance", "2d", *copy.asked)
+    adopt_line(copy, 7000)
+    adopt_line(copy, 8000)
 
-    [double] = eventually(lambda: breaks(copy))
+    eventually(lambda: [it["id"].endswith(":double") for it in breaks(copy)] == [True])
+    [double] = breaks(copy)
     assert (double["kind"], double["actions"]) == ("double", ["refund", "resolve"])
     assert retry.id in double["detail"]
     assert copy.v1.payment_intents.retrieve(hold.id).amount_received == 4000
@@ -50,23 +53,14 @@ def test_a_hosts_file_brings_lost_money_and_one_command_refunds_a_double(site: S
     assert "one order" in str(must("audit", *copy.asked))
 
 
-def test_a_line_that_fits_two_merchants_waits_for_an_operator(site: Site) -> None:
+def test_a_line_that_names_no_merchant_waits_for_an_operator(site: Site) -> None:
+    """Also where the copy has only one merchant: the archive may lack another."""
     original = SiteCluster(site)
     [file], [link] = original.files, original.sections["links"]
     link["card_in_advices"] = "true"
     original.configure(file, links=[link])
     original.start()
     shop = original.sections["merchants"][0]["id"]
-
-    def shard(key: str) -> str:
-        """That of a merchant, with which its references begin."""
-        sale = {"amount": 500, "currency": "usd", "source": "tok_visa"}
-        original.v1.charges.create(sale, {"api_key": key})
-        return original.journal.query("SELECT rrn FROM transactions ORDER BY id")[-1][0][:3]
-
-    own, create = shard(original.key), ["merchants", "create", "--name", "Other", *original.asked]
-    while shard(eventually(lambda: must(*create))["secret_key"]) != own:
-        pass
 
     def unarchived() -> None:
         original.pay(7000)
@@ -85,8 +79,12 @@ def test_a_line_that_fits_two_merchants_waits_for_an_operator(site: Site) -> Non
     assert "adopt the line of the charge first" in refused(75, *adopt, shop, refund["id"])
     must(*adopt, shop, sale["id"])
     assert copy.payments()[8000].status == "succeeded"
+    # The twin's amount does not tell whose line it is.
+    assert "refund" not in double["actions"]
+    must(*adopt, shop, double["id"])
+    [name] = eventually(lambda: [it["id"] for it in breaks(copy) if it["id"].endswith(":double")])
     # The lost card is unknown, and this host needs it.
-    told = must("settlement", "refund", double["id"], "--note", "one order", *copy.asked)
+    told = must("settlement", "refund", name, "--note", "one order", *copy.asked)
     assert f"{retry.id} in place of" in str(told)
     eventually(lambda: not breaks(copy))
     eventually(

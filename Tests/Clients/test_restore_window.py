@@ -40,6 +40,17 @@ def closers(copy: SiteCluster) -> dict[str, str | None]:
     return {it["source"]: it.get("closed_by") for it in must("backup", "window", *copy.asked)}
 
 
+def adopt_line(copy: SiteCluster, amount: int) -> None:
+    """Gives the only merchant a lost sale, whose line names none."""
+
+    def lines() -> list[str]:
+        found = must("settlement", "breaks", *copy.asked)
+        return [it["id"] for it in found if "adopt" in it["actions"] and it["difference"] == amount]
+
+    [line], [shop] = eventually(lines), copy.sections["merchants"]
+    must("settlement", "adopt", line, "--merchant", shop["id"], "--note", "by MID", *copy.asked)
+
+
 def resolve_repetition(copy: SiteCluster, payment: str) -> None:
     """Ends the one break: it names the refund that counts as the lost one."""
     [found] = must("settlement", "breaks", *copy.asked)

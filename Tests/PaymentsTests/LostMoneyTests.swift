@@ -427,7 +427,7 @@ private struct Copy {
             detail: "", since: Copy.opening
         ).with(BreakMoney(line, .standard), in: SupportedVersions.current.newest)
         (found.line, found.twin) = (LostLine(line), Fixture.payment)
-        #expect(found.commands == [.refund, .adopt, .book, .charge, .writeOff])
+        #expect(found.commands == [.adopt, .book, .charge, .writeOff])
         #expect(try ClearingBreak(encoded: found.encoded) == found)
         var card = line
         card.reference = "4242424242424242"

@@ -59,7 +59,8 @@ extension ClearingBreak {
             found = (isOfLine ? [.book] : []) + [.charge, .writeOff]
         }
         if line != nil, isOfLine, PaymentID(subject) == nil { found.insert(.adopt, at: 0) }
-        if twin != nil { found.insert(.refund, at: 0) }
+        // An equal amount does not make a line the twin's merchant's: it is adopted first.
+        if twin != nil, PaymentID(subject) != nil { found.insert(.refund, at: 0) }
         // The notice of that case would take the money from the merchant again.
         if detail.hasPrefix(PaymentClearing.otherCase) { found.removeAll { $0 == .charge } }
         if mayFail { found.insert(.fail, at: 0) }

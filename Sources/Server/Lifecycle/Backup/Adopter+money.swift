@@ -262,6 +262,13 @@ extension Adopter {
         guard fitting.count == 1 else {
             throw ClearingError("\(fitting.count) merchants have its merchant number and terminal")
         }
+        // The archive may lack the creation of another merchant, which had these names too.
+        if shard.host.clusterVersion.supports(.windowOfDoubt),
+            let common = shard.options.identities[record.link]?.common,
+            common.merchantNumber == record.merchant, common.terminals.contains(name.terminal)
+        {
+            throw ClearingError("its merchant number and terminal are those of all merchants")
+        }
         let trace = shard.traces.use { traces in
             guard let sequence = given.ownReference.flatMap({ Base36.value($0.dropFirst(3)) })
             else { return traces.allocate(link: record.link, at: shard.clock.nextStamp()) }

@@ -204,19 +204,9 @@ struct DoubleDesk {
 
     /// Gives the payer one of two charges back.
     func refund(_ found: ClearingBreak, note: String, isTrial: Bool) async -> BreakAnswer? {
-        guard found.commands.contains(.refund), let other = found.twin,
-            shard.holds(other.stem.slot), let twin = await replica.payment(other)
+        guard let id = PaymentID(found.subject), let other = found.twin,
+            found.commands.contains(.refund), shard.holds(other.stem.slot)
         else { return .refused("it ends by adopt, charge, write-off or resolve, as it lists") }
-        var id = PaymentID(found.subject)
-        if id == nil {
-            let answer = await adopt(found, for: twin.merchant, note: note, isTrial: isTrial)
-            guard case .done(let text)? = answer else { return answer }
-            guard !isTrial else { return .done(text + ", and refunded") }
-            guard case .book(let adopted)? = await replica.clearingBreak(found.id)?.booking?.action
-            else { return nil }
-            id = adopted
-        }
-        guard let id else { return nil }
         // Its lost refunds have had no payment until now, and leave less to give back.
         for open in await replica.openBreaks() where !isTrial {
             if let line = open.line, line.isRefund { await review(open, line) }

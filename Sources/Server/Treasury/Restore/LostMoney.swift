@@ -11,7 +11,7 @@ import Topology
 
 // Adopts the payments and payouts that a restore has lost, in an open shard.
 //
-//   a line, a list, a notice ─▶ its attempt is unknown ─▶ one merchant fits ─▶ one entry
+//   a line, a list, a notice ─▶ its attempt is unknown ─▶ it names a merchant ─▶ one entry
 //                                                       └─▶ a break, until an operator names one
 //
 // That entry writes the index of attempts, so any further record finds the payment, and is taken as
@@ -63,8 +63,12 @@ struct LostMoney {
         guard known != nil || !line.isRefund else {
             throw .broken(.state, "its payment is unknown: adopt the line of the charge first")
         }
+        // A merchant that the restore has lost may have been created anew since.
+        if await !treasury.merchantsOfWindow().contains(merchant) {
+            await treasury.forgetMerchants()
+        }
         guard await treasury.merchantsOfWindow().contains(merchant) else {
-            throw .broken(.state, "there was no such merchant at the restore")
+            throw .broken(.state, "there is no such merchant")
         }
         guard !isTrial else { return known?.payment }
         switch line {
@@ -132,8 +136,9 @@ struct LostMoney {
 
     // MARK: Hosts
 
-    /// The one merchant that can have sent a host's line; nil if that is not certain.
-    func merchant(of line: ClearingLine, at link: String) async -> MerchantID? {
+    /// The merchant that a host's line names; nil if that is not certain. A shard's only merchant
+    /// is not certain, as the archive may lack the creation of another.
+    private func merchant(of line: ClearingLine, at link: String) async -> MerchantID? {
         guard let doubt = shard.window[link], !doubt.hasAllAttempts, doubt.closer != .adoption
         else { return nil }
         let (name, number) = (MessageName(line), line.particulars.merchant.withoutLeadingZeros)
@@ -145,21 +150,23 @@ struct LostMoney {
             )
         }
         let common = shard.options.identities[link]?.common
+        // The link's own names fit every new merchant, and others may be shared across shards.
+        let isNamed =
+            common == nil
+            ? !number.isEmpty : has(common) != (true, true) && isOnlySender(of: line, at: link)
+        guard isNamed else { return nil }
         let fitting = await treasury.merchantsOfWindow().filter { merchant in
             guard common == nil else {
                 let own = shard.traces.identity(of: merchant, at: link)
                 return own?.isComplete == true && has(own) == (true, true)
             }
-            return number.isEmpty
-                || String(merchant.stem.text.prefix(15)).withoutLeadingZeros == number
+            return String(merchant.stem.text.prefix(15)).withoutLeadingZeros == number
         }
-        guard fitting.count == 1 else { return nil }
-        // Other shards' merchants may have the same names, unless those are one merchant's own.
-        let isNamed = common == nil ? !number.isEmpty : has(common) != (true, true)
-        return isNamed || isOnlySender(of: line, at: link) ? fitting[0] : nil
+        return fitting.count == 1 ? fitting[0] : nil
     }
 
-    /// Whether this shard has sent the line, and still has all merchants that it had then.
+    /// Whether this shard has sent the line of an assigned terminal, and still has all merchants
+    /// that it had then.
     private func isOnlySender(of line: ClearingLine, at link: String) -> Bool {
         guard let holding = shard.holding, holding.children.isEmpty else { return false }
         let (group, name) = (shard.group.rawValue, MessageName(line))
@@ -167,10 +174,7 @@ struct LostMoney {
             return AcquirerTrace.shard(ofReference: line.reference) == group
         }
         guard let name else { return shard.place.directory.count == 1 }
-        guard shard.options.identities[link] == nil else {
-            return Int(group) < shard.host.shardCount && holding.stans.contains(name.stan)
-        }
-        return name.ownReference.flatMap { AcquirerTrace.shard(ofReference: $0) } == group
+        return Int(group) < shard.host.shardCount && holding.stans.contains(name.stan)
     }
 
     private func assignsReferences(_ link: String) -> Bool {
@@ -277,14 +281,9 @@ struct LostMoney {
             await treasury.attempt(reference.attempt, at: source.link) == nil,
             record.isCredible(before: shard.traces.use({ $0.next }))
         else { return }
-        var merchant = await treasury.merchantsOfWindow().first(where: record.isOf)
-        if merchant == nil, treasury.sources.contains(where: { $0.name == source.link }) {
-            // A debit's reference has no room for its merchant.
-            let line = ClearingLine(
-                .sale, reference: reference.attempt, item: "", amount: 0, currency: "")
-            merchant = await self.merchant(of: line, at: source.link)
+        guard let merchant = await treasury.merchantsOfWindow().first(where: record.isOf) else {
+            return
         }
-        guard let merchant else { return }
         do { try await create(record, approval: approval, for: merchant) } catch {
             if error == .tooEarly { throw error }
         }
@@ -446,4 +445,6 @@ extension Treasury {
         windowMerchants = found
         return found
     }
+
+    fileprivate func forgetMerchants() { windowMerchants = nil }
 }

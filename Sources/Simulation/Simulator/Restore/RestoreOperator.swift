@@ -41,7 +41,7 @@ final class RestoreOperator {
 
     private func end(_ found: ClearingBreak) throws -> String? {
         let (id, commands) = (found.id, found.commands)
-        if found.kind == .double {
+        if found.kind == .double, !commands.contains(.adopt) {
             if !doubles.contains(where: { $0.id == id }) { doubles.append(found) }
             if commands.contains(.refund) { return try end(id, .refund, as: "double_refunded") }
             guard found.difference == nil else { return nil }
