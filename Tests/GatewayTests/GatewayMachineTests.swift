@@ -288,6 +288,27 @@ import Testing
         #expect(expired[1].createdBefore == late.milliseconds - lifetime - 60_000)
     }
 
+    @Test("an attempt that a merchant's account tells displaces none with its reference")
+    mutating func forgedReference() throws {
+        let (first, events) = try paid(Samples.payment(16))
+        let (trace, creation) = (first.attempts[0].trace, Samples.creation(Samples.payment(17)))
+        var (forged, way) = (Payment(creation), Arrangement(payee: .merchant))
+        way.isIndexedByAccount = true
+        let started = try #require(
+            forged.events(
+                resuming: trace, way, method: first.attempts[0].method, scale: .same,
+                at: Samples.now))
+        for event in started { try forged.evolve(event) }
+        let own = [PaymentEvent.created(Samples.creation(first.id))] + events
+        _ = try apply([.payment(PaymentScope(first), base: 0, events: own)])
+        _ = try apply([
+            .payment(PaymentScope(forged), base: 0, events: [.created(creation)] + started)
+        ])
+        let rows = table.takeDirty().map(\.row).filter { $0.key.kind == AggregateKind(rawValue: 7) }
+        let name = "\(trace.reference):acquirer"
+        #expect(rows.map(\.key.id).sorted() == [name, "\(name)/\(forged.merchant)"])
+    }
+
     @Test("an attempt is found by its link and reference, from the entry that begins it on")
     mutating func attemptIndex() throws {
         let id = Samples.payment(16)

@@ -387,7 +387,14 @@ private struct Copy {
             ).clearing.payment
             #expect(lost.id == paid.id.standIn)
             #expect(lost.standsIn(for: paid) == (merchant != other))
+            let way = try #require(lost.attempts[0].arrangement)
+            #expect(try way.isIndexedByAccount && Arrangement(encoded: way.encoded) == way)
         }
+        let own = try record(of: Fixture.merchant, sequence: "00000000K")
+        let copied = ProcessorRecord.all(
+            in: own.lines, of: BookSource(link: "east", merchant: other))
+        #expect(own.isOf(Fixture.merchant))
+        #expect(!copied[0].isOf(other) && !copied[0].isOf(Fixture.merchant))
         #expect(try record(of: other, sequence: "00000000K").isCredible(before: 1000))
         #expect(try !record(of: other, sequence: "000ZZZZZZ").isCredible(before: 1000))
     }

@@ -44,10 +44,12 @@ public struct ProcessorRecord: Hashable, Sendable {
         lines.contains { $0.attemptID == credit.attemptID && $0.gross.units == -credit.gross.units }
     }
 
-    /// Whether a lost payment is this merchant's, by the account, the reference or the processor.
+    /// Whether a lost payment is this merchant's, by the reference or the processor. A merchant's
+    /// own account has only its payments, but not those that name another: two may share one.
     public func isOf(_ merchant: MerchantID) -> Bool {
-        if let own = source.merchant { return own == merchant }
-        return reference.slot == nil ? capture?.merchant == merchant : reference.names(merchant)
+        guard source.merchant == nil || source.merchant == merchant else { return false }
+        guard reference.slot == nil else { return reference.names(merchant) }
+        return (capture?.merchant ?? source.merchant) == merchant
     }
 
     /// The id that the lost payment had, where the reference tells it.

@@ -85,7 +85,8 @@ extension Replica where Machine == GatewayMachine {
             guard let payment = await payment(part.payment),
                 payment.attempts.indices.contains(part.number)
             else { return nil }
-            return .attempt(payment.attempts[part.number].trace, in: group)
+            let attempt = payment.attempts[part.number]
+            return .attempt(attempt.trace, attempt.arrangement, of: payment.merchant, in: group)
         }
     }
 }

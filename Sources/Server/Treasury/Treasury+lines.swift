@@ -197,6 +197,11 @@ extension Treasury {
         return if case .attempt(let place)? = await replica.fetch(key) { own(place) } else { nil }
     }
 
+    /// A merchant's own account finds only that merchant's.
+    func attempt(_ reference: String, at source: BookSource) async -> PaymentIndexEntry? {
+        own(await shard.indexEntry(of: reference, at: source))
+    }
+
     /// Nil for a row that a split has left behind.
     private func own(_ place: PaymentIndexEntry?) -> PaymentIndexEntry? {
         place.flatMap { shard.holds($0.payment.stem.slot) ? $0 : nil }
@@ -295,5 +300,20 @@ extension PaymentClearing {
         guard !events.isEmpty else { return nil }
         return .payment(
             PaymentScope(payment), base: payment.version - UInt64(events.count), events: events)
+    }
+}
+
+extension AttemptFinder {
+    /// A host's reference may look like another payment's, so all that the line says has to fit.
+    fileprivate func attempt(of line: ClearingLine) async -> PaymentIndexEntry? {
+        let name = MessageName(line)
+        return await first(reference: line.reference, name: name) { attempt, payment in
+            let isNamed =
+                attempt.acquirerReference.withoutLeadingZeros == line.reference.withoutLeadingZeros
+            guard let name else { return isNamed }
+            // The reference of a lost approval is news.
+            if name.names(attempt.trace) { return isNamed || attempt.hostFacts == nil }
+            return isNamed && payment.effects.contains { name.names($0.trace) }
+        }?.place
     }
 }

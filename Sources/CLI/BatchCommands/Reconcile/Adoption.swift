@@ -241,11 +241,17 @@ struct Adoption {
         }
     }
 
+    /// Merchants' own accounts keep their windows of doubt. A merchant writes what it likes there,
+    /// which must not keep the cluster closed.
+    private var accounts: [String] {
+        (books?.accounts ?? []).filter { page.doubts == nil || BookSource($0)?.merchant == nil }
+    }
+
     /// By account, the captures and refunds with a reference since the restored moment.
     private mutating func listings() throws -> [String: [BookLine]] {
         var all: [String: [BookLine]] = [:]
         let since = since
-        for account in books?.accounts ?? [] {
+        for account in accounts {
             all[account] = try fetch(account) {
                 try $0.listing(of: account, since: since.milliseconds)
             }?.filter {
@@ -271,9 +277,9 @@ struct Adoption {
 
     /// From an account's listing, or else from the batches that the restored cluster has not read.
     private mutating func adoptPayments(_ listed: [String: [BookLine]]) throws {
-        guard let books else { return }
+        guard books != nil else { return }
         let read = try (node.page("settlement") as SettlementPage).accounts ?? []
-        for account in books.accounts {
+        for account in accounts {
             guard let source = BookSource(account) else { continue }
             var lines = listed[account] ?? []
             if listed[account] == nil {

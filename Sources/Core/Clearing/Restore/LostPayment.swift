@@ -59,6 +59,7 @@ public struct LostPayment: Sendable {
         let new = try record.creation(
             for: owner, in: context.at(began), random: random, id: free, isHold: isHold)
         var arrangement = Arrangement(payee: record.source.merchant == nil ? .gateway : .merchant)
+        arrangement.isIndexedByAccount = record.source.merchant != nil
         let trace = AcquirerTrace(
             link: record.source.link, shard: record.reference.shard, sequence: record.sequence,
             transmittedAt: began)

@@ -43,6 +43,9 @@ public struct Arrangement: Hashable, Sendable {
     /// The number of keys that the payment has used up at this link. Nil where the key of the call
     /// that asks for money follows from its trace. From version 21 on.
     public var keyTurn: Int?
+    /// Whether it was adopted from its merchant's own account, whose references that merchant
+    /// writes. Only that account then finds it by its reference. From version 21 on.
+    public var isIndexedByAccount = false
 
     public init(
         payee: Payee = .gateway, prepares: Bool = false, usesPage: Bool = false,
@@ -159,8 +162,11 @@ extension ReferenceNaming: BinaryCodable {
 extension Arrangement: BinaryCodable {
     /// Stands first, with the naming and the key's turn.
     private static let namingTag: UInt8 = 21
+    /// Stands before that, and alone.
+    private static let accountTag: UInt8 = 22
 
     public func encode(to writer: inout ByteWriter) {
+        if isIndexedByAccount { writer.fields(Self.accountTag) }
         if naming != .unnamed || keyTurn != nil {
             writer.fields(Self.namingTag, naming, keyTurn != nil)
             if let keyTurn { writer.fields(keyTurn) }
@@ -171,6 +177,8 @@ extension Arrangement: BinaryCodable {
 
     public init(from reader: inout ByteReader) throws(DecodingError) {
         var (ahead, naming, turn) = (reader, ReferenceNaming.unnamed, Int?.none)
+        let isIndexedByAccount = try ahead.readByte() == Self.accountTag
+        if isIndexedByAccount { reader = ahead } else { ahead = reader }
         if try ahead.readByte() == Self.namingTag {
             reader = ahead
             naming = try reader.field()
@@ -181,6 +189,7 @@ extension Arrangement: BinaryCodable {
             payee: try reader.readEnum(), prepares: try reader.field(),
             usesPage: try reader.field(), asksForChallenge: try reader.field())
         (self.currency, self.naming, keyTurn) = (currency, naming, turn)
+        self.isIndexedByAccount = isIndexedByAccount
     }
 }
 

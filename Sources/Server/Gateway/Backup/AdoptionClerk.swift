@@ -123,8 +123,7 @@ package struct AdoptionClerk {
         return facts + [sent.fact(after: payout)]
     }
 
-    /// A bank names no merchant: it is found by the slot of the id, and then by the account, which
-    /// only an order has.
+    /// A bank names no merchant: only the slot of the id tells the possible ones.
     private func terms(
         of line: ClearingLine, _ id: PayoutID, at name: String, _ merchants: [MerchantID],
         _ time: Timestamp?
@@ -132,27 +131,13 @@ package struct AdoptionClerk {
         guard let bank = shard.options.sources.first(where: { $0.name == name }),
             let currency = Currency(code: line.currency)
         else { throw ClearingError("its bank or its currency is unknown") }
-        let number =
-            line.kind == .payout ? line.item.split(separator: "-").joined(separator: "/") : nil
         var plans: [PayoutPlan] = []
         for merchant in merchants where merchant.stem.slot == id.stem.slot {
             plans.append(
                 await replica.plan(of: MerchantMode(merchant: merchant, isLive: bank.isLive)))
         }
-        if plans.count > 1, let number {
-            plans.removeAll { $0.account(for: currency)?.number != number }
-        }
-        guard plans.count == 1 else { throw ClearingError("it fits \(plans.count) merchants") }
-        let created =
-            line.due?.advanced(by: -2).start ?? time ?? shard.clock.now(isLive: bank.isLive)
-        let known = number == nil ? plans[0].account(for: currency) : nil
-        let account =
-            known ?? plans[0].accounts.first { $0.number == number }
-            ?? BankAccount(
-                stem: id.stem, number: number ?? "unknown", holder: "Unknown", currency: nil,
-                usableFrom: CivilDay(created))
-        return PayoutTerms(
-            owner: plans[0].owner, amount: Money(minorUnits: line.amount, currency: currency),
-            created: created, bank: bank.name, destination: account, period: nil, description: nil)
+        return try PayoutTerms(
+            lost: line, id, in: currency, at: bank.name, among: plans,
+            time: time ?? shard.clock.now(isLive: bank.isLive))
     }
 }

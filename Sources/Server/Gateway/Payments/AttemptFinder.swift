@@ -13,9 +13,18 @@ package import StateStore
 //   the host's reference   its approval            the host's files
 //   terminal and STAN      an assigned terminal    a sale or a late answer whose approval is lost
 //
-// The last two names return in time: their lines have the newest attempt.
+// The last two names return in time: their lines have the newest attempt. One that was adopted from
+// a merchant's own account stands under that account, so a forged reference displaces no other.
 
 extension AggregateKey {
+    package static func attempt(
+        _ trace: AcquirerTrace, _ way: Arrangement?, of merchant: MerchantID, in group: GroupID
+    ) -> AggregateKey {
+        let source = BookSource(
+            link: trace.link, merchant: way?.isIndexedByAccount == true ? merchant : nil)
+        return attempt(link: source.description, reference: trace.reference, in: group)
+    }
+
     package static func attempt(link: String, hostReference: String, in group: GroupID)
         -> AggregateKey
     {
@@ -54,6 +63,20 @@ extension GatewayMachine {
             set(.attempt(link: attempt.trace.link, hostReference: facts.id, in: group), number)
         default: return
         }
+    }
+}
+
+extension ShardGateway {
+    /// The attempt with this reference. A merchant's own account finds only that merchant's.
+    package func indexEntry(of reference: String, at source: BookSource) async -> PaymentIndexEntry?
+    {
+        for name in source.merchant == nil ? [source.link] : [source.link, source.description] {
+            let key = AggregateKey.attempt(link: name, reference: reference, in: group)
+            guard case .attempt(let place)? = await replica.fetch(key) else { continue }
+            guard let merchant = source.merchant else { return place }
+            if await replica.payment(place.payment)?.merchant == merchant { return place }
+        }
+        return nil
     }
 }
 
@@ -101,19 +124,6 @@ package struct AttemptFinder: Sendable {
             return (place, payment.attempts[place.number])
         }
         return nil
-    }
-
-    /// A host's reference may look like another payment's, so all that the line says has to fit.
-    package func attempt(of line: ClearingLine) async -> PaymentIndexEntry? {
-        let name = MessageName(line)
-        return await first(reference: line.reference, name: name) { attempt, payment in
-            let isNamed =
-                attempt.acquirerReference.withoutLeadingZeros == line.reference.withoutLeadingZeros
-            guard let name else { return isNamed }
-            // The reference of a lost approval is news.
-            if name.names(attempt.trace) { return isNamed || attempt.hostFacts == nil }
-            return isNamed && payment.effects.contains { name.names($0.trace) }
-        }?.place
     }
 
     /// The request that a late approval answers.

@@ -212,26 +212,24 @@ extension ShardGateway {
     }
 
     /// Nil unless the notice is about an attempt or an order that a restore has lost.
-    private func takeLost(
-        _ told: ProcessorNotice, _ key: AggregateKey, link: String, account: MerchantID?
-    ) async -> Bool? {
-        let source = BookSource(link: link, merchant: account)
+    private func takeLost(_ told: ProcessorNotice, from source: BookSource) async -> Bool? {
         guard let doubt = window["\(source)"] else { return nil }
         let (lost, sequence) = (
             ProcessorNotice(told.reference, told.ifLost ?? told.fact), told.reference.sequence
         )
-        if await replica.fetch(key) == nil {
+        if await indexEntry(of: told.reference.attempt, at: source) == nil {
             guard await treasury?.adopt(lost: lost, from: source) == true else { return false }
         }
         // Another notice may have adopted the attempt first, and without this order.
-        guard told.ifLost != nil, case .attempt(let place)? = await replica.fetch(key),
+        guard told.ifLost != nil,
+            let place = await indexEntry(of: told.reference.attempt, at: source),
             place.created < doubt.end,
             let payment = await replica.payment(place.payment),
             !payment.attempts.contains(where: { $0.trace.sequence == sequence }),
             !payment.effects.contains(where: { $0.trace.sequence == sequence }),
             payment.surplus(refundedBy: told.reference, attempt: place.number) == nil
         else { return nil }
-        return await take(lost, link: link, account: account)
+        return await take(lost, link: source.link, account: source.merchant)
     }
 
     /// Commits the consequence of a verified notice. True once that is done, or if it has none.
@@ -239,11 +237,14 @@ extension ShardGateway {
     /// - Parameter account: the merchant whose credential has signed it; nil for the link's.
     package func take(_ told: ProcessorNotice, link: String, account: MerchantID?) async -> Bool {
         guard !isClosed else { return false }
-        let key = AggregateKey.attempt(link: link, reference: told.reference.attempt, in: group)
-        if openedAt != nil, let isTaken = await takeLost(told, key, link: link, account: account) {
-            return isTaken
+        let (source, name) = (BookSource(link: link, merchant: account), told.reference.attempt)
+        if openedAt != nil, let isTaken = await takeLost(told, from: source) { return isTaken }
+        var found = await indexEntry(of: name, at: source)
+        // Money that another merchant's account tells of becomes a break.
+        if found == nil, account != nil {
+            found = await indexEntry(of: name, at: BookSource(link: link, merchant: nil))
         }
-        guard case .attempt(let place)? = await replica.fetch(key),
+        guard let place = found,
             let payment = await replica.payment(place.payment),
             payment.attempts.indices.contains(place.number),
             payment.attempts[place.number].arrangement != nil,

@@ -26,7 +26,8 @@ public enum GatewayMachine: ShardMachine {
                 let payment = AggregateKey.payment(scope.payment, in: group)
                 if base == 0 { keys.created.append(payment) } else { keys.known.append(payment) }
                 for case .attemptStarted(let start) in events {
-                    keys.created.append(.attempt(start.trace, in: group))
+                    keys.created.append(
+                        .attempt(start.trace, start.arrangement, of: scope.merchant, in: group))
                 }
                 keys.known.append(.merchantBooks(scope, in: group))
                 if let id = scope.debited { keys.known.append(.method(id, in: group)) }
@@ -344,7 +345,9 @@ public enum GatewayMachine: ShardMachine {
                     payment: scope.payment, number: start.number,
                     created: start.trace.transmittedAt,
                     owner: context.keepsEvents ? MerchantMode(scope).listText : "")
-                table.set(.attempt(start.trace, in: group), .attempt(place))
+                table.set(
+                    .attempt(start.trace, start.arrangement, of: scope.merchant, in: group),
+                    .attempt(place))
             }
             let before = current?.payment.status
             let review = current?.payment.review

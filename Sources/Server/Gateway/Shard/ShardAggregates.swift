@@ -108,10 +108,6 @@ extension AggregateKey {
         AggregateKey(group: group, kind: .attempt, name: "\(reference):\(link)")
     }
 
-    package static func attempt(_ trace: AcquirerTrace, in group: GroupID) -> AggregateKey {
-        attempt(link: trace.link, reference: trace.reference, in: group)
-    }
-
     static func due(_ object: DueObject, in group: GroupID) -> AggregateKey {
         AggregateKey(group: group, kind: object.rowKind, name: object.rowName)
     }

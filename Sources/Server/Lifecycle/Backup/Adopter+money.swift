@@ -128,9 +128,12 @@ extension Adopter {
         }
     }
 
-    /// Each record is of another attempt.
-    func adopt(listed records: [ProcessorRecord]) async throws -> BackupAnswer {
+    /// Each record is of another attempt. Merchants' own accounts are left to their windows of
+    /// doubt: a forged record must cause no conflict, and move no sequence.
+    func adopt(listed all: [ProcessorRecord]) async throws -> BackupAnswer {
         await readMerchants()
+        let hasWindow = shard.host.clusterVersion.supports(.windowOfDoubt)
+        let records = all.filter { $0.source.merchant == nil || !hasWindow }
         var (count, conflicts, facts) = (0, [String](), [ShardEvent]())
         var salts: Set<String> = []
         for (place, record) in records.enumerated() {

@@ -51,7 +51,8 @@ struct WindowOpening {
                 lead: isLive ? 0 : shard.clock.testLead,
                 hasAllAttempts: archivedFirst.contains(BookSource(name)?.link ?? name)
             ).including(earlier[name])
-            if covered.contains(name) { doubt.closer = .adoption }
+            // The closed shard has adopted nothing from a merchant's own account.
+            if covered.contains(name), doubt.merchant == nil { doubt.closer = .adoption }
             facts.append(.backup(.doubt(doubt)))
         }
         for start in stride(from: 0, to: facts.count, by: Self.rowCountMax) {

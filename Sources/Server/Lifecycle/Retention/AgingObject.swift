@@ -140,12 +140,14 @@ package struct AgingObject: Sendable {
         if payment.fraudWarning != nil { add(.warningPlace, part: 0) }
         if let review = payment.review { add(.reviewPlace, part: review.attempt) }
         return keys + [.customerPayment(payment.id, in: key.group)]
-            + payment.attempts.flatMap(names)
+            + payment.attempts.flatMap { names(of: $0, payment.merchant) }
     }
 
-    private func names(of attempt: Attempt) -> [AggregateKey] {
+    private func names(of attempt: Attempt, _ merchant: MerchantID) -> [AggregateKey] {
         let (link, group) = (attempt.trace.link, key.group)
-        var keys = [AggregateKey.attempt(attempt.trace, in: group)]
+        var keys = [
+            AggregateKey.attempt(attempt.trace, attempt.arrangement, of: merchant, in: group)
+        ]
         for trace in [attempt.trace] + (attempt.hold?.increments ?? []).map(\.trace)
         where trace.assigned != nil {
             keys.append(.attempt(link: link, message: MessageName(trace), in: group))

@@ -133,7 +133,7 @@ struct Bookkeeper {
     private func payCustomers(in portion: BookPortion, of source: BookSource) async {
         for line in portion.entries.map(\.line) {
             guard let credit = line.credit, let reference = line.reference,
-                let place = await treasury.attempt(reference.attempt, at: source.link),
+                let place = await treasury.attempt(reference.attempt, at: source),
                 let payment = await replica.payment(place.payment),
                 payment.mayChangeCustomer,
                 payment.attempts[place.number].isRegional,
@@ -221,7 +221,7 @@ struct Bookkeeper {
     ) async throws(LineFault) -> LedgerAccount {
         if let account = line.kind.account { return account }
         guard line.kind != .other, let reference = line.reference,
-            let place = await treasury.attempt(reference.attempt, at: source.link),
+            let place = await treasury.attempt(reference.attempt, at: source),
             let payment = await replica.payment(place.payment),
             source.made(payment.attempts[place.number], of: payment, named: reference)
         else {

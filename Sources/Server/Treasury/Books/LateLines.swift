@@ -81,7 +81,7 @@ struct LateLines {
         guard var found = await replica.clearingBreak(given.id), found == given,
             let source = BookSource(found.source), let reference = line.reference,
             let link = shard.routing.links?.options(of: source.link),
-            let place = await treasury.attempt(reference.attempt, at: link.name),
+            let place = await treasury.attempt(reference.attempt, at: source),
             await replica.payment(place.payment) != nil
         else { return }
         let number = place.number

@@ -136,7 +136,9 @@ struct NoticeKeeper {
             let refund = ProcessorMovement(
                 id: String(found.id.dropFirst(prefix.count)),
                 amount: BookAmount(units, money.currency.code), state: .pending),
-            let place = await treasury.attempt(attempt.trace.reference, at: found.source)
+            case let owner = payment.isPaidToMerchant ? payment.merchant : nil,
+            let place = await treasury.attempt(
+                attempt.trace.reference, at: BookSource(link: found.source, merchant: owner))
         else { return }
         let reference = ProcessorReference(attempt, of: payment)
         _ = await take(ProcessorNotice(reference, .refunded(refund)), at: place, isOwn: true)

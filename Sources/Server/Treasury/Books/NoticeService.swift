@@ -1,3 +1,4 @@
+import Clearing
 import Cluster
 package import Connectors
 package import Environment
@@ -45,10 +46,13 @@ package actor NoticeService: AnsweringService {
     /// True also where the shard has its merchant, and so would adopt it after a restore.
     private func hasAttempt(of told: LinkedNotice) async -> Bool {
         if told.notice.reference.slot.map(gateway.holds) == true { return true }
-        let key = AggregateKey.attempt(
-            link: told.link, reference: told.notice.reference.attempt, in: gateway.group)
-        guard case .attempt(let place)? = await gateway.replica.fetch(key) else { return false }
-        return gateway.holds(place.payment.stem.slot)
+        for merchant in [told.account, nil] {
+            let source = BookSource(link: told.link, merchant: merchant)
+            if let place = await gateway.indexEntry(of: told.notice.reference.attempt, at: source) {
+                return gateway.holds(place.payment.stem.slot)
+            }
+        }
+        return false
     }
 
 }

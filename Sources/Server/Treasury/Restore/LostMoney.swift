@@ -241,7 +241,7 @@ struct LostMoney {
         do throws(LineFault) {
             for record in records {
                 guard let doubt = shard.window["\(record.source)"] else { continue }
-                let place = await treasury.attempt(record.reference.attempt, at: record.source.link)
+                let place = await treasury.attempt(record.reference.attempt, at: record.source)
                 if place == nil { try await adoptUnknown(record) }
                 guard let place, place.created < doubt.end,
                     record.isCredible(before: shard.traces.use({ $0.next }))
@@ -278,9 +278,14 @@ struct LostMoney {
         guard let doubt = shard.window["\(source)"], !reference.isOfCheck,
             case let time = record.lines.first?.at ?? shard.clock.nextStamp(),
             doubt.mayExplain(CivilDay(time.advanced(byMilliseconds: doubt.lead))),
-            await treasury.attempt(reference.attempt, at: source.link) == nil,
+            await treasury.attempt(reference.attempt, at: source) == nil,
             record.isCredible(before: shard.traces.use({ $0.next }))
         else { return }
+        // Without a tail it may be the known payment of a merchant that shares the account.
+        if reference.slot == nil, await treasury.attempt(reference.attempt, at: source.link) != nil
+        {
+            return
+        }
         guard let merchant = await treasury.merchantsOfWindow().first(where: record.isOf) else {
             return
         }
@@ -333,7 +338,7 @@ struct LostMoney {
         guard shard.place.directory.slots.family(of: sender).contains(shard.group) else {
             throw .broken(.state, "it is of shard \(sender.rawValue), which never had \(merchant)")
         }
-        guard await treasury.attempt(reference, at: link.name) == nil,
+        guard await treasury.attempt(reference, at: source) == nil,
             await !replica.sweepRecord().movements.covers(attempt: reference, at: link.name)
         else { throw .broken(.state, "another payment has, or has had, this reference") }
         let owner = MerchantMode(merchant: merchant, isLive: link.isLive)
