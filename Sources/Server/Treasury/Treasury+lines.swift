@@ -55,7 +55,9 @@ extension Treasury {
     }
 
     func prefetch(_ lines: [ClearingLine], at link: String) async {
-        if let finder = finder(at: link) { return await finder.prefetch(lines) }
+        if let finder = finder(at: link) {
+            return await prefetch(lines.flatMap { finder.keys($0.reference, MessageName($0)) })
+        }
         await prefetch(lines.map(\.reference), at: link)
     }
 
@@ -66,7 +68,10 @@ extension Treasury {
     }
 
     func prefetch(_ references: [String], at link: String) async {
-        let keys = references.map { AggregateKey.attempt(link: link, reference: $0, in: group) }
+        await prefetch(references.map { .attempt(link: link, reference: $0, in: group) })
+    }
+
+    private func prefetch(_ keys: [AggregateKey]) async {
         await replica.prefetch(keys)
         await replica.prefetch(
             keys.compactMap { key in

@@ -187,6 +187,16 @@ extension Payment {
             || old.statusName == .requiresPaymentMethod
     }
 
+    /// The break of an adopted charge that a record's timer counts as its own. No counterpart tells
+    /// whether the timer or a request has made it.
+    public func claimBreak(at now: Timestamp) -> ClearingBreak {
+        ClearingBreak(
+            id: "\(id):claimed", kind: .unproven, source: attempts.last?.trace.link ?? "",
+            subject: "\(id)",
+            detail: "it counts as the payment of a record that was due before the restore: "
+                + "ask the shop whether it was another purchase", since: now)
+    }
+
     /// Whether it holds or keeps money of the payer.
     public var hasPayersMoney: Bool { amountRefundable > 0 || amountCapturable > 0 }
 }

@@ -60,7 +60,11 @@ package struct AdoptedCharges {
                 }
                 defer { shard.lanes.leave(lanes ?? []) }
                 if await find("claim \(id)") == nil {
-                    let claims = [fact("claim \(id)", id), fact("claim \(id) \(card)", id)]
+                    let named = payment.claimBreak(at: shard.clock.now(isLive: owner.isLive))
+                    let claims: [ShardEvent] = [
+                        fact("claim \(id)", id), fact("claim \(id) \(card)", id),
+                        .stored([.break(named)]),
+                    ]
                     guard let next = await starter.naming(id, in: shard),
                         await shard.proposeCertainly([.recordChanged(next, told: nil)] + claims)
                     else { return .failure(.unavailable) }

@@ -89,7 +89,7 @@ package struct AttemptFinder: Sendable {
         (self.replica, self.link) = (replica, link)
     }
 
-    private func keys(_ reference: String?, _ name: MessageName?) -> [AggregateKey] {
+    package func keys(_ reference: String?, _ name: MessageName?) -> [AggregateKey] {
         let group = replica.group
         var keys: [AggregateKey] = []
         if let reference { keys.append(.attempt(link: link, hostReference: reference, in: group)) }
@@ -98,17 +98,6 @@ package struct AttemptFinder: Sendable {
             keys.append(.attempt(link: link, reference: own, in: group))
         }
         return keys
-    }
-
-    /// Loads the rows that these lines most likely need.
-    package func prefetch(_ lines: [ClearingLine]) async {
-        let keys = lines.flatMap { self.keys($0.reference, MessageName($0)) }
-        await replica.prefetch(keys)
-        await replica.prefetch(
-            keys.compactMap { key in
-                guard case .attempt(let place)? = replica.aggregate(key) else { return nil }
-                return .payment(place.payment, in: replica.group)
-            })
     }
 
     /// The first attempt under one of the names that passes a check.

@@ -1,3 +1,4 @@
+import Clearing
 import Environment
 package import Payments
 package import Primitives
@@ -65,6 +66,14 @@ package protocol PaymentStarter: PaymentParticipant {
 
 extension PaymentStarter {
     package func lanes(for step: PaymentStep, in shard: ShardGateway) async -> [Lane] { [lane] }
+
+    /// The original's charge may be adopted much later, as when its line names no merchant.
+    package func facts(of step: PaymentStep, in shard: ShardGateway) async -> [ShardEvent] {
+        guard let doubt = shard.window.newest(isLive: step.new.isLive), due < doubt.end else {
+            return []
+        }
+        return [WatchedCharge(step.new, .later).fact]
+    }
 
     package func admit(
         _ order: inout PaymentOrder, on payment: Payment, in shard: ShardGateway

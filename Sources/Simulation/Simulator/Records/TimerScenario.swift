@@ -14,6 +14,7 @@ package import Payments
 package import Primitives
 import StateStore
 import Topology
+import Treasury
 
 /// A kind of records whose timers start payments, with its service. A test brings it.
 package protocol ChargingRecords: Sendable {
@@ -90,6 +91,7 @@ package final class TimerScenario {
         // A timer that is left would fire meanwhile.
         try world.run(for: .seconds(5))
         found += try violations(of: [.faulted, .carried, .adopted, .later])
+        found += try unnamedClaims()
         return found + world.processes.flatMap(\.haltReasons)
     }
 
@@ -217,6 +219,18 @@ package final class TimerScenario {
             merchant: String(gateway.merchant.stem.text.prefix(15)),
             maskedNumber: sale.maskedNumber ?? "", currency: Int(sale.currency) ?? 0,
             movements: [movement])
+    }
+
+    /// A request of the API may have made a charge that a record claims, so a break names each.
+    private func unnamedClaims() throws -> [String] {
+        var count = 0
+        for case .breaks(let all) in try desk.operate({
+            try await MoneyOperations($0).ask(.breaks(areOpen: true))
+        }) {
+            count += all.count { $0.id.hasSuffix(":claimed") }
+        }
+        let claimCount = planned.count { $0.wave == .adopted }
+        return count == claimCount ? [] : ["P2 breaks name \(count) of \(claimCount) claims"]
     }
 
     private func violations(of waves: [Wave]) throws -> [String] {
