@@ -40,8 +40,7 @@ struct FamilyAdoption {
             return try await send(
                 divide(records, by: .claim([], records)).own.map { .adoptListed($0) })
         case .summary, .lastBackup, .prepare, .finish, .restoration, .checkOriginal, .takeOver,
-            .open, .claim,
-            .openCovered:
+            .open, .claim, .openCovered, .accounts:
             return await router.ask(ask, of: family[0])
         }
     }

@@ -138,7 +138,7 @@ struct LostMoney {
 
     /// The merchant that a host's line names; nil if that is not certain. A shard's only merchant
     /// is not certain, as the archive may lack the creation of another.
-    private func merchant(of line: ClearingLine, at link: String) async -> MerchantID? {
+    func merchant(of line: ClearingLine, at link: String) async -> MerchantID? {
         guard let doubt = shard.window[link], !doubt.hasAllAttempts, doubt.closer != .adoption
         else { return nil }
         let (name, number) = (MessageName(line), line.particulars.merchant.withoutLeadingZeros)
