@@ -192,6 +192,24 @@ private struct Copy {
         #expect(try part.id != hold.id && WatchedCharge(encoded: part.encoded) == part)
     }
 
+    @Test("a payout may repeat only an adopted one of its amount") func repeatedPayout() throws {
+        let random = SeededSource(seed: 1)
+        func payout(_ amount: Int64, isAdopted: Bool = false) throws -> Payout {
+            let terms = PayoutTerms(
+                owner: Copy.owner, amount: Money(minorUnits: amount, currency: Fixture.usd),
+                created: Fixture.start, bank: "bank",
+                destination: PayoutPlan(owner: Copy.owner).accounts[0], period: nil,
+                description: nil)
+            let id = PayoutID(stem: IdentifierStem(slot: Fixture.stem.slot, random: random))
+            let mark = MetadataEntry(key: "sunny_adopted", value: "bank")
+            return try Payout.create(id, terms, metadata: isAdopted ? [mark] : [], payable: 1000)
+                .get()
+        }
+        let (lost, again, other) = try (payout(111, isAdopted: true), payout(111), payout(121))
+        #expect(again.mayRepeat(lost) && !other.mayRepeat(lost))
+        #expect(!lost.mayRepeat(again) && !lost.mayRepeat(lost))
+    }
+
     @Test("a second restore explains the first one's lines, however far the test clock has moved")
     func movedClock() {
         let first = Copy(.automatic).doubt

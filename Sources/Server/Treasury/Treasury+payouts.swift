@@ -37,6 +37,7 @@ extension Treasury {
             let payout = try await createPayout(
                 amount, of: owner, period: nil, description, metadata)
             facts.append(payout.fact(after: nil))
+            facts += await LostMoney(treasury: self).double(ofNew: payout)
             return .payout(payout)
         case .cancelPayout(let id): return try await change(id, .cancel, of: owner, &facts)
         case .updatePayout(let id, let update):

@@ -93,3 +93,11 @@ extension WatchedCharge: BinaryCodable {
         isCapture = try reader.field()
     }
 }
+
+extension Payout {
+    /// Whether it may be the repetition of an adopted payout, whose idempotency key is lost.
+    public func mayRepeat(_ lost: Payout) -> Bool {
+        id != lost.id && terms.amount == lost.terms.amount && lost.status != .failed
+            && lost.metadata.contains { $0.key == "sunny_adopted" }
+    }
+}

@@ -436,6 +436,33 @@ struct LostMoney {
             let money = BreakMoney.noted(lost.terms.amount)
             return [.stored([.break(found.with(money, in: shard.host.clusterVersion))])]
         }
+        // A second restore may have lost the repetition too.
+        return await double(repeating: lost, doubt)
+    }
+
+    /// The break of a payout by hand whose request may repeat one with a lost key.
+    func double(ofNew payout: Payout) async -> [ShardEvent] {
+        guard let doubt = shard.window[payout.terms.bank],
+            shard.clock.nextStamp()
+                < doubt.until.advanced(byMilliseconds: IdempotencyRecord.lifetimeMilliseconds)
+        else { return [] }
+        return await double(repeating: payout, doubt)
+    }
+
+    private func double(repeating payout: Payout, _ doubt: Doubt) async -> [ShardEvent] {
+        let query = AggregateQuery(
+            group: shard.group, kind: .payout, owner: payout.terms.owner.listText, limit: 100)
+        for case .record(.money(.payout(let lost))) in await replica.list(query)
+        where payout.mayRepeat(lost) {
+            let found = ClearingBreak(
+                id: "\(payout.id):double", kind: .double, source: doubt.source,
+                subject: "\(payout.id)",
+                detail: "it has the amount of \(lost.id), which was paid before the restore: "
+                    + "ask the merchant whether it meant a second",
+                since: shard.clock.now(isLive: doubt.isLive))
+            let money = BreakMoney.noted(payout.terms.amount)
+            return [.stored([.break(found.with(money, in: shard.host.clusterVersion))])]
+        }
         return []
     }
 }

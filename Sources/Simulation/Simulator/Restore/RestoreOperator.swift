@@ -43,7 +43,9 @@ final class RestoreOperator {
         let (id, commands) = (found.id, found.commands)
         if found.kind == .double, !commands.contains(.adopt) {
             if !doubles.contains(where: { $0.id == id }) { doubles.append(found) }
-            if commands.contains(.refund) { return try end(id, .refund, as: "double_refunded") }
+            if commands.contains(.refund), try !hasEndedHold(found) {
+                return try end(id, .refund, as: "double_refunded")
+            }
             guard found.difference == nil else { return nil }
             _ = try desk.operate { try await MoneyOperations($0).ask(.resolve(id: id, note: "")) }
             return "double_named"
@@ -77,6 +79,13 @@ final class RestoreOperator {
             return []
         }
         return "order_sent_again"
+    }
+
+    /// Whether one half of a double was a hold, and has expired since. Nothing is left to refund.
+    private func hasEndedHold(_ found: ClearingBreak) throws -> Bool {
+        try GatewaySnapshot.read(gateway).payments.contains {
+            ($0.id == found.twin || "\($0.id)" == found.subject) && $0.statusName == .canceled
+        }
     }
 
     /// Whether the bank has no such order, or no counterpart has money of the payment's order.
