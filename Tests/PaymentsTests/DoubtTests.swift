@@ -112,7 +112,65 @@ struct DoubtTests {
         #expect(try Self.waits(Self.refund, on: .paid, sum))
         #expect(try Doubt(encoded: sum.encoded) == sum)
         first.closer = .operator
-        #expect(second.including(first) == second)
+        let apart = second.including(first)
+        #expect(apart.from == second.from && apart.firstEnd == later && apart.hasAllAttempts)
+        #expect(try apart.oldestEnd == first.end && Doubt(encoded: apart.encoded) == apart)
+    }
+
+    @Test("a deferred payment that is canceled after the opening is like its lost charge")
+    func canceledDeferral() throws {
+        let deferred = Walk(.automatic).after(.deferring())
+        func row(_ reason: CancellationReason?, _ doubt: Doubt) -> WatchedCharge? {
+            doubt.watch(from: deferred.payment, to: deferred.after(.cancel(reason: reason)).payment)
+        }
+        let canceled = try #require(row(nil, Self.doubt()))
+        let lost = WatchedCharge(Walk.paid.payment, .lost)
+        #expect(canceled.side == .canceled && canceled.likeness == lost.likeness)
+        #expect(lost.twinRanks.contains { $0.contains(canceled.rank) })
+        #expect(row(.duplicate, Self.doubt()) == nil)
+        #expect(row(nil, Self.doubt(until: Fixture.start)) == nil)
+    }
+
+    @Test("a payment may be a twin for 25 hours, and later while a window is open") func twins() {
+        let payment = Walk.paid.payment
+        func isTwin(hours: Int64, closer: Doubt.Closer?) -> Bool {
+            var doubt = Self.doubt(
+                until: Fixture.start.advanced(byMilliseconds: -hours * Self.hour))
+            doubt.closer = closer
+            let isOpen = WindowOfDoubt([doubt]).mayLackAttempts(
+                of: MerchantMode(merchant: payment.merchant, isLive: false))
+            return doubt.mayBeRepeated(by: payment, isOpen: isOpen)
+        }
+        #expect(isTwin(hours: 24, closer: .records) && isTwin(hours: 48, closer: nil))
+        #expect(!isTwin(hours: 48, closer: .records))
+    }
+
+    @Test("a lost live payout needs its merchant's account, or is named after a long window")
+    func payoutOwner() throws {
+        let id = PayoutID(stem: Fixture.stem)
+        let account = BankAccount(
+            stem: Fixture.stem, number: "110000000/1234", holder: "Shop", currency: nil,
+            usableFrom: CivilDay(Fixture.start))
+        let plan = PayoutPlan(owner: MerchantMode(merchant: Fixture.merchant, isLive: true))
+            .with(nil, account)
+        func line(_ kind: ClearingLine.Kind, _ item: String) -> ClearingLine {
+            ClearingLine(kind, reference: "\(id)", item: item, amount: 100, currency: "usd")
+        }
+        func terms(_ line: ClearingLine) throws -> PayoutTerms {
+            try PayoutTerms(
+                lost: line, id, in: Fixture.usd, at: "bank", among: [plan], time: Fixture.start)
+        }
+        let (order, booking) = (line(.payout, "110000000-1234"), line(.payoutPaid, "7"))
+        #expect(throws: ClearingError.self) { try terms(line(.payout, "110000000-9999")) }
+        func name(_ line: ClearingLine, days: Int64) throws -> String? {
+            let until = Fixture.start.advanced(byMilliseconds: days * 24 * Self.hour)
+            return try Doubt(
+                about: "bank", .statements, isLive: true, from: Fixture.start, until: until
+            ).ownerBreak(of: terms(line), by: line, at: until)?.id
+        }
+        #expect(try name(booking, days: 3) == "\(id):owner")
+        #expect(try name(booking, days: 2) == nil)
+        #expect(try name(order, days: 3) == nil)
     }
 
     @Test("only the gateway's own accounts of a mode hold its payouts") func payouts() {

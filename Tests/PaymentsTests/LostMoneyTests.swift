@@ -51,7 +51,7 @@ private struct Copy {
         try own.take(line, attempt: 0)
         #expect(try own.events.map { try PaymentEvent(encoded: $0.encoded) } == own.events)
         walk.payment = try Payment(encoded: own.payment.encoded)
-        return own.doubles(since: doubt.firstEnd)
+        return own.doubles(since: doubt.oldestEnd)
     }
 }
 
@@ -92,6 +92,31 @@ private struct Copy {
         copy.doubt.closer = .operator
         #expect(try copy.take(copy.line(.refund, 300, 20)) == [-300])
         #expect(copy.payment.amountRefunded == 600)
+    }
+
+    @Test("it is still a double after a second restore") func secondRestore() throws {
+        var copy = Copy(.automatic)
+        try copy.refund(300)
+        copy.doubt.closer = .operator
+        let later = Copy.opening.advanced(byMilliseconds: 3_600_000)
+        copy.doubt = Doubt(about: "east", .numberedFiles, isLive: false, from: later, until: later)
+            .including(copy.doubt)
+        copy.walk.now = later
+        #expect(try copy.take(copy.line(.refund, 300, 20)) == [-300])
+    }
+
+    @Test("an equal row may be the repetition of a lost refund on its day") func equalRow() throws {
+        var (copy, late) = (Copy(.automatic), Copy(.automatic))
+        var row = AcquirerLine(
+            .refund, gross: BookAmount(-300, "usd"), net: BookAmount(-300, "usd"), fee: 0)
+        row.day = CivilDay(Copy.opening)
+        try copy.refund(200)
+        #expect(!copy.doubt.mayHaveRepeated(row, of: copy.payment))
+        try copy.refund(300)
+        #expect(copy.doubt.mayHaveRepeated(row, of: copy.payment))
+        late.walk.now = Copy.opening.advanced(byMilliseconds: CivilDay.milliseconds)
+        try late.refund(300)
+        #expect(!late.doubt.mayHaveRepeated(row, of: late.payment))
     }
 
     @Test("a host's line that is too late to be adopted is a break with its difference")

@@ -40,6 +40,8 @@ public struct Doubt: Hashable, Sendable {
     public let end: Timestamp
     /// The earliest `end` of the restores that this doubt adds up.
     public private(set) var firstEnd: Timestamp
+    /// The same with the closed ones, whose records may still come.
+    public private(set) var oldestEnd: Timestamp
     /// Whether the original archived each attempt, capture and refund before it sent it. Only
     /// their outcomes are in doubt then.
     public private(set) var hasAllAttempts: Bool
@@ -57,7 +59,7 @@ public struct Doubt: Hashable, Sendable {
         (self.source, self.kind, self.isBank, self.isLive) = (source, kind, isBank, isLive)
         (self.from, self.until, self.hasAllAttempts) = (min(from, until), until, hasAllAttempts)
         end = until.advanced(byMilliseconds: lead)
-        firstEnd = end
+        (firstEnd, oldestEnd) = (end, end)
     }
 
     public var isOpen: Bool { closer == nil }
@@ -67,8 +69,9 @@ public struct Doubt: Hashable, Sendable {
 
     /// Adds the window of an earlier restore, unless that is closed.
     public func including(_ earlier: Doubt?) -> Doubt {
-        guard let earlier, earlier.isOpen else { return self }
         var sum = self
+        sum.oldestEnd = min(oldestEnd, earlier?.oldestEnd ?? oldestEnd)
+        guard let earlier, earlier.isOpen else { return sum }
         (sum.from, sum.firstEnd) = (min(from, earlier.from), min(firstEnd, earlier.firstEnd))
         sum.hasAllAttempts = hasAllAttempts && earlier.hasAllAttempts
         return sum
@@ -143,7 +146,10 @@ public struct WindowOfDoubt: Hashable, Sendable {
     /// The doubt of a mode's last restore.
     public func newest(isLive: Bool) -> Doubt? {
         doubts.values.filter { $0.isLive == isLive }
-            .max { ($0.end, $1.firstEnd, $0.source) < ($1.end, $0.firstEnd, $1.source) }
+            .max {
+                ($0.end, $1.firstEnd, $1.oldestEnd, $0.source)
+                    < ($1.end, $0.firstEnd, $0.oldestEnd, $1.source)
+            }
     }
 
     /// Sorted by source.
@@ -229,6 +235,7 @@ extension Doubt: BinaryCodable {
     public func encode(to writer: inout ByteWriter) {
         writer.fields(source, kind, isBank, isLive)
         writer.fields(from, until, end, firstEnd)
+        if oldestEnd != firstEnd { writer.fields(2, oldestEnd) }
         writer.fields(hasAllAttempts, closer)
     }
 
@@ -241,7 +248,11 @@ extension Doubt: BinaryCodable {
         until = try reader.field()
         end = try reader.field()
         firstEnd = try reader.field()
-        hasAllAttempts = try reader.field()
+        oldestEnd = firstEnd
+        var tag = try reader.readByte()
+        if tag == 2 { (oldestEnd, tag) = (try reader.field(), try reader.readByte()) }
+        guard tag <= 1 else { throw .invalid(what: "doubt", offset: reader.offset - 1) }
+        hasAllAttempts = tag == 1
         closer = try reader.field()
     }
 }

@@ -200,3 +200,21 @@ extension Payment {
     /// Whether it holds or keeps money of the payer.
     public var hasPayersMoney: Bool { amountRefundable > 0 || amountCapturable > 0 }
 }
+
+extension Doubt {
+    /// Whether a mapped row that equals an earlier file's may be a second movement all the same: a
+    /// lost act and its repetition have equal rows if both fall on one day.
+    public func mayHaveRepeated(_ row: AcquirerLine, of payment: Payment) -> Bool {
+        guard row.kind == .sale || row.kind == .refund, let day = row.day, day <= lastDay,
+            let attempt = payment.attempts.last, attempt.created < end
+        else { return false }
+        let amount = abs(row.gross.units) * (row.kind == .refund ? -1 : 1)
+        // A day for the counterpart's time zone.
+        let limit = min(
+            end.advanced(byMilliseconds: CivilDay.milliseconds), day.advanced(by: 2).start)
+        return payment.effects.contains {
+            payment.movement(of: $0) == amount && $0.trace.transmittedAt >= oldestEnd
+                && $0.trace.transmittedAt < limit
+        }
+    }
+}

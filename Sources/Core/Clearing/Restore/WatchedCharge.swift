@@ -10,6 +10,8 @@ public struct WatchedCharge: Hashable, Sendable {
         case lost
         /// Made after the opening, while a shop or a device could still repeat a lost request.
         case later
+        /// A deferred payment that was canceled after the opening. The original may have sent it.
+        case canceled
     }
 
     public enum State: String, Hashable, Sendable, BinaryCodable { case unchecked, listed, named }
@@ -31,7 +33,8 @@ public struct WatchedCharge: Hashable, Sendable {
     public init(_ charged: Payment, _ side: Side, namesake: PaymentID? = nil) {
         (payment, self.side, self.namesake) = (charged.id, side, namesake)
         likeness = Self.likeness(of: charged.terms.amount, isLive: charged.isLive)
-        let digits = Int64(charged.attempts.last?.method.instrument.lastFour ?? "") ?? 0
+        let method = charged.attempts.last?.method ?? charged.deferral?.method
+        let digits = Int64(method?.instrument.lastFour ?? "") ?? 0
         let merchant = CRC32C.checksum(Array(charged.merchant.stem.text.utf8), from: 0)
         rank = Int64(merchant) * 10_000 + abs(digits) % 10_000
     }
@@ -74,6 +77,27 @@ public struct WatchedCharge: Hashable, Sendable {
             return rank == blank ? [rank...rank] : [rank...rank, blank...blank]
         }
         return [rank...(rank == blank ? blank + 9999 : rank)]
+    }
+}
+
+extension Doubt {
+    /// Whether a payment that is paid now may repeat a request of the window.
+    ///
+    /// - Parameter isOpen: whether an attempt may still repeat a lost one, however new it is.
+    public func mayBeRepeated(by payment: Payment, isOpen: Bool) -> Bool {
+        isOpen
+            || payment.created
+                < end.advanced(byMilliseconds: IdempotencyRecord.lifetimeMilliseconds)
+            || payment.attempts.last?.presence.offline.map { $0.storedAt < end } == true
+    }
+
+    /// The row for a step that cancels a deferred payment from before the opening. One that ends as
+    /// a duplicate has its charge already.
+    public func watch(from old: Payment, to new: Payment) -> WatchedCharge? {
+        guard old.isAtRisk, case .canceled(_, let reason) = new.status, reason != .duplicate,
+            old.deferral?.presence.offline?.storedAt ?? old.created < end
+        else { return nil }
+        return WatchedCharge(new, .canceled)
     }
 }
 

@@ -30,14 +30,13 @@ extension WatchedCharge {
         {
             return hold.capture(of: new).map { [$0.fact] } ?? []
         }
-        guard !old.hasPayersMoney, old.amountReceived == 0, new.hasPayersMoney,
-            let attempt = new.attempts.last, let doubt = shard.window.newest(isLive: new.isLive)
+        guard !old.hasPayersMoney, old.amountReceived == 0, new.hasPayersMoney || old.isAtRisk,
+            let doubt = shard.window.newest(isLive: new.isLive)
         else { return [] }
-        let life = IdempotencyRecord.lifetimeMilliseconds
-        let isInTime =
-            shard.mayRepeatLostAttempt(of: new)
-            || new.created < doubt.end.advanced(byMilliseconds: life)
-            || attempt.presence.offline.map { $0.storedAt < doubt.end } == true
+        guard new.hasPayersMoney, let attempt = new.attempts.last else {
+            return doubt.watch(from: old, to: new).map { [$0.fact] } ?? []
+        }
+        let isInTime = doubt.mayBeRepeated(by: new, isOpen: shard.mayRepeatLostAttempt(of: new))
         let isLost = new.hasUnawaitedMoney(since: old, opening: doubt.end)
         if isLost || !isInTime || attempt.created < doubt.firstEnd {
             guard await shard.replica.payment(new.id.standIn) != nil, new.id.standIn != new.id

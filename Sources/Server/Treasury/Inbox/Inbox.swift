@@ -173,9 +173,11 @@ struct Inbox {
             entries.compactMap(\.line.mark), file: file.label, of: source, treasury)
         for entry in entries {
             let mark = entry.line.mark
-            let isAwaited = counter.isDoubtful(mark) ? await awaits(entry.line, &intake) : false
+            let isDoubtful = counter.isDoubtful(mark)
+            let isAwaited = isDoubtful ? await awaits(entry.line, &intake) : false
             guard counter.isNew(mark, at: entry.place, isAwaited: isAwaited) else {
-                if await counter.staysInDoubt(entry.line) {
+                let mayBeDouble = isDoubtful ? await mayBeRepetition(entry.line) : false
+                if await counter.staysInDoubt(entry.line) || mayBeDouble {
                     rows += doubt(about: entry.line, at: entry.place, in: file)
                 }
                 continue
@@ -245,6 +247,15 @@ struct Inbox {
             if payment.mayHaveEqualFees(on: day) { found.append(index) }
         }
         return found
+    }
+
+    private func mayBeRepetition(_ row: ForeignLine) async -> Bool {
+        guard let doubt = shard.window[source.name], case .acquirer(let line) = row.content,
+            let lookup = line.lookup,
+            let place = await treasury.attempt(of: lookup, at: source.name),
+            let payment = await replica.payment(place.payment)
+        else { return false }
+        return doubt.mayHaveRepeated(line, of: payment)
     }
 
     private func awaits(_ row: ForeignLine, _ intake: inout Intake) async -> Bool {

@@ -60,9 +60,17 @@ struct DoubleDesk {
     private func checkPage() async -> Bool {
         let page = await rows(of: WatchedCharge.uncheckedList)
         var (changed, breaks) = ([String: WatchedCharge](), [PaymentID: ClearingBreak]())
+        var cancels: [PaymentID: ClearingBreak] = [:]
         for var row in page {
             row.state = .listed
             changed[row.id] = row
+            if row.side != .later {
+                for other in await twins(of: row, on: row.side == .lost ? .canceled : .lost, page) {
+                    let (lost, order) = row.side == .lost ? (row, other) : (other, row)
+                    cancels[lost.payment] = await charge(lost.payment, ofCanceled: order.payment)
+                }
+            }
+            if row.side == .canceled { continue }
             let others = await twins(of: row, on: row.side == .lost ? .later : .lost, page)
             let named = row.side == .lost ? row.namesake : row.payment.standIn
             for other in [named].compactMap({ $0 }) + others.map(\.payment) {
@@ -85,7 +93,8 @@ struct DoubleDesk {
             }
         }
         for (id, row) in changed where breaks[row.payment] != nil { changed[id]?.state = .named }
-        let found = breaks.values.sorted { $0.id < $1.id }.map(MoneyRow.break)
+        let all = Array(breaks.values) + Array(cancels.values)
+        let found = all.sorted { $0.id < $1.id }.map(MoneyRow.break)
         let facts = changed.values.sorted { $0.id < $1.id }.map(\.fact)
         guard !facts.isEmpty else { return false }
         return await shard.proposeCertainly(facts + (found.isEmpty ? [] : [.stored(found)]))
@@ -101,9 +110,23 @@ struct DoubleDesk {
             }
             found += await rows(
                 of: WatchedCharge.list(of: side, row.likeness), ranks: ranks,
-                limit: row.side == .later ? AggregateQuery.limitMax : Self.pageSize)
+                limit: row.side == .lost ? Self.pageSize : AggregateQuery.limitMax)
         }
         return found
+    }
+
+    /// The break of an adopted charge that may be of a canceled payment, if it is new.
+    private func charge(_ id: PaymentID, ofCanceled other: PaymentID) async -> ClearingBreak? {
+        guard id != other, shard.holds(id.stem.slot), let lost = await replica.payment(id),
+            lost.hasPayersMoney, await replica.payment(other)?.merchant == lost.merchant,
+            await replica.clearingBreak("\(id):canceled") == nil
+        else { return nil }
+        return ClearingBreak(
+            id: "\(id):canceled", kind: .unproven, source: lost.attempts.last?.trace.link ?? "",
+            subject: "\(id)",
+            detail: "it may be the charge of the deferred payment \(other), which was canceled "
+                + "after the restore: ask the shop whether to refund it",
+            since: shard.clock.now(isLive: lost.isLive))
     }
 
     /// Nil where one cluster has made both charges, and so has known the key of the first.
@@ -153,7 +176,7 @@ struct DoubleDesk {
             guard found.kind != .double, let payment = await replica.payment(id),
                 payment.attempts.last.map({ $0.created < doubt.end }) == true,
                 payment.effects.contains(where: {
-                    $0.trace.transmittedAt >= doubt.firstEnd
+                    $0.trace.transmittedAt >= doubt.oldestEnd
                         && payment.movement(of: $0) == money.minorUnits
                 })
             else { return }

@@ -385,7 +385,7 @@ struct LostMoney {
                 since: shard.clock.now(isLive: payment.isLive))
             facts.append(.stored([.break(found)]))
         }
-        for (place, amount) in clearing.doubles(since: doubt.firstEnd).enumerated() {
+        for (place, amount) in clearing.doubles(since: doubt.oldestEnd).enumerated() {
             let money = Money(minorUnits: amount, currency: payment.terms.amount.currency)
             let found = ClearingBreak(
                 id: "\(payment.id):double-\(payment.version)-\(place)", kind: .double,
@@ -413,17 +413,24 @@ struct LostMoney {
         let facts = try? await clerk.facts(
             ofPayout: line, at: bank.name, among: merchants, time: doubt.time())
         for (place, fact) in (facts ?? []).enumerated() {
-            let named = place == 0 && known == nil ? await double(of: fact, doubt) : []
+            var named: [ShardEvent] = []
+            if place == 0, known == nil, case .recordChanged(.money(.payout(let lost)), _) = fact {
+                named = await double(of: lost, doubt)
+                let now = shard.clock.now(isLive: doubt.isLive)
+                if let found = doubt.ownerBreak(of: lost.terms, by: line, at: now) {
+                    named.append(.stored([.break(found)]))
+                }
+            }
             guard await shard.proposeCertainly([fact] + named) else { throw .tooEarly }
         }
     }
 
     /// The break of a lost payout whose merchant was paid again without it.
-    private func double(of fact: ShardEvent, _ doubt: Doubt) async -> [ShardEvent] {
-        guard case .recordChanged(.money(.payout(let lost)), _) = fact else { return [] }
+    private func double(of lost: Payout, _ doubt: Doubt) async -> [ShardEvent] {
+        let since = max(doubt.oldestEnd, min(doubt.firstEnd, lost.terms.created))
         let query = AggregateQuery(
             group: shard.group, kind: .payout, owner: lost.terms.owner.listText,
-            createdFrom: doubt.firstEnd.milliseconds, limit: 100)
+            createdFrom: since.milliseconds, limit: 100)
         for case .record(.money(.payout(let later))) in await replica.list(query)
         where later.terms.amount.currency == lost.terms.amount.currency
             && later.status != .canceled && later.status != .failed

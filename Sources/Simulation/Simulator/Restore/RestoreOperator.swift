@@ -55,6 +55,11 @@ final class RestoreOperator {
             _ = try desk.operate { try await MoneyOperations($0).ask(.resolve(id: id, note: "")) }
             return "refund_was_repeated"
         }
+        // These only ask for a look at adopted money, which the checks take.
+        if id.hasSuffix(":canceled") || id.hasSuffix(":owner") {
+            _ = try desk.operate { try await MoneyOperations($0).ask(.resolve(id: id, note: "")) }
+            return "adoption_confirmed"
+        }
         if commands.contains(.adopt), let amount = found.difference?.minorUnits,
             let order = book.orders.first(where: { $0.has(amount: amount) })
         {
