@@ -7,6 +7,7 @@ import stripe
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
 from test_deferral import opt_in, outcome
+from test_restore_window import adopt_line
 
 pytestmark = pytest.mark.long
 
@@ -188,4 +189,24 @@ def test_a_deferral_that_an_adopted_charge_resembles_waits_for_an_operator(site:
     assert copy.v1.payment_intents.retrieve(sale.id).status == "processing"
     must("settlement", "fail", name, "--note", "it is the adopted one", *copy.asked)
     assert outcome(copy.v1, sale.id).cancellation_reason == "duplicate"
+    assert len(site.journal.movements(4321)) == 1
+
+
+def test_the_lost_charge_of_a_deferral_that_an_operator_has_failed_is_named(site: Site) -> None:
+    original = SiteCluster(site).start()
+    opt_in(original.base, original.key)
+    must("links", "drain", "acquirer", *original.asked)
+    sale, backup = original.pay(4321), original.back_up()
+    with site.without_archive():
+        must("links", "undrain", "acquirer", *original.asked)
+        assert outcome(original.v1, sale.id).status == "succeeded"
+        original.kill(*original.names)
+
+    copy = SiteCluster(site, like=original).restore("--backup", backup)
+    adopt(copy)
+    must("clock", "advance", "2d", *copy.asked)
+    eventually(lambda: all(it.get("closed_by") for it in must("backup", "window", *copy.asked)))
+    must("settlement", "fail", f"{sale.id}:restored", "--note", "not wanted", *copy.asked)
+    adopt_line(copy, 4321)
+    eventually(lambda: any(it.endswith(":canceled") for it in breaks(copy)), within=60)
     assert len(site.journal.movements(4321)) == 1

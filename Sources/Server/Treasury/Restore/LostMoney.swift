@@ -369,11 +369,10 @@ struct LostMoney {
     /// refuse repetitions, and the breaks of captures and refunds that were made twice.
     func consequences(of clearing: PaymentClearing) async -> [ShardEvent] {
         let payment = clearing.payment
-        guard !clearing.events.isEmpty, let attempt = payment.attempts.last,
-            let doubt = shard.window.newest(isLive: payment.isLive)
+        guard !clearing.events.isEmpty, let doubt = shard.window.newest(isLive: payment.isLive)
         else { return [] }
         var facts = await WatchedCharge.facts(from: clearing.original, to: payment, in: shard)
-        guard attempt.created < doubt.end else { return facts }
+        guard let attempt = payment.attempts.last, attempt.created < doubt.end else { return facts }
         skipTraces(of: payment)
         facts += clerk.requests(behind: clearing.events, of: payment)
         for refund in clearing.refundsTakenAsLost {
