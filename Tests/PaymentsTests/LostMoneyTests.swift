@@ -408,6 +408,39 @@ private struct Copy {
         #expect(copy.payment.amountReceived + credit.amount.minorUnits == 1000)
     }
 
+    @Test("a listed refund ends behind an open one, or counts as one that waits for a window")
+    func listedRefund() throws {
+        let id = Fixture.stem.text
+        func record(_ kind: BookLine.Kind, _ units: Int64, _ sequence: String) throws
+            -> ProcessorRecord
+        {
+            let names = "\(id.suffix(5))\(id.prefix(12))\(Fixture.merchant.stem.text)"
+            let line = BookLine(
+                kind, reference: ProcessorReference("00700000000K\(sequence)\(names)"),
+                id: "id_\(sequence)",
+                net: BookAmount(units, "usd"), attemptID: "pi_1")
+            let source = BookSource(link: "east", merchant: nil)
+            return try #require(ProcessorRecord.all(in: [line], of: source).first)
+        }
+        var copy = Copy(.automatic)
+        let sale = try record(.capture, 1000, "00000000K")
+        var lost = try LostPayment(
+            sale, of: Copy.owner, beside: [], at: Fixture.start, in: copy.walk.context,
+            random: SeededSource(seed: 1))
+        try lost.adopt(sale)
+        copy.walk.payment = lost.clearing.payment
+        try copy.refund(200)
+
+        var first = PaymentClearing(copy.payment, in: copy.walk.context)
+        try first.adopt(record(.refund, -100, "00000000M"))
+        #expect(first.payment.refunds.count == 2 && first.payment.unansweredRefunds == [0])
+
+        var second = copy.clearing
+        try second.adopt(record(.refund, -200, "00000000M"))
+        #expect(second.payment.refunds.count == 1 && second.payment.unansweredRefunds == [])
+        #expect(second.breaksOfRepeatedRefunds.map(\.id) == ["\(Fixture.payment):repeated-0"])
+    }
+
     @Test("a merchant's forged reference reaches neither another's payment nor the sequences")
     func forgedReference() throws {
         let (walk, id) = (Walk(.automatic), Fixture.stem.text)

@@ -216,7 +216,7 @@ extension PaymentClearing {
                 && !(adopts && before.hasFailedUnpaid(refund))
         }
         // A return's line proves that the refund had been paid.
-        return try confirm(told, attempt, wasPaid: true)
+        return try confirm(told, attempt, wasPaid: true, isListed: isListed)
     }
 
     /// A notice with the reference of our refund, and an id that this does not have.
@@ -244,13 +244,17 @@ extension PaymentClearing {
     }
 
     @discardableResult
-    private mutating func confirm(_ told: ToldRefund, _ attempt: Attempt, wasPaid: Bool = false)
-        throws(LineFault) -> Int
-    {
+    private mutating func confirm(
+        _ told: ToldRefund, _ attempt: Attempt, wasPaid: Bool = false, isListed: Bool = false
+    ) throws(LineFault) -> Int {
         // A refund proves its capture, whose notice may be lost.
         if adopts, attempt.captured > 0, attempt.isCalled(told.attemptID) { try confirmCharge() }
-        // A refund behind an open effect was never sent.
-        let open = [payment.nextEffect].compactMap { $0 } + waitingRefunds
+        // A refund behind an open effect was never sent, unless a restore has lost that one's end.
+        let isRestored =
+            isListed && context.clusterVersion.supports(.laterMoney)
+            || window.newest(isLive: payment.isLive).map { attempt.created < $0.end } == true
+        let open =
+            isRestored ? payment.effects.filter(\.isOpen) : [payment.nextEffect].compactMap { $0 }
         let refund =
             if let found = try find(told, attempt) { found } else { try adopt(told, attempt) }
         guard refund.amount == told.amount else {

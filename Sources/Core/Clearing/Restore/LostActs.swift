@@ -140,6 +140,17 @@ extension PaymentClearing {
         }
     }
 
+    public var breaksOfRepeatedRefunds: [ClearingBreak] {
+        refundsTakenAsLost.map { refund in
+            ClearingBreak(
+                id: "\(payment.id):repeated-\(refund.number)", kind: .unproven,
+                source: refund.trace.link, subject: "\(payment.id)",
+                detail: "a refund of \(refund.amount) \(payment.terms.amount.currency.code) counts "
+                    + "as the one from before the restore: ask the shop whether it meant a second",
+                since: context.now)
+        }
+    }
+
     /// The captures and refunds that the events have adopted, although the payment has ordered the
     /// same again since this time. Refunds are negative.
     public func doubles(since opening: Timestamp) -> [Int64] {

@@ -136,6 +136,8 @@ extension Adopter {
         let records = all.filter { $0.source.merchant == nil || !hasWindow }
         var (count, conflicts, facts) = (0, [String](), [ShardEvent]())
         var salts: Set<String> = []
+        // An earlier copy may have died with refunds that waited for its window.
+        let window = await replica.windowOfDoubt()
         for (place, record) in records.enumerated() {
             // Two attempts of one payment have two records, whose references end alike.
             if !salts.insert(record.reference.salt).inserted, !facts.isEmpty {
@@ -147,7 +149,7 @@ extension Adopter {
                 if records[..<place].last?.reference.attempt == record.reference.attempt {
                     throw ClearingError("another payment has this reference")
                 }
-                let more = try await adopt(record)
+                let more = try await adopt(record, in: window)
                 facts += more
                 count += more.isEmpty ? 0 : 1
             } catch { conflicts.append("\(record.source) \(record.reference.attempt): \(error)") }
@@ -159,7 +161,9 @@ extension Adopter {
         return .done(count: UInt64(count), conflicts: conflicts)
     }
 
-    private func adopt(_ record: ProcessorRecord) async throws(ClearingError) -> [ShardEvent] {
+    private func adopt(_ record: ProcessorRecord, in window: WindowOfDoubt)
+        async throws(ClearingError) -> [ShardEvent]
+    {
         guard let link = shard.routing.links?.options(of: record.source.link) else {
             throw ClearingError("there is no such link")
         }
@@ -171,7 +175,10 @@ extension Adopter {
         else { throw ClearingError("its merchant is unknown") }
         let context = await clerk.context(of: merchant, at: link)
         if let known {
-            return clerk.facts(of: try record.events(adopting: known, in: context))
+            var clearing = PaymentClearing(known, in: context, window: window)
+            try clearing.adopt(record)
+            return clerk.facts(of: (clearing.payment, clearing.events))
+                + clearing.breaksOfRepeatedRefunds.map { .stored([.break($0)]) }
         }
         let owner = MerchantMode(merchant: merchant, isLive: link.isLive)
         if record.payment(of: merchant) != nil, context.clusterVersion.supports(.derivedKeys) {

@@ -375,15 +375,7 @@ struct LostMoney {
         guard let attempt = payment.attempts.last, attempt.created < doubt.end else { return facts }
         skipTraces(of: payment)
         facts += clerk.requests(behind: clearing.events, of: payment)
-        for refund in clearing.refundsTakenAsLost {
-            let found = ClearingBreak(
-                id: "\(payment.id):repeated-\(refund.number)", kind: .unproven,
-                source: attempt.trace.link, subject: "\(payment.id)",
-                detail: "a refund of \(refund.amount) \(payment.terms.amount.currency.code) counts "
-                    + "as the one from before the restore: ask the shop whether it meant a second",
-                since: shard.clock.now(isLive: payment.isLive))
-            facts.append(.stored([.break(found)]))
-        }
+        facts += clearing.breaksOfRepeatedRefunds.map { .stored([.break($0)]) }
         for (place, amount) in clearing.doubles(since: doubt.oldestEnd).enumerated() {
             let money = Money(minorUnits: amount, currency: payment.terms.amount.currency)
             let found = ClearingBreak(
