@@ -22,11 +22,15 @@ struct RestoreChecks {
     }
 
     private func fault(of order: OrderBook.Order) -> String? {
-        let charges = money.journaled.filter {
-            $0.attempt != nil && $0.captured > 0 && order.has(amount: $0.lines[0].amount)
-        }
         let payments = money.payments.filter {
             order.has(amount: $0.payment.terms.amount.minorUnits)
+        }
+        // A payer may pay a code that the bank has closed unpaid, and rightly gets that back.
+        let late = payments.filter { $0.theirs.contains { $0.count(.cancel) > 0 } }
+            .flatMap(\.payment.surpluses).map(\.credit.id)
+        let charges = money.journaled.filter {
+            $0.attempt != nil && $0.captured > 0 && order.has(amount: $0.lines[0].amount)
+                && !(late.contains($0.id) && $0.refunded == $0.captured)
         }
         return fault(of: order, charges, payments).map {
             "\($0): the order of \(order.amount), told as \(order.payments), has "
@@ -56,9 +60,11 @@ struct RestoreChecks {
         return payments.contains(where: isFailedByGuess) ? "P1 paid, and shown as failed" : nil
     }
 
-    /// A retry whose own message to the host was reversed has rightly failed.
+    /// A retry has rightly failed if its own message to the host was reversed, or if its request
+    /// for a new code or prompt never reached the processor.
     private func isFailedByGuess(_ one: PaymentComparison) -> Bool {
         guard one.payment.statusName == .requiresPaymentMethod else { return false }
+        if one.payment.attempts.last?.isRegional == true, one.theirs.isEmpty { return false }
         guard let last = one.payment.attempts.last, case .reversed = last.state else { return true }
         return last.arrangement != nil
     }
