@@ -68,6 +68,11 @@ final class RestoreOperator {
         if HeldOrder(breakID: id) != nil, book.canceled.contains(found.subject) {
             return try end(id, .fail, as: "lost_cancel_repeated")
         }
+        if try isRefundWithoutKey(found) {
+            // A refund that can still be sent goes within the outbox's longest pause.
+            try gateway.world.run(for: .seconds(6))
+            return try isRefundWithoutKey(found) ? end(id, .fail, as: "refund_outlived_key") : nil
+        }
         let isFailed =
             switch HeldOrder(breakID: id) {
             case .deferral?: try !isUnknown(found)
@@ -91,6 +96,22 @@ final class RestoreOperator {
         try GatewaySnapshot.read(gateway).payments.contains {
             ($0.id == found.twin || "\($0.id)" == found.subject) && $0.statusName == .canceled
         }
+    }
+
+    /// Whether Adyen lacks a refund that has waited for a window. If an earlier leader may have sent
+    /// it, it is not sent once its key has expired.
+    private func isRefundWithoutKey(_ found: ClearingBreak) throws -> Bool {
+        guard found.source == "adyen", found.id.contains(":unconfirmed-"), try doubts().isEmpty,
+            let payment = try GatewaySnapshot.read(gateway).payments.first(where: {
+                "\($0.id)" == found.subject
+            }),
+            let effect = payment.nextEffect, effect.state == .open,
+            case .refund(let number) = effect.kind,
+            found.id == "\(payment.id):unconfirmed-\(number)"
+        else { return false }
+        return !others.processors.flatMap(JournaledPayment.all(at:))
+            .filter { $0.attempt == payment.attempts.last?.trace.reference }.flatMap(\.lines)
+            .contains { $0.kind == .refund && $0.amount == payment.refunds[number].amount }
     }
 
     /// Whether the bank has no such order, or no counterpart has money of the payment's order.
