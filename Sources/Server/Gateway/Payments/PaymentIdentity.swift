@@ -101,6 +101,14 @@ extension ShardGateway {
         return await replica.payment(payment.id.standIn)?.standsIn(for: payment) ?? false
     }
 
+    /// Whether a step fails a retry whose order is paid. Its shop would charge the payer again.
+    nonisolated func failsBesideStandIn(from old: Payment, to new: Payment) async -> Bool {
+        guard new.statusName == .requiresPaymentMethod, old.statusName != new.statusName else {
+            return false
+        }
+        return await hasStandIn(for: new)
+    }
+
     /// Whether a key that the last restore has lost would still be kept. Loop only.
     nonisolated var wasRestoredLately: Bool {
         onLoop { $0.openedAt }.map {

@@ -403,6 +403,9 @@ package actor TransactionActor: LoopActor {
                 after.mustEvolve(event)
             }
         }
+        if await shard.failsBesideStandIn(from: payment, to: after) {
+            events += await decide(.answer(PaymentInput(.cancel(reason: .duplicate))), on: &after)
+        }
         let resolved = pendingCommands.filter { $0.awaited.reference(in: after) != nil }
         var facts: [ShardEvent] = []
         if !events.isEmpty {
