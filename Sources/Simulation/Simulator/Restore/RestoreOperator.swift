@@ -98,8 +98,8 @@ final class RestoreOperator {
         }
     }
 
-    /// Whether Adyen lacks a refund that has waited for a window. If an earlier leader may have sent
-    /// it, it is not sent once its key has expired.
+    /// Whether Adyen lacks a refund that has waited for a window. If an earlier leader may have
+    /// sent it, it is not sent once its key has expired.
     private func isRefundWithoutKey(_ found: ClearingBreak) throws -> Bool {
         guard found.source == "adyen", found.id.contains(":unconfirmed-"), try doubts().isEmpty,
             let payment = try GatewaySnapshot.read(gateway).payments.first(where: {
