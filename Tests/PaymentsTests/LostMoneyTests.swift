@@ -117,6 +117,10 @@ private struct Copy {
         late.walk.now = Copy.opening.advanced(byMilliseconds: CivilDay.milliseconds)
         try late.refund(300)
         #expect(!late.doubt.mayHaveRepeated(row, of: late.payment))
+        var early = Copy(.automatic)
+        early.walk.now = Copy.opening.advanced(byMilliseconds: -1)
+        try early.refund(300)
+        #expect(early.doubt.mayHaveRepeated(row, of: early.payment))
     }
 
     @Test("a host's line that is too late to be adopted is a break with its difference")
@@ -233,6 +237,9 @@ private struct Copy {
         let (lost, again, other) = try (payout(111, isAdopted: true), payout(111), payout(121))
         #expect(again.mayRepeat(lost) && !other.mayRepeat(lost))
         #expect(!lost.mayRepeat(again) && !lost.mayRepeat(lost))
+        let second = try payout(111, isAdopted: true)
+        let found = second.double(of: lost, at: Fixture.start, in: SupportedVersions.current.newest)
+        #expect(found?.id == "\(second.id):double")
     }
 
     @Test("a second restore explains the first one's lines, however far the test clock has moved")
@@ -498,6 +505,8 @@ private struct Copy {
         #expect(after(gone, twin: kept)?.resolution == "refunded")
         let open = try #require(after(third, twin: gone))
         #expect(open.twin == kept && open.resolution == nil)
+        let heir = try #require(after(gone, twin: third))
+        #expect(heir.subject == "\(kept)" && heir.twin == third && heir.resolution == nil)
         #expect(after(third, twin: kept) == nil)
         #expect(after(kept, twin: third) == nil)
     }

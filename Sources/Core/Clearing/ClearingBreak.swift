@@ -22,7 +22,7 @@ public struct ClearingBreak: Hashable, Sendable {
     public var kind: Kind
     public let source: String
     /// The payment, the payout, or the reference that names none.
-    public let subject: String
+    public private(set) var subject: String
     public private(set) var detail: String
     /// By the clock of the source's mode.
     public let since: Timestamp
@@ -66,8 +66,8 @@ public struct ClearingBreak: Hashable, Sendable {
         (kind, detail) = (.double, "\(detail); \(reason)")
     }
 
-    /// This open break after another has given one of two equal charges back. A break of the same
-    /// two ends with it; one of a third charge gets the kept one as its twin. Nil for any other.
+    /// This open break after one of two equal charges has lost its money. A break of the same two
+    /// ends with it; one with a third charge names the kept one instead. Nil for any other.
     public func after(refunding gone: PaymentID, keeping kept: PaymentID, resolution: String)
         -> ClearingBreak?
     {
@@ -77,10 +77,16 @@ public struct ClearingBreak: Hashable, Sendable {
             next.resolution = resolution
         } else if twin == gone, HeldOrder(breakID: id) == nil {
             next.twin = kept
-            next.markDouble("\(gone) has been refunded as a double of \(kept)")
+        } else if own == gone, isOfTwoCharges {
+            next.subject = "\(kept)"
+        }
+        if next.twin != twin || next.subject != subject {
+            next.markDouble("\(gone) has no money left, and \(kept) takes its place")
         }
         return next == self ? nil : next
     }
+
+    public var isOfTwoCharges: Bool { twin != nil && id.hasSuffix(":double") }
 
     /// The detail for a capture, or with a negative amount a refund, that was made twice.
     public static func text(ofRepeated money: Money) -> String {

@@ -159,9 +159,10 @@ package actor Treasury: AnsweringService, TreasuryRole {
                 guard var found = await treasury.replica.clearingBreak(id) else {
                     return .breaks([])
                 }
+                let others = await DoubleDesk(treasury: treasury).breaks(after: found, note: note)
                 found.resolution = found.resolution ?? note
                 treasury.wake()
-                return await treasury.store([.break(found)]) ? .breaks([found]) : nil
+                return await treasury.store([.break(found)] + others) ? .breaks([found]) : nil
             }
         case .correct(let payment, let note):
             return await inLane { await $0.correct(payment, note: note) }

@@ -214,7 +214,8 @@ extension Payment {
 
 extension Doubt {
     /// Whether a mapped row that equals an earlier file's may be a second movement all the same: a
-    /// lost act and its repetition have equal rows if both fall on one day.
+    /// lost act and its repetition have equal rows if both fall on one day. So have a settled
+    /// act and an open one that the original has sent.
     public func mayHaveRepeated(_ row: AcquirerLine, of payment: Payment) -> Bool {
         guard row.kind == .sale || row.kind == .refund, let day = row.day, day <= lastDay,
             let attempt = payment.attempts.last, attempt.created < end
@@ -224,8 +225,8 @@ extension Doubt {
         let limit = min(
             end.advanced(byMilliseconds: CivilDay.milliseconds), day.advanced(by: 2).start)
         return payment.effects.contains {
-            payment.movement(of: $0) == amount && $0.trace.transmittedAt >= oldestEnd
-                && $0.trace.transmittedAt < limit
+            payment.movement(of: $0) == amount && $0.trace.transmittedAt < limit
+                && ($0.trace.transmittedAt >= oldestEnd || $0.isOpen)
         }
     }
 }

@@ -62,11 +62,14 @@ public struct WatchedCharge: Hashable, Sendable {
         "\(side.rawValue) \(likeness)"
     }
 
+    /// The lost charges of its amount that have a break. A third charge may still repeat them.
+    public var namedList: String { "named \(likeness)" }
+
     public var list: String {
         switch state {
         case .unchecked: Self.uncheckedList
         case .listed: Self.list(of: side, likeness)
-        case .named: ""
+        case .named: namedList
         }
     }
 
@@ -123,5 +126,17 @@ extension Payout {
     public func mayRepeat(_ lost: Payout) -> Bool {
         id != lost.id && terms.amount == lost.terms.amount && lost.status != .failed
             && lost.metadata.contains { $0.key == "sunny_adopted" }
+    }
+
+    /// Its break if it may repeat that payout.
+    public func double(of lost: Payout, at now: Timestamp, in version: ClusterVersion)
+        -> ClearingBreak?
+    {
+        guard version.supports(.windowOfDoubt), mayRepeat(lost) else { return nil }
+        return ClearingBreak(
+            id: "\(id):double", kind: .double, source: terms.bank, subject: "\(id)",
+            detail: "it has the amount of \(lost.id), which was paid before the restore: "
+                + "ask the merchant whether it meant a second", since: now
+        ).with(.noted(terms.amount), in: version)
     }
 }

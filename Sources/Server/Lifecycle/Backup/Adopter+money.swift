@@ -294,7 +294,26 @@ extension Adopter {
     /// The balance follows once the acquirers' files are read again.
     private func adopt(_ order: BankOrder) async throws -> Bool {
         let facts = try await clerk.facts(ofPayout: order.line, at: order.bank, among: merchants)
-        for fact in facts { try await shard.commit([fact]) }
+        // Only a new payout has two facts.
+        var named = facts.count > 1 ? await double(of: facts[0]) : []
+        for fact in facts {
+            try await shard.commit([fact] + named)
+            named = []
+        }
         return !facts.isEmpty
+    }
+
+    /// Two restores may have lost a payout and its repetition.
+    private func double(of fact: ShardEvent) async -> [ShardEvent] {
+        guard case .recordChanged(.money(.payout(let new)), _) = fact else { return [] }
+        let query = AggregateQuery(
+            group: shard.group, kind: .payout, owner: new.terms.owner.listText, limit: 100)
+        let now = shard.clock.now(isLive: new.terms.owner.isLive)
+        for case .record(.money(.payout(let lost))) in await replica.list(query) {
+            if let found = new.double(of: lost, at: now, in: shard.host.clusterVersion) {
+                return [.stored([.break(found)])]
+            }
+        }
+        return []
     }
 }

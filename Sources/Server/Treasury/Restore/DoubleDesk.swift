@@ -111,6 +111,7 @@ struct DoubleDesk {
             found += await rows(
                 of: WatchedCharge.list(of: side, row.likeness), ranks: ranks,
                 limit: row.side == .lost ? Self.pageSize : AggregateQuery.limitMax)
+            if side == .lost { found += await rows(of: row.namedList, ranks: ranks) }
         }
         return found
     }
@@ -151,13 +152,20 @@ struct DoubleDesk {
             lost.merchant == twin.merchant, let first = lost.attempts.last,
             let second = twin.attempts.last,
             isExact || second.created >= first.created
-                || second.trace.sequence > first.trace.sequence,
-            await replica.clearingBreak("\(id):double").map({ isExact && $0.twin != other }) ?? true
+                || second.trace.sequence > first.trace.sequence
         else { return nil }
+        var name = "\(id):double"
+        if let old = await replica.clearingBreak(name), !isExact || old.twin == other {
+            // The first twin has lost its money, and lends its name to the third charge's break.
+            guard let gone = old.twin, await replica.payment(gone)?.hasPayersMoney == false,
+                await replica.clearingBreak("\(gone):double") == nil
+            else { return nil }
+            name = "\(gone):double"
+        }
         let hasDigits = first.method.instrument.lastFour != "0000"
         let sign = isExact ? "request" : hasDigits ? "amount and card digits" : "amount"
         var found = ClearingBreak(
-            id: "\(id):double", kind: .double, source: first.trace.link, subject: "\(id)",
+            id: name, kind: .double, source: first.trace.link, subject: "\(id)",
             detail: "it was charged before the restore, and \(other) after it, "
                 + "with the same \(sign)",
             since: shard.clock.now(isLive: lost.isLive))
@@ -235,15 +243,29 @@ struct DoubleDesk {
             if let line = open.line, line.isRefund { await review(open, line) }
         }
         return await inLane {
-            await refund(id, beside: other, note: note, isTrial: isTrial)
+            let name = found.isOfTwoCharges ? found.id : "\(id):double"
+            return await refund(id, beside: other, under: name, note: note, isTrial: isTrial)
+        }
+    }
+
+    /// The other breaks that change when a double is resolved whose one half has lost its money, as
+    /// a hold does that expires. In the lane.
+    func breaks(after found: ClearingBreak, note: String) async -> [MoneyRow] {
+        guard found.resolution == nil, found.isOfTwoCharges, let id = PaymentID(found.subject),
+            let twin = found.twin, let isKept = await replica.payment(id)?.hasPayersMoney,
+            await replica.payment(twin)?.hasPayersMoney == !isKept
+        else { return [] }
+        let (gone, kept) = isKept ? (twin, id) : (id, twin)
+        return await replica.openBreaks().filter { $0.id != found.id }.compactMap {
+            $0.after(refunding: gone, keeping: kept, resolution: note).map(MoneyRow.break)
         }
     }
 
     /// In the lane.
-    private func refund(_ id: PaymentID, beside other: PaymentID, note: String, isTrial: Bool) async
-        -> BreakAnswer?
-    {
-        var stored = await replica.clearingBreak("\(id):double")
+    private func refund(
+        _ id: PaymentID, beside other: PaymentID, under name: String, note: String, isTrial: Bool
+    ) async -> BreakAnswer? {
+        var stored = await replica.clearingBreak(name)
         if stored == nil { stored = await double(id, other, isExact: false) }
         if let text = stored?.resolution, text.hasPrefix(Self.refunded) { return .done(text) }
         guard var found = stored, let lost = await replica.payment(id), lost.hasPayersMoney,

@@ -450,16 +450,11 @@ struct LostMoney {
     private func double(repeating payout: Payout, _ doubt: Doubt) async -> [ShardEvent] {
         let query = AggregateQuery(
             group: shard.group, kind: .payout, owner: payout.terms.owner.listText, limit: 100)
-        for case .record(.money(.payout(let lost))) in await replica.list(query)
-        where payout.mayRepeat(lost) {
-            let found = ClearingBreak(
-                id: "\(payout.id):double", kind: .double, source: doubt.source,
-                subject: "\(payout.id)",
-                detail: "it has the amount of \(lost.id), which was paid before the restore: "
-                    + "ask the merchant whether it meant a second",
-                since: shard.clock.now(isLive: doubt.isLive))
-            let money = BreakMoney.noted(payout.terms.amount)
-            return [.stored([.break(found.with(money, in: shard.host.clusterVersion))])]
+        let now = shard.clock.now(isLive: doubt.isLive)
+        for case .record(.money(.payout(let lost))) in await replica.list(query) {
+            if let found = payout.double(of: lost, at: now, in: shard.host.clusterVersion) {
+                return [.stored([.break(found)])]
+            }
         }
         return []
     }

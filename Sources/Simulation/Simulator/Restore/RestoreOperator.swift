@@ -34,7 +34,10 @@ final class RestoreOperator {
     func endBreaks() throws -> Bool {
         let count = cases.count
         for found in try others.openBreaks() {
-            if let name = try end(found) { cases.append(name) }
+            // The end of one double changes the others of its order.
+            let current =
+                try found.isOfTwoCharges ? others.openBreaks().first { $0.id == found.id } : found
+            if let current, let name = try end(current) { cases.append(name) }
         }
         return cases.count > count
     }
