@@ -109,7 +109,8 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     (tmp_path / HOST_FOLDER[1:] / "clock").write_text(f"{2 * 86_400_000}\n")
     operator = "export SUNNY_OPERATOR=$PWD/copy/anna SUNNY_ADMIN=127.0.0.1:8081\n"
     printed = network.run(operator + commands("restore.md", "The next day"), after)
-    assert "No break in the files so far.\n" in printed
+    assert "2099 eur are booked to pi_" in printed
+    assert "No break. The sums differ by operators' bookings.\n" in printed
     assert received() == [1099, 2099]
 
 

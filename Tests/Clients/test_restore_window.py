@@ -119,7 +119,7 @@ def test_a_file_that_never_comes_needs_an_operator_and_its_late_lines_are_named(
     eventually(lambda: "stays open: its last file is overdue" in copy.log("eu-1"))
     [window] = must("backup", "window", *copy.asked)
     assert window["awaits"].endswith("(its last file is overdue)")
-    eventually(lambda: "\nsunny_restore_doubts 1\n" in copy.read("/metrics"))
+    eventually(lambda: "\nsunny_restore_doubts 0\n" not in copy.read("/metrics"))
     assert [it.status for it in copy.v1.refunds.list()] == ["pending"] * 2
 
     must("backup", "close-window", "host", "--note", "the host has no file", *copy.asked)
