@@ -3,7 +3,6 @@
 import time
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
 import pytest
 import stripe
@@ -104,7 +103,7 @@ def test_a_file_that_never_comes_needs_an_operator_and_its_late_lines_are_named(
     link = {"name": "host", "mode": "test", "address": f"127.0.0.1:{site.port}"}
     link |= {"echo_interval": "500ms", "quiet_period": "1s", "folder": str(inbox.parent)}
     original = SiteCluster(site, links=[link | {"settlement": mapping}], banks=None).start()
-    sales = [original.pay(5000, expand=["latest_charge"]) for _ in range(2)]
+    sales = [original.pay(amount) for amount in (5000, 6000)]
 
     def refund(cluster: SiteCluster) -> list[str]:
         orders = [{"payment_intent": it.id, "amount": 100} for it in sales]
@@ -146,10 +145,9 @@ def test_a_file_that_never_comes_needs_an_operator_and_its_late_lines_are_named(
         }
 
     # The first payment's second row is of the window and adopted; the other's is too late for that.
-    charges: list[Any] = [it.latest_charge for it in sales]
-    references = [it.payment_method_details.card.acquirer_reference for it in charges]
+    references = [copy.journal.movement(it.amount)["rrn"] for it in sales]
     first, second = [f"Refund,{it},-1.00" for it in references]
-    deliver("a.csv", 20, *[f"Sale,{it},50.00" for it in references], first)
+    deliver("a.csv", 20, f"Sale,{references[0]},50.00", f"Sale,{references[1]},60.00", first)
     deliver("b.csv", 0, first, second)
     deliver("c.csv", 20, second)
     eventually(lambda: doubles() == {sales[0].id: (-100, None), sales[1].id: (-100, -100)})
