@@ -123,6 +123,18 @@ private struct Copy {
         #expect(early.doubt.mayHaveRepeated(row, of: early.payment))
     }
 
+    @Test("a refund's equal row may be a held refund of its link") func equalRowOfRefund() {
+        func found(_ kind: AcquirerLine.Kind) -> ClearingBreak {
+            ClearingBreak(
+                id: "east:1:1", kind: .duplicate, source: "east", subject: "-",
+                detail: "\(ClearingBreak.equalRow), so the \(kind.rawValue) of -300 usd",
+                since: Copy.opening)
+        }
+        #expect(found(.refund).mayBeRefund(at: "east"))
+        #expect(!found(.refund).mayBeRefund(at: "west"))
+        #expect(!found(.sale).mayBeRefund(at: "east"))
+    }
+
     @Test("a host's line that is too late to be adopted is a break with its difference")
     func lateLines() throws {
         var (refunded, captured, canceled) = (Copy(.automatic), Copy(.manual), Copy(.manual))

@@ -60,6 +60,12 @@ public struct RowTally: Hashable, Sendable {
 extension ClearingBreak {
     /// Begins the detail of the break of a row that was not counted, and may be a second movement.
     public static let equalRow = "an earlier file has an equal row"
+
+    /// Whether it is of a refund's row that was not counted. Such a break names no payment, and
+    /// its amount may include a fee, so it may be any refund of its link.
+    public func mayBeRefund(at link: String) -> Bool {
+        source == link && detail.hasPrefix("\(Self.equalRow), so the refund of ")
+    }
 }
 
 extension AcquirerLine {

@@ -44,6 +44,11 @@ struct HeldOrderDesk {
         {
             return "the original may have sent it over any link: see sunny backup window"
         }
+        if case .refund = order,
+            let row = await replica.openBreaks().first(where: { $0.mayBeRefund(at: found.source) })
+        {
+            return "the row of the break \(row.id) may be this refund: end that break first"
+        }
         guard shard.window[source]?.isOpen == true else { return nil }
         return "the original may have sent it: wait for the records of \(source), "
             + "see sunny backup window"

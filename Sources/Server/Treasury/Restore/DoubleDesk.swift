@@ -145,8 +145,9 @@ struct DoubleDesk {
     ///
     /// - Parameter isExact: whether the lost reference names the twin. Such a break replaces one
     ///   with another twin, which an operator may have resolved as a second purchase.
-    private func double(_ id: PaymentID, _ other: PaymentID, isExact: Bool) async -> ClearingBreak?
-    {
+    private func double(
+        _ id: PaymentID, _ other: PaymentID, isExact: Bool, under freeName: String? = nil
+    ) async -> ClearingBreak? {
         guard id != other, shard.holds(id.stem.slot), let lost = await replica.payment(id),
             let twin = await replica.payment(other), lost.hasPayersMoney, twin.hasPayersMoney,
             lost.merchant == twin.merchant, let first = lost.attempts.last,
@@ -154,7 +155,7 @@ struct DoubleDesk {
             isExact || second.created >= first.created
                 || second.trace.sequence > first.trace.sequence
         else { return nil }
-        var name = "\(id):double"
+        var name = freeName ?? "\(id):double"
         if let old = await replica.clearingBreak(name), !isExact || old.twin == other {
             // The first twin has lost its money, and lends its name to the third charge's break.
             guard let gone = old.twin, await replica.payment(gone)?.hasPayersMoney == false,
@@ -256,9 +257,33 @@ struct DoubleDesk {
             await replica.payment(twin)?.hasPayersMoney == !isKept
         else { return [] }
         let (gone, kept) = isKept ? (twin, id) : (id, twin)
-        return await replica.openBreaks().filter { $0.id != found.id }.compactMap {
-            $0.after(refunding: gone, keeping: kept, resolution: note).map(MoneyRow.break)
+        let others = await replica.openBreaks().filter { $0.id != found.id }
+        var changed = others.compactMap {
+            $0.after(refunding: gone, keeping: kept, resolution: note)
         }
+        let isNamed = (others + changed).contains {
+            $0.isOfTwoCharges && ($0.twin == id || $0.subject == found.subject)
+        }
+        if isKept, !isNamed, let next = await nextDouble(of: id, after: gone) {
+            changed.append(next)
+        }
+        return changed.map(MoneyRow.break)
+    }
+
+    /// The break with a further twin, which got none while the last one had its money.
+    private func nextDouble(of id: PaymentID, after gone: PaymentID) async -> ClearingBreak? {
+        let name = "\(gone):double"
+        guard await replica.clearingBreak(name) == nil, let lost = await replica.payment(id)
+        else { return nil }
+        let first = WatchedCharge(lost, .lost)
+        for row in [first, first.capture(of: lost)].compactMap({ $0 }) {
+            for other in await twins(of: row, on: .later, []) {
+                if let found = await double(id, other.payment, isExact: false, under: name) {
+                    return found
+                }
+            }
+        }
+        return nil
     }
 
     /// In the lane.
