@@ -30,6 +30,10 @@ final class RestoreOperator {
         return open
     }
 
+    func seesUnconfirmedPayout() throws -> Bool {
+        try others.openBreaks().contains { $0.kind == .missingWithThem && PayoutID($0.id) != nil }
+    }
+
     /// Returns whether there was anything to do.
     func endBreaks() throws -> Bool {
         let count = cases.count

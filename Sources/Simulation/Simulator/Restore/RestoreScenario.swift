@@ -295,6 +295,10 @@ private final class RestoreRun: @unchecked Sendable {
                 if found.isEmpty { return [] }
             }
             if doubts.isEmpty { try awaitMessages() }
+            // A payout's lost order is repeated after 20 seconds, however many days have passed.
+            if !found.isEmpty, try staff.seesUnconfirmedPayout() {
+                try world.run(for: .seconds(20))
+            }
             // The first round outlasts all holds, but for those of deferred payments that are sent
             // only when it has closed the window.
             let now = world.parameters.wallStart.advanced(
