@@ -37,6 +37,8 @@ SNAPSHOT_BYTES_OF_FILE = 5_370_000
 FILES_OF_MERCHANT = 190
 # More than the 64 MiB of log that a shard keeps in memory.
 LATER_FILE_COUNT = 16
+# The payments that the new leader has to answer, in seconds of the rate.
+LEADING_SECONDS = 10
 
 
 def post(cluster: MadeCluster, key: str, path: str, body: bytes, kind: str) -> int:
@@ -128,6 +130,14 @@ class Payments:
         for task in tasks:
             task.result()
 
+    def await_answers(self, phase: str, count: float) -> None:
+        self.phase = phase
+        while len(self.answers.get(phase, [])) < count:
+            time.sleep(0.1)
+
+    def failed_count(self) -> int:
+        return sum(status != 200 for answers in self.answers.values() for _, status in answers)
+
     def report(self) -> None:
         for phase, answers in self.answers.items():
             seconds = sorted(it for it, _ in answers)
@@ -215,7 +225,9 @@ def measure(folder: Path, gib: float, rate: float) -> None:
             # A checkpoint compacts the log meanwhile.
             time.sleep(12)
             transfer(cluster, payments)
+            payments.await_answers("after the learner leads", LEADING_SECONDS * rate)
         payments.report()
+        assert payments.failed_count() == 0, f"{payments.failed_count()} payments failed"
     finally:
         for name in cluster.names:
             lines = cluster.log(name).splitlines()

@@ -41,6 +41,39 @@ extension ShardHost {
         }
     }
 
+    /// A learner acknowledges entries only while it has at most so many to apply.
+    private static let learnerBacklogMax: LogIndex = 2048
+    /// A refused transfer pauses the shard for an election timeout, so a short backlog is accepted.
+    private static let successorBacklogMax: LogIndex = 16_384
+
+    /// A new leader serves nothing until it has applied its whole log.
+    var isTooFarBehindToLead: Bool { raft.commitIndex > appliedIndex + Self.successorBacklogMax }
+
+    /// Storing is much faster than applying, and the leader promotes a learner by its
+    /// acknowledgements. They wait only while applying goes on: a repair needs more of the log, and
+    /// a leader that has just promoted this member may need them to commit.
+    private var holdsAcknowledgements: Bool {
+        raft.commitIndex > appliedIndex + Self.learnerBacklogMax
+            && !raft.configuration.isVoter(node.seat.member)
+            && hasStoreRoom && keyMissingSince == nil && !snapshots.isInstalling
+    }
+
+    /// True when the message has to wait. Raft copes with a late one, and with the loss of the one
+    /// that it replaces.
+    func holdAcknowledgement(_ message: Message) -> Bool {
+        guard case .appendReply(let reply) = message.body, case .stored = reply.outcome,
+            holdsAcknowledgements
+        else { return false }
+        heldAcknowledgement = message
+        return true
+    }
+
+    func releaseAcknowledgement() {
+        guard let message = heldAcknowledgement, !holdsAcknowledgements else { return }
+        heldAcknowledgement = nil
+        send(message)
+    }
+
     /// Whether the log is kept for members that are away, within its bound. Every replica keeps it,
     /// as any of them may lead when they return.
     func isLogKept() -> Bool {

@@ -98,6 +98,8 @@ public actor ShardHost: LoopActor {
     /// Whether this replica has had everything that was committed before its start.
     var isCaughtUp = false
     var isCatchingUp = false
+    /// A learner's latest acknowledgement, while it has too much to apply.
+    var heldAcknowledgement: Message?
     var isStopped = false
     /// The stored state is damaged, and is being replaced.
     var isRepairing = false
@@ -300,6 +302,7 @@ public actor ShardHost: LoopActor {
             directives.removeAll(keepingCapacity: true)
             for directive in batch { perform(directive) }
         }
+        releaseAcknowledgement()
         if !isCatchingUp, !isStopped, isBehind { catchUp() }
         armTimer()
     }
@@ -309,7 +312,7 @@ public actor ShardHost: LoopActor {
         case .persist(let token, let hardState, let entries):
             persist(token, hardState, entries)
         case .send(let message):
-            send(message)
+            if !holdAcknowledgement(message) { send(message) }
         case .commit(let index):
             committedIndex = max(committedIndex, index)
             noteCommit()
@@ -413,6 +416,7 @@ extension ShardHost: GroupShell {
         case .snapshotOffer, .snapshotChunk: snapshots.offeredAt = loop.now
         case .snapshotReply(let id, let count): noteStored(count, of: id, at: message.from)
         case .append where isRepairing && raft.logByteCount > Self.repairLogByteCountMax: return
+        case .timeoutNow where isTooFarBehindToLead: return
         default: break
         }
         let reception = raft.onMessage(message, node.moment(), &directives)
