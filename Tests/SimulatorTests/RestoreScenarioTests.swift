@@ -22,8 +22,11 @@ import Testing
     }
 
     // A double's twin is a mere hold; the archive ends amid Stripe's preparation; a copy dies
-    // before it has archived its opening; a payout's order is lost on its way to the bank.
-    @Test("further seeds that have failed", .tags(.long), arguments: [39, 56, 61, 671] as [UInt64])
+    // before it has archived its opening; a payout's order is lost on its way to the bank; the
+    // retry of a host's lost sale finds all counterparts dark.
+    @Test(
+        "further seeds that have failed", .tags(.long),
+        arguments: [39, 56, 61, 671, 1590] as [UInt64])
     func regressions(seed: UInt64) throws {
         #expect(try RestoreScenario.run(seed: seed).violations == [])
     }

@@ -57,7 +57,15 @@ struct RestoreChecks {
         if Set(refunds).count < refunds.count { return "P2 refunded twice" }
         let shown = payments.flatMap(\.theirs).map(\.id)
         if !charges.allSatisfy({ shown.contains($0.id) }) { return "P1 no payment has the charge" }
-        return payments.contains(where: isFailedByGuess) ? "P1 paid, and shown as failed" : nil
+        return payments.contains { isFailedByGuess($0) && !isUnheardRetry($0, of: charges) }
+            ? "P1 paid, and shown as failed" : nil
+    }
+
+    /// Whether a payment began after a host had made the lost charges, and reached no counterpart.
+    /// A host's line names no payment, so nothing links the two.
+    private func isUnheardRetry(_ one: PaymentComparison, of charges: [JournaledPayment]) -> Bool {
+        guard one.theirs.isEmpty, let first = one.payment.attempts.first else { return false }
+        return charges.allSatisfy { $0.kind == nil && ($0.attempt ?? "") < first.trace.reference }
     }
 
     /// A retry has rightly failed if its own message to the host was reversed, or if its request
