@@ -242,7 +242,7 @@ struct DoubtTests {
     @Test("a mapped file tells each of its batches once") func mappedBatches() throws {
         var mapping = SettlementMapping.plain
         mapping.columns[.batch] = ["Batch"]
-        let rows = ["7", "08", "7"].map { "Fee;;2026-12-01;;;-1.00;\($0)\n" }
+        let rows = ["7", "08", "7"].map { "Fee;;2023-11-14;;;-1.00;\($0)\n" }
         let text = "Type;Ref;Date;Gross;Fee;Net;Batch\n" + rows.joined()
         let file = try mapping.scan(Array(text.utf8)).scan.file(named: "a.csv", revision: [1])
         let admission = Admission(file, of: "east", copy: nil, namesake: nil, at: Self.opening)
@@ -259,9 +259,10 @@ struct DoubtTests {
                     .capture, net: BookAmount(100, "usd"),
                     at: Self.opening.advanced(byMilliseconds: $0 * Self.hour))
             }
+            let payout = BookLine(.payout, net: BookAmount(-100 * Int64(hours.count), "usd"))
             let batch = try ProcessorBatch(
                 name: "7", day: CivilDay(Self.opening).advanced(by: days),
-                lines: captures + [BookLine(.payout, net: BookAmount(-100, "usd"))])
+                lines: captures + [payout])
             return Self.doubt("east", .books).isCovered(by: batch)
         }
         #expect(try !covers(days: 6, capturedAfter: -1))
