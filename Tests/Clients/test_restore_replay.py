@@ -1,11 +1,13 @@
 """A copy that returns to an earlier moment takes the later money from the archive."""
 
 from typing import Any
+from urllib.parse import urlsplit
 
 import pytest
 import stripe
 from support.site import Site, SiteCluster, must, refused
 from support.waiting import eventually
+from test_authentication import RETURN, answer
 from test_deferral import opt_in, outcome
 from test_restore_window import adopt_line
 
@@ -30,7 +32,11 @@ def events(cluster: SiteCluster, **cursor: str) -> list[stripe.Event]:
 
 def test_later_money_keeps_its_ids_and_unsent_orders_wait_for_an_operator(site: Site) -> None:
     original = SiteCluster(site).start()
-    v1, backup = original.v1, original.back_up()
+    v1 = original.v1
+    owner = v1.customers.create({"name": "Bob"}).id
+    detached = v1.payment_methods.attach("pm_card_mastercard", {"customer": owner}).id
+    backup = original.back_up()
+    v1.payment_methods.detach(detached)
     person = v1.customers.create({"name": "Ada"}).id
     card = v1.payment_methods.attach("pm_card_visa", {"customer": person}).id
     terms = {"customer": person, "payment_method": card, "metadata": {"order": "7"}}
@@ -59,6 +65,10 @@ def test_later_money_keeps_its_ids_and_unsent_orders_wait_for_an_operator(site: 
     assert (again.id, again.metadata["order"]) == (sales[0].id, "7")
     assert copy.pay(800, customer=person, payment_method=card).status == "succeeded"
     assert copy.v1.products.list().data == []
+    assert copy.v1.payment_methods.retrieve(detached).customer is None
+    assert copy.v1.customers.payment_methods.list(owner).data == []
+    with pytest.raises(stripe.InvalidRequestError, match="detached"):
+        copy.pay(900, customer=owner, payment_method=detached)
 
     def end(action: str, name: str) -> list[object]:
         return ["settlement", action, name, "--note", "asked the shop", *copy.asked]
@@ -86,6 +96,7 @@ def test_behind_a_cut_object_deferrals_wait_and_a_polling_shop_misses_nothing(si
     opt_in(original.base, original.key)
     backup = original.back_up()
     whole = original.pay(1000)
+    challenged = original.pay(1500, "threeDSecure2Required", return_url=RETURN)
     must("links", "drain", "acquirer", *original.asked)
     deferred = original.pay(2000)
     original.back_up()
@@ -111,6 +122,13 @@ def test_behind_a_cut_object_deferrals_wait_and_a_polling_shop_misses_nothing(si
         new = [it.id for it in events(copy, ending_before=archived)]
         assert [it.id for it in events(copy, ending_before=lost)] == new != []
     assert events(copy, starting_after=lost)[0].id == archived
+
+    # The payer has the original's address, whose name would lead to the copy by now.
+    page = copy.base + urlsplit(challenged.next_action.redirect_to_url.url).path
+    assert "redirect_status=succeeded" in answer(challenged, "approve", page).headers["Location"]
+    assert copy.v1.payment_intents.retrieve(challenged.id).amount_received == 1500
+    # The issuer asks for the authentication by a soft decline.
+    assert [it["state"] for it in site.journal.movements(1500)] == ["declined", "captured"]
 
     must("settlement", "resend", f"{deferred.id}:restored", "--note", "it is wanted", *copy.asked)
     assert copy.v1.payment_intents.retrieve(deferred.id).status == "processing"

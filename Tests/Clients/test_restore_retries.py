@@ -7,7 +7,9 @@ import stripe
 from support.processors import Processor, running_processor
 from support.site import Site
 from support.waiting import eventually
+from test_adyen import browse
 from test_processor_books import cluster_at
+from test_processor_methods import terms
 from test_restore_window import lost_after, opened
 
 pytestmark = pytest.mark.long
@@ -19,14 +21,16 @@ def story(processor: Processor, amount: int) -> list[str]:
 
 def test_stripe_refuses_a_retry_and_its_list_decides(site: Site, tmp_path: Path) -> None:
     with running_processor("stripe", tmp_path / "stripe") as processor:
-        original = cluster_at(site, processor)
+        original = cluster_at(site, processor, methods=["card", "pix"])
+        backup = original.back_up()
+        waiting = original.v1.payment_intents.create(terms("pix") | {"amount": 6000})
         lost: list[str] = []
 
         def unarchived() -> None:
             lost.append(original.pay(7000, key="sale").id)
             lost.append(original.pay(8000, key="hold", capture_method="manual").id)
 
-        copy = lost_after(original, unarchived)
+        copy = lost_after(original, unarchived, backup)
         opened(copy)
         copy.await_all_ready()
         with pytest.raises(stripe.StripeError, match=lost[0]) as refusal:
@@ -39,6 +43,15 @@ def test_stripe_refuses_a_retry_and_its_list_decides(site: Site, tmp_path: Path)
         assert (hold.id, hold.status) == (lost[1], "requires_capture")
         assert len(copy.v1.charges.list({"payment_intent": hold.id}).data) == 2
         assert copy.pay(7000, key="another sale").status == "succeeded"
+
+        # A code from after the restored moment is in the archive, and can still be paid.
+        code = copy.v1.payment_intents.retrieve(waiting.id).next_action.pix_display_qr_code
+        assert code.data == waiting.next_action.pix_display_qr_code.data
+        [request] = processor.lines(6000)
+        browse(f"{processor.base}/payer/{request.reference}", act="pay")
+        eventually(lambda: copy.payments()[6000].status == "succeeded")
+        paid = copy.payments()[6000]
+        assert (paid.id, paid.amount_received) == (waiting.id, 6000)
 
 
 def test_a_retry_at_adyen_waits_for_the_report(site: Site, tmp_path: Path) -> None:

@@ -15,15 +15,20 @@ from test_processor_books import cluster_at
 pytestmark = pytest.mark.long
 
 
-def lost_after(original: SiteCluster, unarchived: Callable[[], object]) -> SiteCluster:
-    """A closed copy whose archive lacks the last requests of its original."""
+def lost_after(
+    original: SiteCluster, unarchived: Callable[[], object], earlier: str | None = None
+) -> SiteCluster:
+    """A closed copy whose archive lacks the last requests of its original.
+
+    It returns to the backup `earlier`, or else to the archive's end.
+    """
     site = original.site
     backup = original.back_up()
     volume = site.backups.rename(site.folder / "volume")
     unarchived()
     original.kill(*original.names)
     volume.rename(site.backups)
-    return SiteCluster(site, like=original).restore("--backup", backup)
+    return SiteCluster(site, like=original).restore("--backup", earlier or backup)
 
 
 def opened(copy: SiteCluster) -> list[str]:
