@@ -1,4 +1,5 @@
 import Chaos
+import Cluster
 import CommandKit
 import ConfigText
 import Environment
@@ -169,21 +170,55 @@ final class ProcessCluster: Sendable {
         if let rigging { rigging.network.on(machine, launch) } else { launch() }
     }
 
-    /// Kills all nodes, and starts a restored cluster in their folders. Keys and addresses stay.
-    func restore(from backup: String) -> Bool {
-        let nodes = demo.nodes.indices.map { ChaosMachine.node($0) }
-        for node in nodes { process(node).signal(SIGKILL) }
-        guard nodes.allSatisfy({ process($0).waitForEnd(seconds: 5) }) else { return false }
-        let copy = settings.withLock {
-            $0.cluster = String(ClusterFiles.newClusterID().rawValue, radix: 16)
-            return $0
+    var nodes: [ChaosMachine] { demo.nodes.indices.map { .node($0) } }
+
+    /// The number of nodes without which a shard has no majority.
+    var blockingCount: Int {
+        let replicaCount = settings.withLock { $0.replicaCount } ?? ClusterPlan.replicaCountDefault
+        return (min(replicaCount, nodes.count) + 1) / 2
+    }
+
+    /// Kills all nodes, and starts a restored cluster in their place. Keys and addresses stay.
+    /// Returns the id of the original, whose data folders are set aside.
+    func restore(from backup: String) -> String? {
+        for node in nodes {
+            Files.remove(data(of: node).aside)
+            try? Files.makeFolder(data(of: node).aside)
         }
-        guard let files = try? launcher.prepareRestore(of: copy),
+        let id = String(ClusterFiles.newClusterID().rawValue, radix: 16)
+        guard let original = exchange(for: id) else { return nil }
+        // A software vault has its keyring there.
+        for (used, aside) in nodes.map(data) where Files.exists(aside + "/keyring") {
+            try? Files.copy(aside + "/keyring", to: used + "/keyring")
+        }
+        guard let files = try? launcher.prepareRestore(of: settings.withLock { $0 }),
             ChildProcess.run(Program.sunny, ["backup", "restore", "--backup", backup] + files)?.code
                 == 0
-        else { return false }
+        else { return nil }
         for node in nodes { start(node) }
-        return true
+        return original
+    }
+
+    /// Kills all nodes, and gives them the folders that were set aside, of the cluster `id`.
+    /// Returns the id of the cluster that is set aside now.
+    func exchange(for id: String) -> String? {
+        for node in nodes { process(node).signal(SIGKILL) }
+        guard nodes.allSatisfy({ process($0).waitForEnd(seconds: 5) }) else { return nil }
+        for (used, aside) in nodes.map(data) {
+            let moving = used + ".moving"
+            guard rename(used, moving) == 0, rename(aside, used) == 0, rename(moving, aside) == 0
+            else { return nil }
+        }
+        return settings.withLock {
+            let former = $0.cluster
+            $0.cluster = id
+            return former
+        }
+    }
+
+    private func data(of node: ChaosMachine) -> (used: String, aside: String) {
+        let path = "\(folder.path)/\(process(node).id)"
+        return (path, path + ".aside")
     }
 
     private func token(of node: ChaosMachine) -> (plugged: String, unplugged: String) {

@@ -50,6 +50,21 @@ struct ProcessOperator: Sendable {
         return page?.backups.max { $0.at < $1.at }?.id
     }
 
+    /// Sends the orders that a restore holds, as no shop of a scenario has canceled one.
+    func resendHeldOrders() -> Bool {
+        persist { admin in
+            guard let text = output(of: ["settlement", "breaks", "--output", "json"], at: admin),
+                let breaks = JSON.decode([SettlementPage.Break].self, Array(text.utf8))
+            else { return false }
+            let held = breaks.map(\.id).filter { $0.utf8.contains(":restored".utf8) }
+            for id in held {
+                _ = run(["settlement", "resend", id, "--note", "it is not canceled"], at: admin)
+            }
+            // The next list shows whether all have ended.
+            return held.isEmpty
+        }
+    }
+
     func persist(_ words: [String]) -> Bool { persist { run(words, at: $0) } }
 
     /// Tries one node after the other.
@@ -63,8 +78,14 @@ struct ProcessOperator: Sendable {
     }
 
     private func run(_ words: [String], at admin: SocketAddress) -> Bool {
+        output(of: words, at: admin) != nil
+    }
+
+    /// Nil if the command fails.
+    private func output(of words: [String], at admin: SocketAddress) -> String? {
         let options = ["--admin", "\(admin)", "--operator", cluster.folder.operatorFolder]
-        return ChildProcess.run(Program.sunny, words + options)?.code == 0
+        let done = ChildProcess.run(Program.sunny, words + options)
+        return done?.code == 0 ? done?.output : nil
     }
 }
 
