@@ -15,7 +15,22 @@ final class Counter: Sendable {
     func add() { state.withLock { $0 += 1 } }
 }
 
-/// A machine that has no state.
+/// Completes each work after a delay.
+private struct SlowWorker: BlockingWorker {
+    let worker: SimulatedWorker
+    let loop: SimulatedLoop
+    let delay: Duration
+
+    func submit<Output: Sendable>(
+        _ work: @escaping @Sendable () -> Output,
+        then completion: @escaping @Sendable (Output) -> Void
+    ) {
+        guard delay > .zero else { return worker.submit(work, then: completion) }
+        worker.submit(work) { output in _ = loop.schedule(after: delay) { completion(output) } }
+    }
+}
+
+/// A machine that has no state. An entry that begins with "#" is a key to look up in the store.
 private enum Nothing: ShardMachine {
     struct Aggregate: ShardAggregate {
         func row(key: AggregateKey) -> AggregateRow {
@@ -27,7 +42,13 @@ private enum Nothing: ShardMachine {
 
     static func keys(
         of payload: [UInt8], in group: GroupID
-    ) throws(Primitives.DecodingError) -> EntryKeys { EntryKeys() }
+    ) throws(Primitives.DecodingError) -> EntryKeys {
+        var keys = EntryKeys()
+        guard payload.first == UInt8(ascii: "#") else { return keys }
+        let id = String(decoding: payload, as: UTF8.self)
+        keys.known = [AggregateKey(group: group, kind: AggregateKind(rawValue: 1), id: id)]
+        return keys
+    }
 
     static func expired(
         in group: GroupID, _ table: AggregateTable<Aggregate>
@@ -44,6 +65,8 @@ final class ShardMember {
         let loop: SimulatedLoop
         let journal: Journal
         let connections: PeerConnections
+        let node: ClusterNode
+        let keeper: TopologyKeeper?
         let host: ShardHost
         let writer: StateWriter
     }
@@ -56,6 +79,11 @@ final class ShardMember {
     private let observer = Silent()
     /// As of the next start.
     var sealer: (any Sealer)?
+    /// The first members that the shard begins with, and the time that each read takes in addition.
+    var voterCount = 3
+    var readDelay = Duration.zero
+    /// Whether it takes part in the meta group, which founds the topology.
+    var keepsTopology = false
 
     init(_ world: World, _ number: UInt64) throws {
         self.world = world
@@ -106,10 +134,22 @@ final class ShardMember {
         let replica = Replica<Nothing>(
             group: GroupID(0), node: node, loop: loop, journal: journal,
             log: log.groups[GroupID(0)],
-            configuration: try Configuration(voters: plan.nodes.compactMap(\.id)),
+            configuration: try Configuration(
+                voters: plan.nodes.prefix(voterCount).compactMap(\.id)),
             store: store, stored: nil,
-            reader: incarnation.makeWorker(), snapshots: snapshots, halt: incarnation.halt,
+            reader: SlowWorker(worker: incarnation.makeWorker(), loop: loop, delay: readDelay),
+            snapshots: snapshots, halt: incarnation.halt,
             seed: incarnation.random.next())
+        func makeKeeper() throws -> TopologyKeeper {
+            let meta = Replica<TopologyMachine>(
+                group: ClusterNode.metaGroup, node: node, loop: loop, journal: journal,
+                log: log.groups[ClusterNode.metaGroup],
+                configuration: try Configuration(voters: plan.nodes.compactMap(\.id)),
+                store: store, stored: nil, reader: incarnation.makeWorker(), snapshots: snapshots,
+                halt: incarnation.halt, seed: incarnation.random.next())
+            return TopologyKeeper(replica: meta, node: node, plan: plan, loop: loop)
+        }
+        let keeper = keepsTopology ? try makeKeeper() : nil
         var options = StateWriter.Options()
         options.interval = .milliseconds(100)
         options.checkpointInterval = .milliseconds(100)
@@ -118,9 +158,12 @@ final class ShardMember {
             options: options)
         let host = replica.host
         parts = Parts(
-            loop: loop, journal: journal, connections: connections, host: host, writer: writer)
+            loop: loop, journal: journal, connections: connections, node: node, keeper: keeper,
+            host: host,
+            writer: writer)
         let observer = observer
         loop.start(node) { node in
+            await keeper?.start()
             await host.start(observer: observer)
             await node.start()
         }
@@ -152,6 +195,25 @@ final class ShardMember {
 
     var firstIndex: LogIndex { onLoop { $0.host.assumeIsolated { $0.status.firstIndex } } ?? 0 }
 
+    var status: ShardStatus? { onLoop { $0.host.assumeIsolated { $0.status } } }
+
+    func countsAsVoter(_ member: MemberID) -> Bool {
+        onLoop { $0.host.canMove(to: member) } ?? false
+    }
+
+    var knowsTopology: Bool { onLoop { $0.node.target(of: $0.host.group) != nil } ?? false }
+
+    /// From now on only `approachAllVoters` changes the shard's members.
+    func stopKeepingTopology() {
+        guard let parts, let keeper = parts.keeper else { return }
+        parts.loop.start(keeper) { $0.stop() }
+    }
+
+    /// Takes the leader's next step towards the three voters that the topology intends.
+    func approachAllVoters() {
+        _ = onLoop { parts in parts.node.target(of: parts.host.group).map(parts.host.approach) }
+    }
+
     /// Stores the applied state from now on, and compacts the log.
     func startWriting() {
         guard let parts else { return }
@@ -169,9 +231,11 @@ final class ShardMember {
     }
 
     /// Proposes batches, each in one turn, and the next once all of one are committed.
-    func propose(_ batchCount: Int, of entryCount: Int, _ committed: Counter) {
+    ///
+    /// - Parameter reads: whether each entry needs a read of the store before it is applied.
+    func propose(_ batchCount: Int, of entryCount: Int, reads: Bool = false, _ committed: Counter) {
         guard let parts else { return }
-        let proposer = Proposer(parts.host, loop: parts.loop, committed)
+        let proposer = Proposer(parts.host, loop: parts.loop, reads: reads, committed)
         parts.loop.start(proposer) { $0.begin(batchCount, of: entryCount) }
     }
 }
@@ -189,8 +253,11 @@ private actor Proposer {
     private let committed: Counter
     private var underWayCount = 0
     private var batchesLeft = 0
+    private let reads: Bool
+    private var proposedCount = 0
 
-    init(_ host: ShardHost, loop: SimulatedLoop, _ committed: Counter) {
+    init(_ host: ShardHost, loop: SimulatedLoop, reads: Bool = false, _ committed: Counter) {
+        self.reads = reads
         self.host = host
         self.loop = loop
         self.committed = committed
@@ -217,7 +284,8 @@ private actor Proposer {
     }
 
     private func propose() async {
-        let payload = [UInt8](repeating: 7, count: 256)
+        proposedCount += 1
+        let payload = reads ? Array("#\(proposedCount)".utf8) : [UInt8](repeating: 7, count: 256)
         let outcome = await host.propose(payload, expectedTerm: host.servingTerm ?? 0)
         if case .applied = outcome { committed.add() }
     }
