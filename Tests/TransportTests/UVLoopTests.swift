@@ -103,19 +103,20 @@ private actor Counter {
             let transcript = Transcript()
             await withCheckedContinuation { continuation in
                 loop.post {
+                    // The thread may stall between two calls, and the order has to stay the same.
+                    let cancelled = loop.schedule(after: .milliseconds(2)) { transcript.add("2") }
+                    loop.schedule(after: .zero) { transcript.add("0") }
+                    loop.schedule(after: .milliseconds(1)) { transcript.add("1") }
+                    loop.schedule(after: .milliseconds(5)) { transcript.add("5") }
                     loop.schedule(after: .milliseconds(8)) {
                         transcript.add("8")
                         continuation.resume()
                     }
-                    let cancelled = loop.schedule(after: .milliseconds(2)) { transcript.add("2") }
-                    loop.schedule(after: .milliseconds(5)) { transcript.add("5") }
-                    loop.schedule(after: .milliseconds(1)) {
-                        transcript.add("1")
+                    loop.schedule(after: .seconds(-60)) {
+                        transcript.add("past")
                         cancelled.cancel()
                         cancelled.cancel()
                     }
-                    loop.schedule(after: .zero) { transcript.add("0") }
-                    loop.schedule(after: .seconds(-1)) { transcript.add("past") }
                 }
             }
             #expect(transcript.lines == ["past", "0", "1", "5", "8"])
