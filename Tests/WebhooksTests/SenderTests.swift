@@ -95,10 +95,12 @@ private final class Answerer: ChannelInboundHandler {
 
 @Suite("Messages to merchants' endpoints")
 struct SenderTests {
-    private func sender(allowsPrivate: Bool = true) throws -> HTTPWebhookSender {
+    private func sender(
+        allowsPrivate: Bool = true, answerTimeout: Duration = .seconds(30)
+    ) throws -> HTTPWebhookSender {
         var options = HTTPWebhookSender.Options()
         options.allowsPrivateAddresses = allowsPrivate
-        options.answerTimeout = .milliseconds(200)
+        options.answerTimeout = answerTimeout
         return try HTTPWebhookSender(options)
     }
 
@@ -136,7 +138,8 @@ struct SenderTests {
     func silence() async throws {
         let server = try await HookServer(status: nil)
         let url = "http://127.0.0.1:\(server.port)/"
-        #expect(try await sender().post(post(url)) == .failed("no answer in time"))
+        let impatient = try sender(answerTimeout: .milliseconds(200))
+        #expect(await impatient.post(post(url)) == .failed("no answer in time"))
         try await server.stop()
 
         let port = try RefusingPort()
