@@ -192,7 +192,7 @@ fees:
 # operators:
 #   authorities: authority.crt
 
-# The domain under which browsers reach the console, for its passkeys: docs/console.md.
+# The domain under which browsers reach the console, for passkeys: docs/reference/api/console.md.
 # console:
 #   passkey_domain: localhost
 

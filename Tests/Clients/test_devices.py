@@ -102,7 +102,7 @@ def test_a_refusal_has_a_name_and_an_event_and_is_final(shop: Merchant, device: 
     assert [it["code"] for it in device.events("device.sale.refused")] == codes[1:-2]
     assert len(shop.v1.payment_intents.list().data) == 3
     assert shop.demo.metric("sunny_device_sales_total", outcome="too_old") == 1
-    manual = (Path(__file__).parents[2] / "docs/devices.md").read_text()
+    manual = (Path(__file__).parents[2] / "docs/reference/api/devices.md").read_text()
     assert [code for code in codes if f"`{code}`" not in manual] == []
 
 

@@ -37,7 +37,7 @@ def gateway(own_demo: Demo) -> Demo:
 @pytest.fixture
 def till(gateway: Demo, tmp_path: Path) -> NodeTill:
     till = NodeTill(tmp_path / "till", [gateway.base])
-    # As docs/till.md has it, but with the shop's server in the same process.
+    # As docs/reference/api/till.md has it, but with the shop's server in the same process.
     till.device = till.run(
         """const body = new URLSearchParams({ public_key: till.publicKey });
         const headers = { Authorization: `Bearer ${given.key}` };
@@ -275,7 +275,7 @@ def test_mistakes_of_the_setup_are_named(gateway: Demo, tmp_path: Path) -> None:
 
 def test_the_library_is_small_and_its_codes_are_documented() -> None:
     assert len(gzip.compress((built() / "sunny-till.js").read_bytes())) < 125_000
-    manual = (ROOT / "docs/till.md").read_text()
+    manual = (ROOT / "docs/reference/api/till.md").read_text()
     sources = "".join(path.read_text() for path in (ROOT / "Till/library").glob("*.ts"))
     codes = re.findall(r'TillError\("(\w+)"', sources) + re.findall(r'\n  (\w+): "[A-Z]', sources)
     assert [code for code in codes if f"`{code}`" not in manual] == []

@@ -1,4 +1,4 @@
-// An example till (docs/till.md). Every sale goes through the queue, with a network or without.
+// An example till (docs/reference/api/till.md). Every sale is queued, with a network or without.
 import { useEffect, useState } from "react";
 import { createRoot } from "react-dom/client";
 import {

@@ -18,7 +18,7 @@ const MESSAGES: Record<string, string> = {
   verification_code_stored: "A verification code must never be stored. Leave it out.",
 };
 
-/** Its message never has a part of a sale. docs/till.md lists the codes. */
+/** Its message never has a part of a sale. docs/reference/api/till.md lists the codes. */
 export class TillError extends Error {
   override readonly name = "TillError";
 

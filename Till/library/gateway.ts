@@ -1,4 +1,4 @@
-// The one request of a device (docs/devices.md).
+// The one request of a device (docs/reference/api/devices.md).
 import { TillError } from "./errors";
 import type { QueuedSale } from "./store";
 

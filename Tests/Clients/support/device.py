@@ -1,4 +1,4 @@
-"""A device after docs/devices.md, with the HPKE and ECDSA of `cryptography`. It checks nothing."""
+"""A device after docs/reference/api/devices.md, built on `cryptography`. It checks nothing."""
 
 import base64
 import time

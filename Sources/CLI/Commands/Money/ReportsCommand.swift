@@ -102,7 +102,7 @@ struct ReportsCommand: ParsableCommand {
             guard let file = run.result else {
                 throw CommandFailure(
                     .failed, run.error ?? "the result was removed", at: run.id,
-                    remedy: "docs/reports.md has the limits of a run")
+                    remedy: "docs/reference/api/reports.md has the limits of a run")
             }
             guard to != nil || !OutputOption.isJSONAsked else { return output.tell(run, "") }
             let bytes = try merchant.call("GET", "/v1/files/\(file.id)/contents")

@@ -1,6 +1,6 @@
 public import Primitives
 
-// A sale in a device's queue. docs/devices.md has the bytes for other implementations.
+// A sale in a device's queue. docs/reference/api/devices.md has its bytes, for other clients.
 //
 //     header │ sealed form │ signature
 //     └─ aad ┘
