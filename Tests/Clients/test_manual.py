@@ -57,7 +57,7 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     before, after = tmp_path / "before", tmp_path / "after"
     before.mkdir()
     write_package(before / "sunny.deb")
-    setup = commands("production.md") + commands("restore.md", "What to keep")
+    setup = commands("operate/production.md") + commands("restore.md", "What to keep")
     setup = setup.replace("for node in", SETTINGS + "for node in", 1)
     setup = setup.replace("sunny acquirer ", f"{SHARE}sunny acquirer --folder {HOST_FOLDER} ", 1)
     printed = network.run(PREPARATION + setup, before)
@@ -75,7 +75,7 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     # The archive is away for the original's last payment, so only the host knows that.
     backups = tmp_path / "srv/sunny/backups"
     away = backups.rename(tmp_path / "srv/away")
-    pay = commands("production.md", "7. Pay").replace("amount=1099", "amount=2099")
+    pay = commands("operate/production.md", "7. Pay").replace("amount=1099", "amount=2099")
     lost = network.run(f"export CURL_CA_BUNDLE=api.crt; key={key}\n{pay}", before)
     assert json.loads(lost)["status"] == "succeeded"
     for name, number in NODES.items():

@@ -1,4 +1,5 @@
-"""A Sunny cluster in Kubernetes, made and operated by the commands of docs/kubernetes.md."""
+"""A Sunny cluster in Kubernetes, made and operated by the commands of
+docs/operate/kubernetes.md and docs/reference/cluster/kubernetes.md."""
 
 import json
 import secrets

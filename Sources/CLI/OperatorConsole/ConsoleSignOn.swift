@@ -48,7 +48,7 @@ final class ConsoleSignOn: Sendable {
             keys: [
                 "issuer", "client_id", "client_secret_file", "scope", "role_claim", "email_claim",
                 "roles", "authorities",
-            ], guide: "docs/operator-console.md")
+            ], guide: "docs/reference/cluster/console.md")
         let folder = file.lastIndex(of: "/").map { String(file[..<$0]) } ?? "."
         func text(_ key: String, else fallback: String? = nil) throws(CommandFailure) -> String {
             try root.value(key, expecting: "a text", else: fallback) { $0.isEmpty ? nil : $0 }

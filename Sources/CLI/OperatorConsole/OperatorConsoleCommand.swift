@@ -34,7 +34,8 @@ package struct OperatorConsoleCommand: ParsableCommand {
     @Flag(help: "Allow no changes and no chaos runs, as for a screen on a wall.")
     var readOnly = false
 
-    @Option(help: "The file of single sign-on: docs/operator-console.md.", completion: .file())
+    @Option(
+        help: "The file of single sign-on: docs/reference/cluster/console.md.", completion: .file())
     var sso: String?
 
     @OptionGroup var scenarios: ScenarioOption

@@ -33,7 +33,7 @@ package enum RoleFile: Sendable {
     }
 }
 
-/// The configuration file of an edge, read and checked. `docs/edges.md` explains it.
+/// The configuration file of an edge, read and checked. See `docs/reference/cluster/edges.md`.
 package struct EdgeFile: Sendable {
     package let clusterName: String
     package let name: String
@@ -52,7 +52,7 @@ package struct EdgeFile: Sendable {
 
     fileprivate init(path: String, text: String) throws(CommandFailure) {
         let root = try ConfigurationSection(
-            file: path, text: text, keys: NodeFile.keys, guide: "docs/edges.md")
+            file: path, text: text, keys: NodeFile.keys, guide: "docs/reference/cluster/edges.md")
         if let key = root.keys.first(where: { !Self.keys.contains($0) }) {
             throw root.failure(
                 key, "only members have this setting",

@@ -6,7 +6,7 @@ enum DataControls {
             duty: "Draw it for your acquirers, balancers and backups."),
         Control(
             "1.3.1", "Only necessary traffic comes in", .access, "CC6.6", "8.20",
-            duty: "Open only the ports that docs/production.md lists."),
+            duty: "Open only the ports that docs/operate/production.md lists."),
         Control(
             "1.3.2", "Only necessary traffic goes out", .access, "CC6.6", "8.20", checks: [.egress],
             tests: ["WebhooksTests/AddressTests::allowed"],
