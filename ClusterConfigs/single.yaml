@@ -52,7 +52,7 @@ insecure_listen: false
 # and fraud screening go by that address (docs/configuration.md).
 # trusted_proxies: [10.0.0.0/24]
 
-# See docs/firewall.md.
+# See docs/operate/firewall.md.
 firewall:
   # off, report or block, until sunny firewall mode sets it for the whole cluster.
   mode: block

@@ -144,7 +144,8 @@ def test_the_test_of_every_control_is_there() -> None:
 
 
 def test_every_control_is_mapped_and_has_its_basis() -> None:
-    controls, manual = must("compliance", "controls"), (ROOT / "docs/evidence.md").read_text()
+    controls = must("compliance", "controls")
+    manual = (ROOT / "docs/reference/security/evidence.md").read_text()
     assert len({it["id"] for it in controls}) == len(controls)
     count = sum(not it["id"].startswith("S.") for it in controls)
     assert count >= 60 and f"{count} requirements" in manual

@@ -22,7 +22,7 @@ from test_card_ranges import pay as pay_live
 from test_sanctions import SANCTIONS, VORTAN, create, hits, ofac_files
 
 PACKS = ("compliance", "packs")
-MANUAL = (Path(__file__).parents[2] / "docs/rule-packs.md").read_text()
+MANUAL = (Path(__file__).parents[2] / "docs/reference/security/rule-packs.md").read_text()
 EXAMPLE = re.findall(r"```yaml\n(.*?)```", MANUAL, re.DOTALL)[0]
 
 

@@ -1,4 +1,4 @@
-"""Measures sanctions screening on OFAC's list, and prints the tables of docs/sanctions.md.
+"""Measures sanctions screening on OFAC's list, and prints tables for docs/internals/benchmarks.md.
 
     pip install Faker==40.54.0
     python3 Tests/Screening/rates.py .build/release/sunny sdn.csv alt.csv

@@ -9,7 +9,7 @@ package enum RulePackSource {
 
     /// Without `until`, its signer vouches for a pack for a year.
     private static let usualDays: Int64 = 366
-    private static let guide = "docs/rule-packs.md"
+    private static let guide = "docs/reference/security/rule-packs.md"
 
     /// Nil for another name.
     package static func yaml(ofShipped name: String) -> String? {
