@@ -102,7 +102,8 @@ links:
     address: 10.0.9.2:8583
     mode: test
 
-# Without this part the first usable link takes every payment. docs/routing.md has its keys.
+# Without this part the first usable link takes every payment.
+# docs/reference/links/routing.md has its keys.
 # routing:
 #   strategy: best
 

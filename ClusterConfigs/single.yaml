@@ -87,7 +87,7 @@ links:
     address: 127.0.0.1:8583
     # test or live: keys of one mode never reach a link of the other.
     mode: test
-    # The host's ISO 8583: a shipped dialect's name, or a file (docs/dialects.md).
+    # The host's ISO 8583: a shipped dialect's name, or a file (docs/reference/links/dialects.md).
     # dialect: iso1987
     # How long an answer may take. Then the outcome is unknown, and the payment is reversed.
     answer_timeout: 10s
@@ -106,8 +106,9 @@ links:
     # acquirer_id: 123456
     # Whether captures, refunds and reversals carry the card's number as well (DE 2).
     card_in_advices: false
-    # What the acquirer has assigned (docs/identities.md). A merchant without a number, a category
-    # and a terminal is not sent here; sunny merchants assign enters them at run time.
+    # What the acquirer has assigned (docs/reference/links/identities.md). A merchant without a
+    # number, a category and a terminal is not sent here; sunny merchants assign enters them at run
+    # time.
     # identity:
     #   category: "5999"
     #   terminals: T0000001..T0000004
@@ -117,7 +118,8 @@ links:
     #     - {id: acct_0000000000000demo, merchant_number: "4711000001"}
     # Further addresses of the same host, tried in order when `address` fails.
     # spare_addresses: [auth2.acquirer.example:5000]
-    # TLS with a client certificate (docs/hosts.md). Renewed files are read without a restart.
+    # TLS with a client certificate (docs/reference/links/iso8583.md). Renewed files are read
+    # without a restart.
     # tls:
     #   authorities: acquirer/ca.crt
     #   server_name: auth.acquirer.example

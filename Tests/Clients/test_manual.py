@@ -127,7 +127,13 @@ until [ -e ports.json ]; do sleep 0.1; done
 def test_a_sandbox_key_leads_to_a_first_payment(tmp_path: Path) -> None:
     if os.geteuid() != 0:
         pytest.skip("needs root")
-    page = commands("processors.md")
+    page = commands(
+        "connect/stripe.md",
+        "1. Start a node with a link to Stripe",
+        "2. Store the Stripe key",
+        "3. Check the link",
+        "4. Take a payment",
+    )
     assert page.count("stripe=stripe ") == 1
     page = page.replace("stripe=stripe ", "stripe=stripe@http://127.0.0.1:8583 ")
     network = Network(tmp_path)

@@ -88,8 +88,8 @@ def test_the_manual_has_every_type_of_the_specification() -> None:
     assert "webhooks" not in file and "'callbacks':" not in str(file)
     parameters = file["paths"]["/transaction"]["get"]["parameters"]
     (status,) = (it for it in parameters if it.get("name") == "status")
-    manual = (Path(__file__).parents[2] / "docs/paystack.md").read_text()
-    table = manual.partition("## Types")[2].partition("\n## ")[0]
+    manual = (Path(__file__).parents[2] / "docs/reference/links/paystack.md").read_text()
+    table = manual.partition("## Events and statuses")[2].partition("\n## ")[0]
     assert [it for it in status["schema"]["enum"] if f"`{it}`" not in table] == []
 
 

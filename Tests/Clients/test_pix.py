@@ -208,8 +208,8 @@ def test_the_manual_has_every_callback_and_return_of_the_specification() -> None
         *schemas["DevolucaoNatureza"]["enum"],
         *schemas["Devolucao"]["properties"]["status"]["enum"],
     }
-    manual = (Path(__file__).parents[2] / "docs/pix.md").read_text()
-    rows = manual.partition("## Types")[2].partition("\n## ")[0].splitlines()
+    manual = (Path(__file__).parents[2] / "docs/reference/links/pix.md").read_text()
+    rows = manual.partition("## Callback and return types")[2].partition("\n## ")[0].splitlines()
     listed = {
         name for it in rows if it.startswith("|") for name in it.split("|")[1].split("`")[1::2]
     }

@@ -83,7 +83,10 @@ struct StandingWarnings {
                 "live link has no TLS",
                 metadata: [
                     "link": "\(link.name)",
-                    "remedy": "add tls to it (docs/hosts.md), unless a tunnel encrypts its cards",
+                    "remedy": """
+                    add tls to it (docs/reference/links/iso8583.md), unless a tunnel encrypts its \
+                    cards
+                    """,
                 ])
         }
     }

@@ -1,6 +1,6 @@
 # ISO 8583:1987 with digits in BCD and text in EBCDIC, behind a TPDU. The host assigns the
 # references, and forgets a reversal whose original it does not know.
-# A beginning for a host's own file: docs/dialects.md explains every key.
+# A beginning for a host's own file: docs/reference/links/dialects.md explains every key.
 
 # 60, the destination, and the source: the acquirer names both addresses.
 frame: { length: binary2, tpdu: "6000010000" }

@@ -1,5 +1,5 @@
 # ISO 8583:1987 in ASCII with binary bitmaps, behind two bytes of length, with a retail MAC.
-# A beginning for a host's own file: docs/dialects.md explains every key.
+# A beginning for a host's own file: docs/reference/links/dialects.md explains every key.
 
 frame: { length: binary2 }
 encoding: { type: ascii, bitmap: binary, digits: ascii, text: ascii, bytes: binary, prefix: ascii }

@@ -1,5 +1,5 @@
 # ISO 8583:1993 in ASCII with binary bitmaps, behind four digits of length, with an AES-CMAC.
-# A beginning for a host's own file: docs/dialects.md explains every key.
+# A beginning for a host's own file: docs/reference/links/dialects.md explains every key.
 
 frame: { length: ascii4 }
 encoding: { type: ascii, bitmap: binary, digits: ascii, text: ascii, bytes: binary, prefix: ascii }

@@ -5,7 +5,8 @@ import Foundation
 package import ISO8583
 import Primitives
 
-// Reads and checks a dialect's file, and compiles it. docs/dialects.md explains the keys.
+// Reads and checks a dialect's file, and compiles it.
+// docs/reference/links/dialects.md explains the keys.
 
 extension Dialect {
     /// The dialect of links that name none.
@@ -87,7 +88,7 @@ private struct DialectFile {
             keys: [
                 "frame", "encoding", "time_zone", "fields", "messages", "answers", "codes",
                 "reversals", "mac",
-            ], guide: "docs/dialects.md")
+            ], guide: "docs/reference/links/dialects.md")
     }
 
     /// - Parameter standardDigest: nil while the standard dialect itself is compiled.

@@ -115,7 +115,8 @@ struct ValuePart {
         let nearest = Spelling.nearest(to: name, among: Fact.allCases.map(\.rawValue))
         throw section.failure(
             key, "there is no fact $\(name)",
-            remedy: nearest.map { "did you mean $\($0)?" } ?? "docs/dialects.md lists the facts")
+            remedy: nearest.map { "did you mean $\($0)?" }
+                ?? "docs/reference/links/dialects.md lists the facts")
     }
 
     private func check(

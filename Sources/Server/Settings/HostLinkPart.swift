@@ -31,8 +31,8 @@ enum HostLinkPart {
         if link.isLive, section.has("dialect"), host.tls == nil, !host.allowsPlaintext {
             throw section.failure(
                 "dialect", "this live link would send card numbers unencrypted",
-                remedy: "add tls (docs/hosts.md); if a tunnel encrypts the whole way, set "
-                    + "insecure_plaintext: true")
+                remedy: "add tls (docs/reference/links/iso8583.md); if a tunnel encrypts the "
+                    + "whole way, set insecure_plaintext: true")
         }
         host.macKey = try macKey(section, of: link, folder: folder, environment, vault)
         if section.has("previous_mac_key") {

@@ -293,7 +293,7 @@ public struct NodeFileTemplate: Sendable {
         let banks = hasFolders ? "\nbanks:\n  - \(bank.joined(separator: "\n    "))" : ""
         return """
             # Acquirers, in the order in which they are preferred; the same on every node.
-            # With a part routing a policy chooses among them: see docs/routing.md.
+            # With a part routing a policy chooses among them: see docs/connect/routing.md.
             links:
             \(links)\(banks)
 

@@ -3,7 +3,7 @@ import Payments
 import Primitives
 package import Routing
 
-/// The part `routing` of a node's file. `docs/routing.md` explains it.
+/// The part `routing` of a node's file. `docs/reference/links/routing.md` explains it.
 package enum RoutingPart {
     private static let policyKeys = [
         "name", "strategy", "rules", "exploration_percent", "cost_weight", "latency_weight",
@@ -23,7 +23,7 @@ package enum RoutingPart {
         path: String, text: String, links: [String], unrivaled: [String] = []
     ) throws(CommandFailure) -> RoutingSettings {
         let root = try ConfigurationSection(
-            file: path, text: text, keys: NodeFile.keys, guide: "docs/routing.md")
+            file: path, text: text, keys: NodeFile.keys, guide: "docs/reference/links/routing.md")
         return try read(root, links: links, unrivaled: unrivaled)
     }
 

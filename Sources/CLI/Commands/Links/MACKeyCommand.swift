@@ -161,7 +161,8 @@ private struct MACKeyImportCommand: ParsableCommand {
         guard isHeld else {
             throw CommandFailure(
                 .badConfiguration, "the HSM has another key \(label)",
-                remedy: "import this one with another --label; docs/hosts.md tells how keys change")
+                remedy: "import this one with another --label; "
+                    + "docs/reference/links/iso8583.md tells how keys change")
         }
         let value = LinkKeys.text(key.checkValues[0])
         options.output.tell(
