@@ -2,9 +2,9 @@
 
 import PackageDescription
 
-// The layers are the folders of `Sources` (docs/architecture.md). A target imports targets of lower
-// layers, and those that stand before it in its own. `layer` refuses another dependency, and the
-// build an import that is not declared.
+// The layers are the folders of `Sources` (docs/internals/architecture.md). A target imports
+// targets of lower layers, and those that stand before it in its own. `layer` refuses another
+// dependency, and the build an import that is not declared.
 
 /// The settings of every target of ours: Swift 6 mode, explicit existentials, imports that are
 /// private unless said otherwise, and `async` functions that stay on their caller's executor, so

@@ -2,7 +2,7 @@
 
     python3 Chaos/figures.py PATH-OF-SUNNY [--seeds 100]
 
-docs/benchmarks.md has the results, and the source of the rates of failure.
+docs/internals/benchmarks.md has the results, and the source of the rates of failure.
 """
 
 import argparse

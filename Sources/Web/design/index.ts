@@ -1,4 +1,4 @@
-// The design system: docs/design-system.md. Its styles are in base.css.
+// The design system: docs/internals/design-system.md. Its styles are in base.css.
 export * from "./amountEntry";
 export * from "./Badge";
 export * from "./Button";
