@@ -8,20 +8,20 @@ struct PayoutsCommand: ParsableCommand {
         commandName: "payouts", abstract: "Show or change a merchant's schedule and bank account.",
         discussion: """
             EXAMPLE:
-              sunny payouts acct_1a0… --dir /tmp/shop
-              sunny payouts acct_1a0… --schedule manual --dir /tmp/shop
-              sunny payouts acct_1a0… --account DE89370400440532013000 --holder Shop --dir /tmp/shop
+              sunny payouts --merchant acct_1a0… --dir /tmp/shop
+              sunny payouts --merchant acct_1a0… --schedule manual --dir /tmp/shop
+              sunny payouts --merchant acct_1a0… --mode live \\
+                --account DE89370400440532013000 --holder Shop --dir /tmp/shop
 
             A new account gets its first payout after three days; pending payouts to the old one \
             are canceled. No API key can change an account. Money that the next payouts will not \
             have is listed with its reason, in the currency's smallest unit.
             """)
 
-    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
-    @Option(help: "test or live.")
-    var mode = "test"
+    @OptionGroup var modeOption: ModeOption
 
     @Option(help: "manual, daily, weekly (Mondays) or monthly (the first).")
     var schedule: String?
@@ -39,15 +39,13 @@ struct PayoutsCommand: ParsableCommand {
     @OptionGroup var output: OutputOption
 
     func validate() throws {
-        guard ["test", "live"].contains(mode) else {
-            throw ValidationError("--mode takes test or live")
-        }
         guard (account == nil) == (holder == nil), account != nil || currency == nil else {
             throw ValidationError("name --account and --holder together")
         }
     }
 
     func run() throws {
+        let mode = modeOption.value.rawValue
         let query = PercentCoding.query([("merchant", merchant), ("mode", mode)])
         if schedule != nil || account != nil {
             let input = PayoutPlanInput(
@@ -75,5 +73,6 @@ struct PayoutsCommand: ParsableCommand {
                 + (plan.accounts.isEmpty
                     ? "There is no account yet: name one with --account." : table.text)
                 + (plan.heldBack?.isEmpty == false ? "\n\n" + held.text : ""))
+        modeOption.warnIfDefaultHasNoLink(at: node)
     }
 }
