@@ -1,7 +1,7 @@
 import Payments
 public import Primitives
 
-/// One line of a file from or to an acquirer or a bank (`docs/clearing-files.md`).
+/// One line of a file from or to an acquirer or a bank (`docs/reference/money/clearing-files.md`).
 public struct ClearingLine: Hashable, Sendable {
     public enum Kind: String, Hashable, Sendable, CaseIterable, BinaryCodable {
         // From an acquirer: money that it pays or takes.

@@ -9,7 +9,7 @@ package enum SettlementPart {
     private typealias Role = SettlementMapping.Role
     private typealias RowKind = SettlementMapping.RowKind
 
-    private static let guide = "docs/clearing-files.md"
+    private static let guide = "docs/reference/money/clearing-files.md"
     private static let keys = [
         "columns", "kinds", "files", "currency", "units", "decimal_mark", "signed", "date_order",
         "time_zone", "adds_up_to_zero", "overdue_days",

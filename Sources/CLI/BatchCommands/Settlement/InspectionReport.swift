@@ -259,7 +259,7 @@ struct SurveyReport: Encodable {
             columns: {kind: …, reference: …, date: …, currency: …, gross: …, net: …}
             kinds: {sale: […], refund: […], chargeback: […], fee: […], payout: […], ignored: […]}
 
-            docs/clearing-files.md has all keys.
+            docs/reference/money/clearing-files.md has all keys.
             """
     }
 }

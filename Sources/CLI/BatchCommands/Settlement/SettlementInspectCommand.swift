@@ -109,7 +109,8 @@ struct SettlementInspectCommand: ParsableCommand {
             while let bytes = try input.next() { try survey.feed(bytes) }
         } catch let error as ClearingError {
             throw CommandFailure(
-                .failed, "\(error)", at: file, remedy: "docs/clearing-files.md has the formats")
+                .failed, "\(error)", at: file,
+                remedy: "docs/reference/money/clearing-files.md has the formats")
         }
         let report = SurveyReport(survey)
         output.tell(report, report.text)

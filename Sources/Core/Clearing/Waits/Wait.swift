@@ -1,5 +1,5 @@
 /// Every state in which money waits, with its deadline. `WaitTests` holds the states of payments,
-/// payouts and balances to this list, and the table in `docs/deadlines.md` too.
+/// payouts and balances to this list, and the table in `docs/reference/money/deadlines.md` too.
 public enum Wait: String, Hashable, Sendable, CaseIterable {
     // Of a payment: see `Payment.waits`.
     case answer, customer, debit, hold, link, proof, turn, capture, refund, close, surplus
