@@ -1,4 +1,4 @@
-"""Answers and events in the versions that docs/api-versions.md lists."""
+"""Answers and events in the versions that docs/reference/api/versions.md lists."""
 
 import json
 from typing import Any

@@ -289,7 +289,7 @@ def test_no_fate_is_declared_for_a_misspelled_name_or_route(routes: list[str]) -
 
 def test_the_manual_lists_the_fates(routes: list[str]) -> None:
     kinds = {at: {it.name: kind_of(at, it.name) for it in fates.parameters(at)} for at in routes}
-    page = fates.ROOT / "docs/parameters.md"
+    page = fates.ROOT / "docs/reference/api/parameters.md"
     head, mark, rest = page.read_text().partition("-->\n")
     if os.environ.get("SUNNY_RECORD") == "1":
         page.write_text(f"{head}{mark}\n{fates.manual(kinds)}")

@@ -228,7 +228,7 @@ def manual(kinds: dict[str, dict[str, str]]) -> str:
                 cells = ["" if place else fate.reason, "; ".join(map(shown, names))]
                 cells.append(code(it.replace("/v1/", "").removeprefix("POST ") for it in routes))
                 lines.append(f"| {' | '.join(cells)} |")
-    lines += ["", "## Working", "", "A group works but for its members above.", ""]
+    lines += ["", "## Working", "", "A group works, except for the members listed above.", ""]
     lines += ["| route | parameters |", "|---|---|"]
     for route, names in kinds.items():
         roots = {name.partition("[")[0] for name, kind in names.items() if kind == "works"}

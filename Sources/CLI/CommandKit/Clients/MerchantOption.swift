@@ -99,6 +99,7 @@ package struct MerchantOption: ParsableArguments {
         return CommandFailure(
             status, error?.message ?? "the node answered with status \(answer.status)",
             at: "\(address)",
-            remedy: code.map { "the reason is \($0)" } ?? "docs/api.md has what the API takes")
+            remedy: code.map { "the reason is \($0)" }
+                ?? "docs/reference/api/routes.md has what the API takes")
     }
 }

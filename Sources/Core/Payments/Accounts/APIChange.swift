@@ -1,6 +1,6 @@
 /// A change between two versions of the public API, oldest first. The code that reads or writes the
-/// changed member asks `APIVersion.precedes`; the table in `docs/api-versions.md` is made of this
-/// list.
+/// changed member asks `APIVersion.precedes`; the table in `docs/reference/api/versions.md` is made
+/// of this list.
 public enum APIChange: CaseIterable, Sendable {
     case customerLists, displayItems, authenticationFlags
     case deferredIntent, guestCustomers, linePrices, sessionShipping

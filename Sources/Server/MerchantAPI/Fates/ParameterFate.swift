@@ -2,7 +2,7 @@
 /// needs none: the OpenAPI file declares it.
 ///
 /// `Tests/Clients/test_parameters.py` reads the files of this folder, holds them against Stripe's
-/// SDK and a running node, and writes `docs/parameters.md` from them.
+/// SDK and a running node, and writes `docs/reference/api/parameters.md` from them.
 struct ParameterFate: Sendable {
     enum Kind: Sendable {
         /// The route reads it, and answers show it; nothing else follows.

@@ -1,5 +1,5 @@
-// Turns what people type into the API's query language (docs/api.md#searches). A text can mean
-// several things, as 4242 is the end of a card and an amount: each is a reading.
+// Turns what people type into the API's query language (docs/reference/api/search.md). A text can
+// mean several things, as 4242 is the end of a card and an amount: each is a reading.
 import { amountsOf, amountText, withAsciiDigits } from "../../design";
 
 export interface Reading {
