@@ -428,7 +428,7 @@ let commandLine = layer(
                 "ISO8583Link", "Journal", "Keyring", "Lake", "Links", "MAC", "Node", "NodeTLS",
                 "Payments", "PeerWire", "Primitives", "ProcessorHost", "Processors", "Remote",
                 "Renewal", "Routing", "Settings", "StateStore", "Telemetry", "Topology",
-                "Transport", "Vault", "WebWire", argumentParser, logging, nioPosix,
+                "Transport", "Vault", "WebWire", argumentParser, logging, nio, nioPosix, nioSSL,
             ]),
         room(
             "Evidence",

@@ -21,8 +21,8 @@ extension RootCommand {
     ) -> CommandConfiguration {
         let ofOperators: [any ParsableCommand.Type] = [
             DemoCommand.self, node, AcquirerCommand.self, BankCommand.self, ClusterCommand.self,
-            PayCommand.self, PaymentsCommand.self, EventsCommand.self, TriggerCommand.self,
-            OfflineCommand.self, DevicesCommand.self,
+            PayCommand.self, RefundCommand.self, PaymentsCommand.self, EventsCommand.self,
+            TriggerCommand.self, OfflineCommand.self, DevicesCommand.self,
             ProductsCommand.self, PricesCommand.self, MethodsCommand.self, ReportsCommand.self,
             PaymentLinksCommand.self, MerchantsCommand.self, KeysCommand.self, AuditCommand.self,
             LinksCommand.self, SettlementCommand.self, PayoutsCommand.self, ClockCommand.self,

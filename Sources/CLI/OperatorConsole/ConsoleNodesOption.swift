@@ -33,7 +33,7 @@ struct ConsoleNodesOption: ParsableArguments {
                 options = [[]]
             }
         }
-        let named = try options.map { try AdminOption.parse($0).address() }
+        let named = try options.flatMap { try AdminOption.parse($0).addresses() }
         let nodes = try demo.map { try DemoFolder(path: $0).readDemo().nodes } ?? []
         var seen: Set<SocketAddress> = []
         let addresses = (named + nodes.compactMap(\.adminAddress)).filter {

@@ -58,11 +58,8 @@ struct LakeSource {
     {
         var ask = progress.ask(place)
         ask.isProbe = isProbe
-        let path = "/admin/" + ChangesPage.name(for: ask)
-        guard let answer = try node.reader.get(path, from: address, seconds: 30),
-            answer.status == 200,
-            let page = JSON.decode(ChangesPage.self, answer.body), page.jurisdiction == jurisdiction
-        else { throw node.noAnswer(address) }
+        let page: ChangesPage = try node.page(ChangesPage.name(for: ask))
+        guard page.jurisdiction == jurisdiction else { throw node.noAnswer(try node.address()) }
         guard let reply = page.reply, progress.take(reply, at: place) else { throw unreadable }
         return reply
     }

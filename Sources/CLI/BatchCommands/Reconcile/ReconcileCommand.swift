@@ -36,8 +36,8 @@ struct ReconcileCommand: ParsableCommand {
     @Option(help: "A demo's folder.", completion: .directory)
     var dir: String?
 
-    @Option(parsing: .singleValue, help: "The admin address of a node.")
-    var admin: [AddressArgument] = []
+    @Option(parsing: .singleValue, help: "The admin addresses of nodes, separated by commas.")
+    var admin: [String] = []
 
     @Option(
         parsing: .singleValue,
@@ -98,9 +98,7 @@ struct ReconcileCommand: ParsableCommand {
         guard adopt || !originalIsOff else {
             throw ValidationError("--original-is-off goes with --adopt")
         }
-        if dir == nil, admin.isEmpty,
-            let usual = environmentValue("SUNNY_ADMIN").flatMap(AddressArgument.init)
-        {
+        if dir == nil, admin.isEmpty, let usual = environmentValue("SUNNY_ADMIN") {
             admin = [usual]
         }
         guard (0...3600).contains(wait) else {
@@ -153,8 +151,9 @@ struct ReconcileCommand: ParsableCommand {
 
     private func adopt(_ sides: Sides, until end: Timestamp) throws {
         let node = try AdminOption.parse(
-            (dir.map { ["--dir", $0] } ?? ["--admin", "\(admin[0].address)"])
-                + (operatorFolder.map { ["--operator", $0] } ?? []))
+            (dir.map { ["--dir", $0] } ?? ["--admin", admin.joined(separator: ",")])
+                + (operatorFolder.map { ["--operator", $0] } ?? [])
+        ).pinned()
         if let absent = (sides.journals + sides.banks).first(where: { !Files.exists($0.path) }) {
             throw CommandFailure(
                 .unavailable, "there is no such file", at: absent.path,
@@ -200,8 +199,9 @@ struct ReconcileCommand: ParsableCommand {
 
     private func sides() throws(CommandFailure) -> Sides {
         guard let dir else {
+            let named = try AddressArgument.list(admin.joined(separator: ","), of: "--admin")
             return Sides(
-                nodes: admin.map { ("\($0.address)", $0.address) },
+                nodes: named.map { ("\($0)", $0) },
                 journals: journal.map { ($0.name, $0.path) },
                 banks: bank.map { ($0.name, $0.path) },
                 remedy: "are these the admin ports of running nodes?")

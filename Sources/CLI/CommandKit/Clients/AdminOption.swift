@@ -2,18 +2,25 @@ package import Admin
 package import ArgumentParser
 package import ConfigText
 package import Environment
+import HTTPClient
 import Settings
+import Synchronization
 
-/// Names the node to ask.
+/// Names the node to ask, or several, of which the first that answers is asked.
 package struct AdminOption: ParsableArguments {
-    @Option(help: "The node's admin address, such as 127.0.0.1:8081. [default: $SUNNY_ADMIN]")
+    @Option(
+        help: """
+            The node's admin address, such as 127.0.0.1:8081. Several, separated by commas, are \
+            tried in turn. [default: $SUNNY_ADMIN]
+            """)
     package var admin: String?
 
     @Option(help: "The configuration file of the node to ask.", completion: .file())
     package var config: String?
 
     @Option(
-        help: "The folder of a running demo, whose first node is asked.", completion: .directory)
+        help: "The folder of a running demo, of which any node that answers is asked.",
+        completion: .directory)
     package var dir: String?
 
     @Option(
@@ -21,6 +28,9 @@ package struct AdminOption: ParsableArguments {
         help: "The folder with your operator's certificate. [default: $SUNNY_OPERATOR]",
         completion: .directory)
     package var operatorFolder: String?
+
+    /// The node of a list that answered last. A command stays with it while it answers.
+    private static let chosen = Mutex<[[SocketAddress]: SocketAddress]>([:])
 
     package init() {}
 
@@ -33,7 +43,27 @@ package struct AdminOption: ParsableArguments {
         }
     }
 
+    /// The node that is asked. Of several, it is the first that answers.
     package func address() throws(CommandFailure) -> SocketAddress {
+        let all = try addresses()
+        if all.count == 1 { return all[0] }
+        if let known = Self.chosen.withLock({ $0[all] }) { return known }
+        return try atAnyNode { address throws(CommandFailure) in
+            _ = try reader.answer(to: "/livez", from: address, seconds: 5)
+            return address
+        }
+    }
+
+    /// A copy that waits for the present node, for a command that restarts nodes.
+    package func pinned() throws(CommandFailure) -> AdminOption {
+        var copy = self
+        copy.admin = "\(try address())"
+        return copy
+    }
+
+    /// All that are named; at least one.
+    package func addresses() throws(CommandFailure) -> [SocketAddress] {
+        if let admin { return try AddressArgument.list(admin, of: "--admin") }
         if let config {
             let address = try ConfigurationFile.read(config).adminAddress
             guard address.port > 0 else {
@@ -41,25 +71,40 @@ package struct AdminOption: ParsableArguments {
                     .usage, "the system chose the port of this node", at: config,
                     remedy: "name it: --admin HOST:PORT; the node's log has it")
             }
-            return address
+            return [address]
         }
-        if let dir {
-            let demo = try DemoFolder(path: dir).readDemo()
-            guard let address = demo.nodes.first?.adminAddress else {
-                throw CommandFailure(
-                    .badConfiguration, "this is not what a demo wrote", at: dir,
-                    remedy: "name the node to ask: --admin HOST:PORT")
-            }
-            return address
+        guard let dir else {
+            return try AddressArgument.list(
+                environmentValue("SUNNY_ADMIN") ?? "", of: "SUNNY_ADMIN")
         }
-        guard let text = admin ?? environmentValue("SUNNY_ADMIN"),
-            let argument = AddressArgument(argument: text)
-        else {
+        let found = try DemoFolder(path: dir).readDemo().nodes.compactMap(\.adminAddress)
+        guard !found.isEmpty else {
             throw CommandFailure(
-                .usage, "\(admin == nil ? "SUNNY_ADMIN" : "--admin") must be an address",
-                remedy: "such as 127.0.0.1:8081")
+                .badConfiguration, "this is not what a demo wrote", at: dir,
+                remedy: "name the node to ask: --admin HOST:PORT")
         }
-        return argument.address
+        return found
+    }
+
+    /// Goes on to the next node while `ask` fails as unavailable, which must mean that it has
+    /// changed nothing.
+    private func atAnyNode<Value>(
+        _ ask: (SocketAddress) throws(CommandFailure) -> Value
+    ) throws(CommandFailure) -> Value {
+        let all = try addresses()
+        let first = Self.chosen.withLock { $0[all] }.flatMap { all.firstIndex(of: $0) } ?? 0
+        var failures: [CommandFailure] = []
+        for address in all[first...] + all[..<first] {
+            do throws(CommandFailure) {
+                let value = try ask(address)
+                Self.chosen.withLock { $0[all] = address }
+                return value
+            } catch {
+                guard error.status == .unavailable else { throw error }
+                failures.append(error)
+            }
+        }
+        throw ConnectionAdvice.joined(failures)
     }
 
     /// The node's page about the cluster.
@@ -67,13 +112,14 @@ package struct AdminOption: ParsableArguments {
 
     /// One of the node's admin pages.
     package func page<Page: Decodable>(_ name: String) throws(CommandFailure) -> Page {
-        let address = try address()
-        guard
-            let answer = try reader.get(
-                "/admin/" + name, from: address, seconds: name == "cluster" ? 5 : 30)
-        else {
-            throw noAnswer(address)
-        }
+        try atAnyNode { address throws(CommandFailure) in try page(name, at: address) }
+    }
+
+    private func page<Page: Decodable>(
+        _ name: String, at address: SocketAddress
+    ) throws(CommandFailure) -> Page {
+        let answer = try reader.answer(
+            to: "/admin/" + name, from: address, seconds: name == "cluster" ? 5 : 30)
         guard answer.status != 503 else {
             throw CommandFailure(
                 .unavailable, "a shard does not answer now", at: "\(address)",
@@ -83,7 +129,8 @@ package struct AdminOption: ParsableArguments {
         guard answer.status == 200, let page = JSON.decode(Page.self, answer.body) else {
             throw CommandFailure(
                 .unavailable, "this is not the admin port of a node of this version",
-                at: "\(address)", remedy: "use the sunny that runs the node")
+                at: "\(address)",
+                remedy: "give the port of listen.admin, and use the node's release of sunny")
         }
         return page
     }
@@ -101,17 +148,22 @@ package struct AdminOption: ParsableArguments {
                 ?? "a majority of the other nodes has to run; its log says what they answer")
     }
 
-    /// Requests a change from the node.
+    /// Requests a change from the node. One that may have arrived is never sent to another.
     @discardableResult
     package func change<Input: AdminInput>(
         _ action: Input.Action, _ input: Input, body: String = "", remedy: String
     ) throws(CommandFailure) -> ChangeAnswer {
-        let (address, target) = (try address(), AdminTarget(action, input).text)
-        let headers = try signature(of: target)
-        guard let answer = try? LocalHTTP.post(target, to: address, headers: headers, body: body)
-        else {
-            throw noAnswer(address)
+        let target = AdminTarget(action, input).text
+        let (address, sent) = try atAnyNode { address throws(CommandFailure) in
+            (address, try post(target, body, to: address))
         }
+        guard let answer = sent else {
+            throw CommandFailure(
+                .unavailable, "no node answers; the change may have been made", at: "\(address)",
+                remedy: "is this a running node's admin port? Look at sunny audit before you "
+                    + "repeat the command")
+        }
+        if let wrong = ConnectionAdvice.apiPort(answer, at: address) { throw wrong }
         let found = ChangeAnswer(received: answer.body)
         guard answer.status == 200 else {
             let status: ExitStatus =
@@ -127,10 +179,31 @@ package struct AdminOption: ParsableArguments {
         return found
     }
 
+    /// Nil if the request has left without an answer; throws if it has not left.
+    private func post(
+        _ target: String, _ body: String, to address: SocketAddress
+    ) throws(CommandFailure) -> LocalHTTP.Answer? {
+        // A signature is valid at one node only.
+        var one = self
+        one.admin = "\(address)"
+        let headers = try one.signature(of: target)
+        do throws(LocalHTTP.Failure) {
+            return try LocalHTTP.post(target, to: address, headers: headers, body: body)
+        } catch {
+            guard case .notSent = error.reason else { return nil }
+            throw ConnectionAdvice.admin(error.reason, at: address)
+        }
+    }
+
     /// A page of any node, by way of the asked one; nil when one of them does not give it.
     package func page(_ name: String, of node: String) -> [UInt8]? {
-        let answer = try? LocalHTTP.get(
-            "/admin/peer?" + PercentCoding.query([("node", node), ("page", name)]), from: address())
+        let path = "/admin/peer?" + PercentCoding.query([("node", node), ("page", name)])
+        let answer = try? atAnyNode { address throws(CommandFailure) in
+            guard let answer = try? LocalHTTP.get(path, from: address) else {
+                throw noAnswer(address)
+            }
+            return answer
+        }
         return answer?.status == 200 ? answer?.body : nil
     }
 
@@ -140,9 +213,7 @@ package struct AdminOption: ParsableArguments {
     }
 
     package func noAnswer(_ address: SocketAddress) -> CommandFailure {
-        CommandFailure(
-            .unavailable, "no node answers", at: "\(address)",
-            remedy: "is the node running, and is this its admin port?")
+        ConnectionAdvice.admin(nil, at: address)
     }
 }
 
@@ -176,5 +247,24 @@ package struct AddressArgument: ExpressibleByArgument {
         let bare = text.hasSuffix("/") ? text.dropLast() : text
         guard let address = SocketAddress(String(bare)), address.port > 0 else { return nil }
         self.address = address
+    }
+
+    /// Reads addresses that commas separate; at least one.
+    package static func list(
+        _ text: String, of option: String
+    ) throws(CommandFailure) -> [SocketAddress] {
+        let parts = text.split(separator: ",", omittingEmptySubsequences: false)
+        return try parts.map { part throws(CommandFailure) in
+            guard !part.hasPrefix("https://") else {
+                throw CommandFailure(
+                    .usage, "\(option) takes an admin port, which has no HTTPS",
+                    remedy: "run the command on a node; or, \(ConnectionAdvice.tunnel)")
+            }
+            guard let argument = AddressArgument(argument: String(part)) else {
+                throw CommandFailure(
+                    .usage, "\(option) must be an address", remedy: "such as 127.0.0.1:8081")
+            }
+            return argument.address
+        }
     }
 }

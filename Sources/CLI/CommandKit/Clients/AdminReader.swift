@@ -18,6 +18,23 @@ package struct AdminReader: Sendable {
         }
     }
 
+    /// The same, but throws the cause of a missing answer.
+    func answer(
+        to path: String, from address: SocketAddress, seconds: Int
+    ) throws(CommandFailure) -> LocalHTTP.Answer {
+        var failure: LocalHTTP.Failure?
+        let answer = try read(path, from: address) { headers in
+            do throws(LocalHTTP.Failure) {
+                return try LocalHTTP.get(path, from: address, seconds: seconds, headers: headers)
+            } catch {
+                failure = error
+                return nil
+            }
+        }
+        guard let answer else { throw ConnectionAdvice.admin(failure?.reason, at: address) }
+        return answer
+    }
+
     /// The same for a page of lines; returns the status.
     package func getLines(
         _ path: String, from address: SocketAddress, _ onLine: ([UInt8]) -> Void
@@ -32,6 +49,7 @@ package struct AdminReader: Sendable {
         _ send: (_ headers: [(name: String, value: String)]) -> LocalHTTP.Answer?
     ) throws(CommandFailure) -> LocalHTTP.Answer? {
         var answer = send([])
+        if let wrong = answer.flatMap({ ConnectionAdvice.apiPort($0, at: address) }) { throw wrong }
         if answer?.status == 401, let folder {
             guard let bytes = try? LocalHTTP.get("/admin/cluster", from: address).body,
                 let page = JSON.decode(ClusterPage.self, bytes)

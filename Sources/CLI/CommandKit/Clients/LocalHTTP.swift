@@ -8,7 +8,9 @@ import WebWire
 /// A command's requests to nodes, without TLS. Every call blocks.
 package enum LocalHTTP {
     /// There is no listener, or it fell silent or broke off.
-    package struct Failure: Error {}
+    package struct Failure: Error {
+        let reason: HTTPFailure
+    }
 
     package struct Answer {
         package let status: Int
@@ -50,27 +52,32 @@ package enum LocalHTTP {
     ) throws(Failure) -> Answer {
         let request = HTTPRequest("GET", target(path), headers: headers)
         var line: [UInt8] = []
-        let status = try? origin(address, seconds).stream(request) {
-            var rest = $1[...]
-            while $0 == 200, let end = rest.firstIndex(of: UInt8(ascii: "\n")) {
-                line += rest[..<end]
-                if !line.isEmpty { onLine(line) }
-                line.removeAll(keepingCapacity: true)
-                rest = rest[(end + 1)...]
+        do throws(HTTPFailure) {
+            let status = try origin(address, seconds).stream(request) {
+                var rest = $1[...]
+                while $0 == 200, let end = rest.firstIndex(of: UInt8(ascii: "\n")) {
+                    line += rest[..<end]
+                    if !line.isEmpty { onLine(line) }
+                    line.removeAll(keepingCapacity: true)
+                    rest = rest[(end + 1)...]
+                }
+                line += rest
             }
-            line += rest
+            return Answer(status: status, body: line)
+        } catch {
+            throw Failure(reason: error)
         }
-        guard let status else { throw Failure() }
-        return Answer(status: status, body: line)
     }
 
     private static func send(
         _ request: HTTPRequest, to address: SocketAddress, seconds: Int
     ) throws(Failure) -> Answer {
-        guard let answer = try? origin(address, seconds).sendAndWait(request) else {
-            throw Failure()
+        do throws(HTTPFailure) {
+            let answer = try origin(address, seconds).sendAndWait(request)
+            return Answer(status: answer.status, body: answer.body)
+        } catch {
+            throw Failure(reason: error)
         }
-        return Answer(status: answer.status, body: answer.body)
     }
 
     /// Escapes the bytes that a URL cannot have: a mistyped id gets the node's error.
@@ -82,15 +89,21 @@ package enum LocalHTTP {
     }
 
     private static func origin(_ address: SocketAddress, _ seconds: Int) -> HTTPOrigin {
+        origin(HTTPURL(host: address.host, port: Int(address.port)), seconds, tls: nil)
+    }
+
+    static func origin(_ url: HTTPURL, _ seconds: Int, tls: ClientTLS?) -> HTTPOrigin {
+        // A machine that is off refuses no connection, and the next address is waiting.
         var options = HTTPOrigin.Options(
-            connectTimeout: .seconds(seconds), answerTimeout: .silence(.seconds(seconds)),
+            connectTimeout: .seconds(min(seconds, 10)), answerTimeout: .silence(.seconds(seconds)),
             bodyByteCountMax: bodyByteCountMax)
         options.loops = loop
-        return HTTPOrigin(HTTPURL(host: address.host, port: Int(address.port)), options)
+        options.tls = tls
+        return HTTPOrigin(url, options)
     }
 
     /// One thread that takes no signal, as a command may begin to wait for `Signals` later.
-    private static let loop: MultiThreadedEventLoopGroup = {
+    static let loop: MultiThreadedEventLoopGroup = {
         // swift-nio has the process ignore SIGPIPE from its first socket on.
         Console.replaceBrokenPipeSignal()
         var (all, before) = (sigset_t(), sigset_t())

@@ -1,105 +1,135 @@
-import Admin
 package import ArgumentParser
 package import ConfigText
 package import Environment
-import Glibc
+import HTTPClient
+import Synchronization
+import WebWire
 
-/// Names the node and the key with which a command acts as a merchant's program.
+/// Names the API and the key with which a command acts as a merchant's program.
 package struct MerchantOption: ParsableArguments {
     @Option(
-        help: "The folder of a running demo: its first node, and its key.", completion: .directory)
+        help: "The folder of a running demo: any node that answers, and the demo's key.",
+        completion: .directory)
     package var dir: String?
 
-    @Option(help: "The API's address on this machine, such as 127.0.0.1:8080.")
+    @Option(
+        help: ArgumentHelp(
+            "The API's address, such as https://pay.example.com, or 127.0.0.1:8080 on this "
+                + "machine. Several, separated by commas, are tried in turn.", valueName: "url"))
     var api: String?
 
-    @Option(help: "The merchant's secret key. [default: $SUNNY_API_KEY]")
+    @Option(help: "The merchant's secret key. [default: the demo's, or $SUNNY_API_KEY]")
     package var key: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "A certificate authority (CA) to trust for HTTPS, besides the system's. "
+                + "[default: $CURL_CA_BUNDLE, or $SSL_CERT_FILE]", valueName: "file"),
+        completion: .file())
+    var authority: String?
+
+    /// By the options' values: a command loads the authorities once, and stays with its node.
+    private static let clients = Mutex<[[String?]: APIClient]>([:])
 
     package init() {}
 
     package func validate() throws {
         guard (dir == nil) != (api == nil) else {
-            throw ValidationError("name the node to ask: --dir DEMO or --api HOST:PORT")
+            throw ValidationError("name the node to ask: --dir DEMO or --api https://HOST")
         }
-        guard api == nil || api.flatMap({ SocketAddress($0) })?.isLoopback == true else {
-            throw ValidationError(
-                "--api takes an address of this machine: elsewhere the key would be sent in clear"
-            )
+        do throws(CommandFailure) {
+            if let api { _ = try Self.urls(in: api) }
+        } catch {
+            throw ValidationError("\(error.what): \(error.remedy)")
         }
     }
 
-    /// Where the requests go, and the key.
-    package func place() throws(CommandFailure) -> (address: SocketAddress, key: String) {
-        let given = key ?? getenv("SUNNY_API_KEY").map { String(cString: $0) }
-        if let dir {
-            let demo = try DemoFolder(path: dir).readDemo()
-            let url = demo.nodes.first?.http ?? ""
-            if let address = SocketAddress(String(url.dropFirst("http://".count))) {
-                return (address, key ?? demo.apiKey)
-            }
-        }
-        guard let address = api.flatMap({ SocketAddress($0) }), let given else {
-            throw CommandFailure(
-                .usage, "which merchant?", remedy: "name its secret key: --key, or $SUNNY_API_KEY")
-        }
-        return (address, given)
-    }
-
-    /// Sends a request; returns the answer's JSON.
+    /// Sends a request; returns the body of a successful answer.
     @discardableResult
     package func call(
         _ method: String, _ path: String, _ parameters: [(String, String)] = [],
         version: String? = nil
     ) throws(CommandFailure) -> [UInt8] {
-        let (address, key) = try place()
-        let form = parameters.map { "\(PercentCoding.encoded($0))=\(PercentCoding.encoded($1))" }
-            .joined(separator: "&")
-        let isPost = method == "POST"
-        let answer = try? LocalHTTP.call(
-            method, isPost || form.isEmpty ? path : "\(path)?\(form)", isPost ? form : "",
-            to: address,
-            headers: [
-                ("Authorization", "Bearer \(key)"),
-                ("Content-Type", "application/x-www-form-urlencoded"),
-            ] + (version.map { [("Stripe-Version", $0)] } ?? []))
-        guard let answer else {
-            throw CommandFailure(
-                .unavailable, "no node answers", at: "\(address)",
-                remedy: "is the node running, and is this its API port?")
-        }
-        guard (200..<300).contains(answer.status) else {
-            throw Self.failure(answer, address)
-        }
+        let answer = try client().send(method, path, parameters, version: version)
+        if let refusal = answer.refusal { throw refusal }
         return answer.body
     }
 
-    private struct ErrorAnswer: Decodable {
-        struct Content: Decodable {
-            let message: String?
-            let code: String?
-            let declineCode: String?
+    /// The address of a node that answers, for a relay of bytes.
+    package func plainAddress() throws(CommandFailure) -> SocketAddress {
+        try call("GET", "/v1/payment_intents", [("limit", "1")])
+        let url = try client().url
+        guard !url.isSecure else {
+            throw CommandFailure(
+                .usage, "this command relays plain HTTP, and cannot use HTTPS", at: url.place,
+                remedy: "run it against a demo: --dir DEMO")
         }
-
-        let error: Content
+        return SocketAddress(host: url.host, port: UInt16(url.port))
     }
 
-    private static func failure(
-        _ answer: LocalHTTP.Answer, _ address: SocketAddress
-    ) -> CommandFailure {
-        let error = JSON.decode(ErrorAnswer.self, answer.body)?.error
-        let code = error?.declineCode ?? error?.code
-        let status: ExitStatus =
-            switch answer.status {
-            case 402: .failed
-            case 401, 403: .badConfiguration
-            case 409, 429, 500...: .tryAgain
-            default: .usage
+    package func client() throws(CommandFailure) -> APIClient {
+        let values = [dir, api, key, authority]
+        if let known = Self.clients.withLock({ $0[values] }) { return known }
+        let demo = try dir.map { dir throws(CommandFailure) in
+            try DemoFolder(path: dir).readDemo()
+        }
+        let urls = try Self.urls(in: api ?? demo?.nodes.map(\.http).joined(separator: ",") ?? "")
+        let client = APIClient(
+            urls, key: try secretKey(demo),
+            tls: urls.contains(where: \.isSecure) ? try tls() : nil)
+        Self.clients.withLock { $0[values] = client }
+        return client
+    }
+
+    private func secretKey(_ demo: DemoFile?) throws(CommandFailure) -> String {
+        let exported = environmentValue("SUNNY_API_KEY")
+        guard let found = key ?? demo?.apiKey ?? exported else {
+            throw CommandFailure(
+                .usage, "which merchant?", remedy: "name its secret key: --key, or $SUNNY_API_KEY")
+        }
+        guard found.utf8.allSatisfy({ (0x20...0x7E).contains($0) }) else {
+            throw CommandFailure(
+                .usage, "the secret key has a line break or another character that no key has",
+                remedy: "copy it again, into --key or $SUNNY_API_KEY")
+        }
+        // With JSON, standard error has only the error.
+        if key == nil, let exported, exported != found, !OutputOption.isJSONAsked {
+            Console.complain(
+                "sunny: warning: --dir uses the demo's key, and not $SUNNY_API_KEY; "
+                    + "for that one, add --key \"$SUNNY_API_KEY\"")
+        }
+        return found
+    }
+
+    private func tls() throws(CommandFailure) -> ClientTLS {
+        // In curl's order.
+        let path =
+            authority ?? environmentValue("CURL_CA_BUNDLE") ?? environmentValue("SSL_CERT_FILE")
+        guard let tls = try? ClientTLS(authorities: path) else {
+            throw CommandFailure(
+                .badConfiguration, "the trusted authorities cannot be read", at: path,
+                remedy: "name a PEM file with certificates: --authority FILE, $CURL_CA_BUNDLE "
+                    + "or $SSL_CERT_FILE")
+        }
+        return tls
+    }
+
+    /// At least one.
+    private static func urls(in list: String) throws(CommandFailure) -> [HTTPURL] {
+        let parts = list.split(separator: ",", omittingEmptySubsequences: false)
+        return try parts.map { part throws(CommandFailure) in
+            let text = part.contains("://") ? String(part) : "http://\(part)"
+            guard let url = HTTPURL(text), url.target == "/" else {
+                throw CommandFailure(
+                    .usage, "--api takes a host and a port, without a path or a user",
+                    remedy: "write it like https://pay.example.com or 127.0.0.1:8080")
             }
-        return CommandFailure(
-            status, error?.message ?? "the node answered with status \(answer.status)",
-            at: "\(address)",
-            remedy: code.map { "the reason is \($0)" }
-                ?? "docs/reference/api/routes.md has what the API takes")
+            guard url.isSecure || WebProxy.isLoopback(url.host) else {
+                throw CommandFailure(
+                    .usage, "without HTTPS the key would be sent in clear to another machine",
+                    remedy: "write --api https://\(url.authority)")
+            }
+            return url
+        }
     }
 }

@@ -211,17 +211,22 @@ package struct DemoLauncher: Sendable {
         return obstacle
     }
 
-    /// A cluster begins in the first version, in which some links and routes wait. One that is held
-    /// back is left so after some seconds.
-    package func waitForNewestVersion(_ nodes: [StartedNode]) {
-        let line = Array("\nsunny_cluster_version \(ClusterVersion.newest.rawValue)\n".utf8)
-        var behind = nodes
-        for _ in 0..<100 {
-            behind.removeAll {
-                (try? LocalHTTP.get("/metrics", from: $0.admin))?.body.contains(line) ?? true
+    /// A cluster begins in the first version, in which some links and routes wait. An operator may
+    /// hold back one that has run before, which is left so once its version has stopped rising.
+    package func waitForNewestVersion(_ nodes: [StartedNode], isNew: Bool) {
+        let name = "sunny_cluster_version"
+        let patience = Duration.seconds(isNew ? Self.startSecondsMax : 5)
+        var (lowest, risen) = (0.0, ContinuousClock.now)
+        while ContinuousClock.now - risen < patience {
+            let versions = nodes.map { node in
+                let page = (try? LocalHTTP.get("/metrics", from: node.admin))?.body ?? []
+                return Vitals(page, only: [name]).sum(name)
             }
-            if behind.isEmpty { return }
-            usleep(50_000)
+            guard let found = versions.min(), found < Double(ClusterVersion.newest.rawValue) else {
+                return
+            }
+            if found > lowest { (lowest, risen) = (found, .now) }
+            usleep(100_000)
         }
     }
 

@@ -46,6 +46,7 @@ struct ClusterUpgradeCommand: ParsableCommand {
     }
 
     func run() throws {
+        let node = try node.pinned()
         let page = try node.page()
         guard install != nil || page.isUpgrading else {
             throw CommandFailure(

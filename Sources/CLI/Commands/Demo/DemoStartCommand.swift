@@ -303,7 +303,7 @@ struct DemoStartCommand: ParsableCommand {
             }
             try launcher.connectProcessors(settings)
             try launcher.waitUntilReady(started)
-            launcher.waitForNewestVersion(started)
+            launcher.waitForNewestVersion(started, isNew: !Files.exists(folder.settingsFile))
             if settings.hasMethods, !Files.exists(folder.settingsFile) {
                 try DemoMethods.switchOn(in: settings)
             }

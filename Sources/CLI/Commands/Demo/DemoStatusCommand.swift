@@ -10,6 +10,9 @@ struct DemoStatusCommand: ParsableCommand {
         discussion: """
             EXAMPLE:
               sunny demo status --dir /tmp/shop
+              sunny demo status --dir /tmp/shop -o json | jq -r '.[0].api_key'
+
+            In JSON, each node's row also has the demo's merchant, api_key and publishable_key.
 
             Exit code 69 unless everything is ready.
             """)
@@ -22,17 +25,26 @@ struct DemoStatusCommand: ParsableCommand {
         let state: String
         let pid: Int32
         let address: String
+        /// These three only for a process that serves the API.
+        let merchant: String?
+        let apiKey: String?
+        let publishableKey: String?
     }
 
     func run() throws {
         let folder = dir.folder
         let demo = try folder.readDemo()
+        let merchant = try folder.readSettings()?.keys.merchant
         let rows = demo.processes(in: folder).map { process in
-            Row(
+            let api = demo.allNodes.first { $0.id == process.id }?.http
+            let other =
+                demo.acquirers.first { $0.id == process.id }?.address
+                ?? (process.id == demo.signer?.id ? demo.signer?.address : nil)
+            return Row(
                 id: process.id, state: state(of: process, in: demo), pid: process.pid,
-                address: demo.allNodes.first { $0.id == process.id }?.http
-                    ?? demo.acquirers.first { $0.id == process.id }?.address
-                    ?? (process.id == demo.signer?.id ? demo.signer?.address : nil) ?? "-")
+                address: api ?? other ?? "-", merchant: api == nil ? nil : merchant,
+                apiKey: api == nil ? nil : demo.apiKey,
+                publishableKey: api == nil ? nil : demo.publishableKey)
         }
         var table = TextTable("ID", "STATE", "PID", "ADDRESS")
         for row in rows { table.add(row.id, row.state, "\(row.pid)", row.address) }

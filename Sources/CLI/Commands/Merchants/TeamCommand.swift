@@ -108,8 +108,9 @@ struct TeamInviteCommand: ParsableCommand {
         var found = url
         if found == nil, let dir = member.node.dir {
             // Passkeys need a name, and no address.
-            found = try DemoFolder(path: dir).readDemo().nodes.first?.http
-                .replacing("127.0.0.1", with: "localhost")
+            let asked = try member.node.address()
+            found = try DemoFolder(path: dir).readDemo().nodes.first { $0.adminAddress == asked }?
+                .http.replacing("127.0.0.1", with: "localhost")
         }
         if found == nil { found = try member.node.page().members.first { $0.link == .own }?.url }
         guard let found, found.hasPrefix("https://") || found.hasPrefix("http://") else {

@@ -38,6 +38,12 @@ struct PayCommand: ParsableCommand {
     }
 
     func run() throws {
+        if card.hasPrefix("pm_card_"), try merchant.client().isLive {
+            throw CommandFailure(
+                .usage, "\(card) is a test card, and the key is a live key",
+                remedy: "give a test key (sk_test_…). For a live payment, open the page of a "
+                    + "payment link: sunny payment-links create")
+        }
         let digits = card.filter { $0 != " " && $0 != "-" }
         let isNumber = !digits.isEmpty && digits.allSatisfy { $0.isASCII && $0.isNumber }
         let method: [(String, String)] =

@@ -100,6 +100,12 @@ struct TriggerCommand: ParsableCommand {
                 remedy: Spelling.nearest(to: event, among: names).map { "did you mean \($0)?" }
                     ?? "sunny trigger --help lists the events")
         }
+        guard try !merchant.client().isLive else {
+            throw CommandFailure(
+                .usage, "trigger works only in test mode, and the key is a live key",
+                remedy: "give a test key (sk_test_…), or send a live event again: "
+                    + "sunny events resend")
+        }
         var objects: [String] = []
         for step in recipe.steps {
             let first = objects.first ?? ""

@@ -87,7 +87,7 @@ struct ChaosShopCommand: ParsableCommand {
     }
 
     func run() throws {
-        let (node, _) = try merchant.place()
+        let node = try merchant.plainAddress()
         let proxy = try ShopProxy(to: node, port: port)
         defer { proxy.server.close() }
         setenv("SUNNY_API", "http://\(proxy.server.address)", 1)
