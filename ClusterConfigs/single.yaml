@@ -25,7 +25,7 @@ node:
   jurisdiction: eu
   # Journal and state. One process at a time; copy it only while the node is stopped.
   data_directory: ../data/node-1
-  # How many parts the data has, 1 to 1024: each has its own log, and a merchant lives in one of
+  # How many parts the data has, 1 to 16384: each has its own log, and a merchant lives in one of
   # them. Never changed once the folder is made: sunny cluster split adds more.
   shards: 4
 
@@ -49,7 +49,7 @@ listen:
 insecure_listen: false
 
 # The load balancers that may name their clients, by X-Forwarded-For or in the PROXY header. Limits
-# and fraud screening go by that address (docs/configuration.md).
+# and fraud screening go by that address (docs/reference/cluster/network.md).
 # trusted_proxies: [10.0.0.0/24]
 
 # See docs/operate/firewall.md.
@@ -67,13 +67,13 @@ vault:
     # only, when it is not there. Whoever has it opens them, and without it nobody does: keep a copy
     # of it, and not where the copies of the data are.
     key_file: ../data/node-1.key
-  # In its place, an HSM; `sunny vault init` makes the keys (docs/vault.md).
+  # In its place, an HSM; `sunny vault init` makes the keys (docs/reference/cluster/vault.md).
   # pkcs11:
   #   folder: ../data/node-1.vault
   #   module: /usr/lib/softhsm/libsofthsm2.so
   #   token: sunny
   #   pin_file: ../data/node-1.pin    # or pin_variable: SUNNY_PIN
-  #   key: shop                       # only for a key from the maker's tool (docs/hsm.md)
+  #   key: shop                       # only for your own key (docs/reference/cluster/hsm.md)
   #   probe_interval: 1s
   #   timeout: 2s
   # The age at which the data key is replaced, and how long backups need the old one.
@@ -97,7 +97,8 @@ links:
     connect_timeout: 5s
     # How often an idle link asks whether the host is there.
     echo_interval: 20s
-    # Whether attempts, captures and refunds are archived before they are sent (docs/backups.md).
+    # Whether attempts, captures and refunds are archived before they are sent
+    # (docs/reference/cluster/backups.md).
     # archive_first: true
     # How the host counts amounts, where it differs from ISO 4217: how many digits stand behind the
     # point, by currency. An attempt is captured and refunded as it was sent.
@@ -134,7 +135,7 @@ links:
     # mac_key_file: acquirer.mac
   # A processor over HTTPS. Its key is in no file: sunny links credentials set stripe
   # - name: stripe
-  #   # iso8583, stripe or adyen.
+  #   # iso8583, stripe, adyen, pix, paystack or sepa.
   #   kind: stripe
   #   mode: test
   #   # In place of the processor's own servers, and of the system's authorities.
@@ -204,13 +205,13 @@ test_mode:
   # live world.
   hold_period: 60min
 
-# Backups, and the log between them: docs/backups.md.
+# Backups, and the log between them: docs/operate/backups.md.
 # backup:
 #   # A folder that all nodes of the jurisdiction share, or s3://BUCKET/PREFIX.
 #   destination: /mnt/backups
 #   every_hours: 24
 
-# /livez, /readyz and /metrics for the network: docs/monitoring.md.
+# /livez, /readyz and /metrics for the network: docs/operate/monitoring.md.
 # monitoring:
 #   listen: 0.0.0.0:9464
 #   token_file: monitoring.token

@@ -57,7 +57,7 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     before, after = tmp_path / "before", tmp_path / "after"
     before.mkdir()
     write_package(before / "sunny.deb")
-    setup = commands("operate/production.md") + commands("restore.md", "What to keep")
+    setup = commands("operate/production.md") + commands("operate/restore.md", "Fill the safe")
     setup = setup.replace("for node in", SETTINGS + "for node in", 1)
     setup = setup.replace("sunny acquirer ", f"{SHARE}sunny acquirer --folder {HOST_FOLDER} ", 1)
     printed = network.run(PREPARATION + setup, before)
@@ -87,14 +87,15 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     safe = (before / "safe").rename(after / "safe")
     for number in (4, 5):
         (safe / f"share-{number}.txt").unlink()
-    listed = re.findall(r"(?m)^\|([^|]*)", (ROOT / "docs/restore.md").read_text())
+    listed = re.findall(r"(?m)^\|([^|]*)", (ROOT / "docs/operate/restore.md").read_text())
     for file in safe.iterdir():
         assert file.name.startswith("share-") or f"`{file.name}`" in "".join(listed)
     files = [it for it in (tmp_path / "srv").rglob("*") if it.is_file()]
     silent_from = max(it.stat().st_mtime for it in files) + 3 * ARCHIVE_SECONDS
     eventually(lambda: time.time() > silent_from)
 
-    printed = network.run(commands("restore.md", "Restore", "Open the copy", "Check it"), after)
+    steps = ("1. Restore the nodes", "2. Open the copy", "3. Check the copy")
+    printed = network.run(commands("operate/restore.md", *steps), after)
     assert f"{payment['id']}  1099 eur  succeeded" in printed
     assert "window of doubt at acquirer" in printed
 
@@ -108,7 +109,8 @@ def test_three_machines_take_a_live_payment_and_are_restored_from_the_safe(
     # The host's day ends. The second day is for an opening just before midnight.
     (tmp_path / HOST_FOLDER[1:] / "clock").write_text(f"{2 * 86_400_000}\n")
     operator = "export SUNNY_OPERATOR=$PWD/copy/anna SUNNY_ADMIN=127.0.0.1:8081\n"
-    printed = network.run(operator + commands("restore.md", "The next day"), after)
+    next_day = commands("operate/restore.md", "4. Close the window of doubt")
+    printed = network.run(operator + next_day, after)
     assert "2099 eur are booked to pi_" in printed
     assert "No break. The sums differ by operators' bookings.\n" in printed
     assert received() == [1099, 2099]

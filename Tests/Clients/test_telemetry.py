@@ -128,7 +128,7 @@ def test_the_network_gets_health_and_with_a_token_metrics(cluster):
     assert {get(f"/admin/{it}", TOKEN)[0] for it in ("changes", "chart", "totals")} == {404}
     text = get("/metrics", TOKEN)[1]
     subprocess.run(["promtool", "check", "metrics"], input=text, text=True, check=True)
-    manual = (ROOT / "docs/monitoring.md").read_text()
+    manual = (ROOT / "docs/reference/metrics.md").read_text()
     assert [
         line
         for line in text.splitlines()

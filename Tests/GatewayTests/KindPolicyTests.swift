@@ -193,7 +193,7 @@ import Topology
             "| " + ([$0.names.joined(separator: ", ")] + $0.cells).joined(separator: " | ") + " |"
         }
         let page = URL(filePath: #filePath).deletingLastPathComponent()
-            .appending(path: "../../docs/restore.md").standardized
+            .appending(path: "../../docs/reference/cluster/stored-data.md").standardized
         var lines = try String(contentsOf: page, encoding: .utf8).components(separatedBy: "\n")
         let head = "| kind | restore | split | retention | erasure | card numbers |"
         let first = try #require(lines.firstIndex(of: head)) + 2

@@ -3,7 +3,7 @@ import Primitives
 import Testing
 
 /// Every stored field that can hold text is emptied by an erasure, or is listed here with the
-/// reason why it stays. `docs/vault.md` tells operators the same.
+/// reason why it stays. `docs/reference/cluster/vault.md` tells operators the same.
 struct FreeTextTests {
     private static let staying: [String: [String]] = [
         "the merchant's or an operator's, about no buyer": [

@@ -114,7 +114,9 @@ extension AdminError {
                     "\(name) has another vault: enroll all nodes first, or wait until they have "
                         + "the new key-encryption key")
             case .noHSM(let name):
-                .invalid("\(name) has the software vault: move it to an HSM first (docs/vault.md)")
+                .invalid(
+                    "\(name) has the software vault: move it to an HSM first "
+                        + "(docs/reference/cluster/vault.md)")
             case .noNextKey:
                 .invalid(
                     "this node has no next key-encryption key: on its machine, run sunny vault "

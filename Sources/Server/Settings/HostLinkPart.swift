@@ -117,7 +117,7 @@ enum HostLinkPart {
         guard case .pkcs11 = vault else {
             throw section.failure(
                 key, "this node has no HSM",
-                remedy: "configure vault.pkcs11 (docs/vault.md), or name a mac_key_file")
+                remedy: "configure vault.pkcs11 (docs/operate/vault.md), or name a mac_key_file")
         }
         return try label(section, key)
     }

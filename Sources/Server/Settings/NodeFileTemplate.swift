@@ -240,7 +240,7 @@ public struct NodeFileTemplate: Sendable {
     private var backupSection: String? {
         backup.map {
             """
-            # The same on all nodes of a jurisdiction. docs/restore.md lists what else to keep.
+            # The same on all nodes of a jurisdiction. docs/operate/restore.md lists what to keep.
             backup:
               destination: \(yaml($0.destination))
             """ + ($0.region.map { "\n  region: \(yaml($0))" } ?? "")

@@ -31,7 +31,8 @@ struct VaultPart {
                 throw vault.failure(
                     "software", "\(VaultError.softwareVaultRefusedOutsideDevelopment)",
                     remedy:
-                        "configure vault.pkcs11 (docs/vault.md), or set environment: development")
+                        "configure vault.pkcs11 (docs/reference/cluster/vault.md), "
+                        + "or set environment: development")
             }
             setting = .software(keyFile: try software.statePath("key_file", from: folder))
             return

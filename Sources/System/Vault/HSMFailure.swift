@@ -77,7 +77,7 @@ public enum HSMFailure: Error, Hashable, Sendable, CustomStringConvertible {
                 "check vault.pkcs11.token and the label; an empty HSM needs sunny vault enroll"
             )
         case .unfit(let reason):
-            (reason, "sunny vault check tells what the module has; docs/hsm.md, what it needs")
+            (reason, "run sunny vault check, and see docs/reference/cluster/hsm.md")
         case .undestroyed(let label, let reason):
             (
                 "the keys \(label) and \(label)-mac of a trial may be left on the token: \(reason)",

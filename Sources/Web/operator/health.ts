@@ -87,7 +87,7 @@ function ofShards({ shards, splits }: ClusterMap): Finding[] {
   };
   const isDamaged = ({ replicas }: Shard) => replicas.some(({ state }) => state === "damaged");
   return [
-    ...find("bad", "halted by damaged entries", "Follow docs/recovery.md.", isDamaged),
+    ...find("bad", "halted by damaged entries", "Follow docs/operate/recovery.md.", isDamaged),
     ...find("bad", "no majority", "Their merchants are not served. Start the nodes that are down.",
       (shard) => margin(shard) < 0 && !isDamaged(shard)),
     ...find("warn", "no leader", "An election takes about a second.",

@@ -118,9 +118,10 @@ struct VaultCheckCommand: ParsableCommand {
             } else if report.key == nil {
                 "The token cannot hold the vault with keys that Sunny makes. If it only refuses to "
                     + "make them, use the maker's tool, and name the key by vault.pkcs11.key or "
-                    + "--key (docs/hsm.md)."
+                    + "--key (docs/reference/cluster/hsm.md)."
             } else {
-                "The token cannot hold the vault with this key; docs/hsm.md has the requirements."
+                "The token cannot hold the vault with this key; "
+                    + "docs/reference/cluster/hsm.md has the requirements."
             }
         return "token \(report.token): \(report.manufacturer), \(report.model)\n\n"
             + "\(table.text)\n\n\(verdict)"

@@ -40,7 +40,8 @@ struct HSMOption: ParsableArguments {
         guard case .pkcs11(let options) = file.vault else {
             throw CommandFailure(
                 .badConfiguration, "\(VaultError.noHSM)", at: config,
-                remedy: "replace vault.software by vault.pkcs11; docs/vault.md has the steps")
+                remedy: "replace vault.software by vault.pkcs11; "
+                    + "docs/reference/cluster/vault.md has the steps")
         }
         return (file, options)
     }

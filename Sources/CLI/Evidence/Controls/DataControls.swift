@@ -72,7 +72,8 @@ enum DataControls {
             checks: [.protectedKeys], tests: ["hsms::a_key_that_can_leave_the_hsm_is_refused"]),
         Control(
             "3.6.1.1", "The keys and their devices are described", .environment, "CC6.1", "5.9",
-            duty: "Add your HSMs and their places to docs/vault.md and sunny vault status."),
+            duty: "Add your HSMs and their places to docs/reference/cluster/vault.md and "
+                + "sunny vault status."),
         Control(
             "3.6.1.2", "Keys are stored wrapped, in a device, or as shares", .access, "CC6.1",
             "8.24", checks: [.hsm], duty: "Show that this module leads to a real device."),
