@@ -106,21 +106,52 @@ private struct Copy {
     }
 
     @Test("an equal row may be the repetition of a lost refund on its day") func equalRow() throws {
+        // Over half of the payment, so that only a repetition can be a second one.
         var (copy, late) = (Copy(.automatic), Copy(.automatic))
         var row = AcquirerLine(
-            .refund, gross: BookAmount(-300, "usd"), net: BookAmount(-300, "usd"), fee: 0)
+            .refund, gross: BookAmount(-700, "usd"), net: BookAmount(-700, "usd"), fee: 0)
         row.day = CivilDay(Copy.opening)
         try copy.refund(200)
         #expect(!copy.doubt.mayHaveRepeated(row, of: copy.payment))
-        try copy.refund(300)
+        try copy.refund(700)
         #expect(copy.doubt.mayHaveRepeated(row, of: copy.payment))
         late.walk.now = Copy.opening.advanced(byMilliseconds: CivilDay.milliseconds)
-        try late.refund(300)
+        try late.refund(700)
         #expect(!late.doubt.mayHaveRepeated(row, of: late.payment))
         var early = Copy(.automatic)
         early.walk.now = Copy.opening.advanced(byMilliseconds: -1)
-        try early.refund(300)
+        try early.refund(700)
         #expect(early.doubt.mayHaveRepeated(row, of: early.payment))
+    }
+
+    @Test("an equal row of the window's days may be a lost refund") func equalRowOfLostRefund() {
+        var copy = Copy(.automatic)
+        func isNamed(_ kind: AcquirerLine.Kind, _ units: Int64, days: Int64 = 0) -> Bool {
+            let amount = BookAmount(units, "usd")
+            var row = AcquirerLine(kind, gross: amount, net: amount, fee: 0)
+            row.day = CivilDay(Copy.opening).advanced(by: days)
+            #expect(kind == .refund || !copy.doubt.mayHaveRepeated(row, of: nil))
+            return copy.doubt.mayHaveRepeated(row, of: copy.payment)
+        }
+        #expect(isNamed(.refund, -500) && !isNamed(.refund, -501) && !isNamed(.sale, 500))
+        #expect(!isNamed(.refund, -500, days: -3) && !isNamed(.refund, -500, days: 2))
+        copy.doubt.closer = .adoption
+        #expect(!isNamed(.refund, -500))
+        copy = Copy(.manual)
+        #expect(isNamed(.sale, 500))
+    }
+
+    @Test("a move concerns the lines that fit only one of two identities") func lineKeys() {
+        func isMoved(_ number: String, to next: String, _ terminals: [String] = ["T1"]) -> Bool {
+            let line = ClearingLine(
+                .sale, reference: "A", item: "", amount: 1, currency: "usd", detail: "X-\(number)")
+            let old = AcquirerIdentity(merchantNumber: "077", terminals: ["T1"])
+            let new = AcquirerIdentity(merchantNumber: next, terminals: terminals)
+            let keys = old.lineKeys(without: new) + new.lineKeys(without: old)
+            return line.identityKeys.contains(where: keys.contains)
+        }
+        #expect(isMoved("77", to: "88") && isMoved("0088", to: "88") && !isMoved("99", to: "88"))
+        #expect(!isMoved("77", to: "077") && !isMoved("77", to: "077", ["T2"]))
     }
 
     @Test("a refund's equal row may be a held refund of its link") func equalRowOfRefund() {

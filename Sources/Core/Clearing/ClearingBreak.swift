@@ -86,6 +86,15 @@ public struct ClearingBreak: Hashable, Sendable {
         return next == self ? nil : next
     }
 
+    /// This break of a deferred payment, naming lines that were ended without a payment. Nil where
+    /// there are none, or it names them already.
+    public func naming(endedLines ids: [String]) -> ClearingBreak? {
+        guard let first = ids.min().map({ CardNumber.masked(in: $0) }) else { return nil }
+        var next = self
+        next.detail = "it waits, as its charge may be among \(ids.count) ended lines: see \(first)"
+        return next == self ? nil : next
+    }
+
     public var isOfTwoCharges: Bool { twin != nil && id.hasSuffix(":double") }
 
     /// The detail for a capture, or with a negative amount a refund, that was made twice.

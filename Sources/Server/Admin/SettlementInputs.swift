@@ -193,6 +193,12 @@ package struct BreakInput: AdminInput {
             case .ordered: return "the order of \(id) is sent"
             case .repeated: return "the order of \(id) was released before; nothing is changed"
             case .knownToBank, .failed: throw AdminError(409, "it does not wait any more")
+            case .mayBeCharged:
+                let remedy = "wait for the host's file, and adopt the lines of its amount"
+                throw AdminError(409, "the original may have charged it: \(remedy)")
+            case .lineHasEnded:
+                let remedy = "fail the payment if so, or else resend it once more"
+                throw AdminError(409, "the line that its break names may be its charge: \(remedy)")
             case .noSuchBreak: throw unknown
             }
         }
@@ -200,7 +206,7 @@ package struct BreakInput: AdminInput {
             switch resending {
             case .ordered: return "\(payment) is sent again"
             case .repeated: return "\(payment) was sent again before; nothing is sent"
-            case .knownToBank, .failed:
+            case .knownToBank, .failed, .mayBeCharged, .lineHasEnded:
                 throw AdminError(409, "no offline payment waits for this break; nothing is sent")
             case .noSuchBreak: throw AdminError(404, "there is no such break, such as pi_…:close-0")
             }
@@ -209,7 +215,7 @@ package struct BreakInput: AdminInput {
         case .ordered: return "the payout of \(id) is ordered again"
         case .repeated: return "the payout of \(id) was ordered again before; nothing is sent"
         case .failed: return "the payout of \(id) has failed; its amount is available again"
-        case .knownToBank:
+        case .knownToBank, .mayBeCharged, .lineHasEnded:
             throw AdminError(409, "the bank has answered this payout; nothing is sent")
         case .noSuchBreak: throw unknown
         }

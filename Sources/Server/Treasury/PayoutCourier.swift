@@ -211,6 +211,11 @@ package enum Resending: String, Hashable, Sendable, BinaryCodable {
     case knownToBank
     /// The bank has rejected it: its amount is available for a new payout.
     case failed
+    /// A host's line without a merchant, open or still to come, may be the deferred payment's
+    /// charge. This and the next case need version 21.
+    case mayBeCharged
+    /// Such a line was ended without a payment. The break names it now, and a second request sends.
+    case lineHasEnded
 }
 
 extension Replica where Machine == GatewayMachine {

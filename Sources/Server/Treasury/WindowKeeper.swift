@@ -1,7 +1,8 @@
 package import Clearing
 import Cluster
 import Gateway
-import Payments
+import Links
+package import Payments
 package import Primitives
 import StateStore
 
@@ -12,6 +13,9 @@ package enum WindowAsk: Hashable, Sendable {
     case close(source: String, Doubt.Closer)
     /// The reasons why files do not close a window, in the form of breaks.
     case obstacles
+    /// The breaks, open or ended, of hosts' charges of this amount that no payment has taken.
+    /// The answer is their doubts while hosts' files may bring more.
+    case namelessCharges(Money, isLive: Bool)
 }
 
 /// Closes a shard's doubts. The waiting work finds that by itself: payouts at the next chores,
@@ -27,6 +31,8 @@ struct WindowKeeper {
     func answer(_ ask: WindowAsk) async -> ClearingAnswer? {
         switch ask {
         case .obstacles: return .breaks(await obstacles())
+        case .namelessCharges(let amount, let isLive):
+            return await namelessCharges(of: amount, isLive: isLive)
         case .doubts(nil): return .doubts(shard.window.all)
         case .doubts(let source?): return .doubts(shard.window[source].map { [$0] } ?? [])
         case .close(let source, let closer):
@@ -46,6 +52,22 @@ struct WindowKeeper {
             _ = await close(source.name, by: .records)
         }
         for found in await obstacles() { await treasury.log(found) }
+    }
+
+    private func namelessCharges(of amount: Money, isLive: Bool) async -> ClearingAnswer {
+        let hosts = shard.window.open.filter { $0.isLive == isLive && !$0.hasAllAttempts }
+            .filter { !$0.isBank && [.numberedFiles, .foreignFiles].contains($0.kind) }
+        guard hosts.isEmpty else { return .doubts(hosts) }
+        let (replica, from) = (treasury.replica, shard.window.all.map(\.from).min())
+        let all = await replica.openBreaks() + replica.allBreaks(areOpen: false, since: from)
+        let fitting = all.filter { found in
+            if case .book? = found.booking?.action { return false }
+            guard case .host(let line)? = found.line, PaymentID(found.subject) == nil,
+                let link = shard.routing.links?.options(of: found.source), link.isLive == isLive
+            else { return false }
+            return BreakMoney(line, link.currencies)?.amount == amount
+        }
+        return .breaks(fitting)
     }
 
     private func obstacles() async -> [ClearingBreak] {
@@ -121,6 +143,7 @@ extension WindowAsk: BinaryCodable {
         case .doubts(let source): writer.fields(0, source)
         case .close(let source, let closer): writer.fields(1, source, closer)
         case .obstacles: writer.fields(2)
+        case .namelessCharges(let amount, let isLive): writer.fields(3, amount, isLive)
         }
     }
 
@@ -130,6 +153,7 @@ extension WindowAsk: BinaryCodable {
         case 0: self = .doubts(source: try reader.field())
         case 1: self = .close(source: try reader.field(), try reader.field())
         case 2: self = .obstacles
+        case 3: self = .namelessCharges(try reader.field(), isLive: try reader.field())
         default: throw .invalid(what: "ask about a window of doubt", offset: start)
         }
     }

@@ -215,11 +215,20 @@ extension Payment {
 extension Doubt {
     /// Whether a mapped row that equals an earlier file's may be a second movement all the same: a
     /// lost act and its repetition have equal rows if both fall on one day. So have a settled
-    /// act and an open one that the original has sent.
-    public func mayHaveRepeated(_ row: AcquirerLine, of payment: Payment) -> Bool {
-        guard row.kind == .sale || row.kind == .refund, let day = row.day, day <= lastDay,
-            let attempt = payment.attempts.last, attempt.created < end
+    /// act and an open one that the original has sent, and a settled act and a lost one. The
+    /// payment is nil while it is unknown.
+    public func mayHaveRepeated(_ row: AcquirerLine, of payment: Payment?) -> Bool {
+        guard row.kind == .sale || row.kind == .refund, case let day = row.day ?? lastDay,
+            day <= lastDay
         else { return false }
+        let mayBeLost = mayExplain(day) && !hasAllAttempts && closer != .adoption
+        guard let payment else { return mayBeLost && row.kind == .refund }
+        guard let attempt = payment.attempts.last, attempt.created < end else { return false }
+        // A refund that has failed leaves room for an equal one.
+        let hasRoom =
+            abs(row.gross.units) <= max(payment.amountReceived, payment.terms.amount.minorUnits) / 2
+            || row.kind == .refund && payment.refunds.contains { !$0.counts }
+        if mayBeLost, hasRoom, row.kind == .refund || attempt.capture == .manual { return true }
         let amount = abs(row.gross.units) * (row.kind == .refund ? -1 : 1)
         // A day for the counterpart's time zone.
         let limit = min(

@@ -32,7 +32,9 @@ struct AccountChange {
             let old = before.map { MerchantsPage.Merchant($0, now: now, links: links) }
             return ChangeAnswer(JSON.text(page), logged: page.changes(since: old))
         case .refused(let refusal): throw Self.explain(refusal)
-        case .unavailable: throw .silentMerchant
+        case .unavailable:
+            guard case .assign = command else { throw .silentMerchant }
+            throw AdminError(503, "the merchant's shard or backup.destination is away: ask again")
         case .tooOld(let name): throw .tooOld(name)
         }
     }

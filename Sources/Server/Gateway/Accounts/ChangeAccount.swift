@@ -5,7 +5,10 @@ import Primitives
 struct ChangeAccount: RecordCommand {
     let command: AccountCommand
 
-    func lanes(in context: CommandContext) -> [Lane] { [.settings(context.merchant)] }
+    func lanes(in context: CommandContext) -> [Lane] {
+        guard case .assign = command else { return [.settings(context.merchant)] }
+        return [.settings(context.merchant), .settings(.operators)]  // Merchants share `MoveMarks`.
+    }
 
     func decide(in context: CommandContext) async throws(Refusal) -> Change {
         let (id, shard) = (context.merchant, context.shard)
@@ -19,6 +22,11 @@ struct ChangeAccount: RecordCommand {
         // Nothing new in the nodes' files.
         if let account, next.version == account.version {
             return .commit([], showing: .account(account))
+        }
+        if case .assign = command {
+            let marks = MoveMarks(from: account, to: next, in: shard)
+            guard await marks.announce(in: shard) else { return .reply(.failure(.unavailable)) }
+            return try .storing(.account(next), after: marks.after)
         }
         guard case .close(let isForced) = command else { return try .storing(.account(next)) }
         let closing = Closing(replica: shard.replica, merchant: id)

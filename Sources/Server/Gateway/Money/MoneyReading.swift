@@ -1,7 +1,7 @@
 package import Clearing
 package import Cluster
 package import Payments
-import Primitives
+package import Primitives
 import StateStore
 import Topology
 
@@ -43,10 +43,13 @@ extension Replica where Machine == GatewayMachine {
     }
 
     /// All of them, the newest first.
-    package func openBreaks() async -> [ClearingBreak] {
-        var (pages, position) = ([[ClearingBreak]](), ListPosition.first)
+    package func openBreaks() async -> [ClearingBreak] { await allBreaks(areOpen: true) }
+
+    package func allBreaks(areOpen: Bool, since time: Timestamp? = nil) async -> [ClearingBreak] {
+        var pages: [[ClearingBreak]] = []
+        var position = time.map { ListPosition(created: $0.milliseconds, id: "") } ?? .first
         while true {
-            let page = await breaks(areOpen: true, at: .before(position))
+            let page = await breaks(areOpen: areOpen, at: .before(position))
             pages.append(page)
             guard page.count == ClearingBreak.listedCountMax, let newest = page.first else {
                 return pages.reversed().flatMap { $0 }

@@ -38,4 +38,6 @@ package protocol ArchiveRole: ShardService {
     func untilRead() async
     /// Archives all applied entries, if the link asks for that. False when nothing may be sent.
     func archive(beforeSendingTo link: String) async -> Bool
+    /// The same for any link.
+    func archiveApplied() async -> Bool
 }

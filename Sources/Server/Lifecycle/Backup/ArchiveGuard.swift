@@ -70,9 +70,12 @@ package actor ArchiveGuard: ArchiveRole {
     // MARK: Links that archive first
 
     package func archive(beforeSendingTo link: String) async -> Bool {
-        guard links.contains(link), case let index = shard.host.onLoop({ $0.applied }),
-            index > archivedIndex
-        else { return true }
+        links.contains(link) ? await archiveApplied() : true
+    }
+
+    package func archiveApplied() async -> Bool {
+        let index = shard.host.onLoop { $0.applied }
+        guard index > archivedIndex else { return true }
         let isAway = archiver.onLoop { $0.lag } > Self.patience
         return await loop.suspend { resumption in
             if isAway {

@@ -125,6 +125,12 @@ struct LaterLogReader {
             guard await isOwn(event, of: log) else { continue }
             var facts = [await carried(event)]
             if case .erased(let rows) = event { facts += await shard.screener.forgetting(rows) }
+            // Lost sales from before this entry were made under the earlier assignments.
+            if case .recordChanged(.account(let new), _) = event,
+                case let old = await replica.account(new.id), old?.version ?? 0 < new.version
+            {
+                facts += MoveMarks(from: old, to: new, in: shard).before
+            }
             try await shard.commit(facts)
             carriedCount += 1
         }

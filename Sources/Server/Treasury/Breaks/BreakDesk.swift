@@ -21,7 +21,7 @@ struct BreakDesk {
     private var replica: Replica<GatewayMachine> { treasury.replica }
 
     /// Time for an election and a commit.
-    private static let patience = Duration.seconds(3)
+    static let patience = Duration.seconds(3)
     private static let failed = "it has failed: "
 
     /// Nil when a change was not committed.

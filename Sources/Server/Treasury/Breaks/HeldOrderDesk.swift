@@ -1,8 +1,10 @@
 import Clearing
 import Cluster
+import Environment
 import Gateway
 import Payments
 import Primitives
+import Topology
 
 /// Ends the breaks of `HeldOrder`s. Its calls run in the treasury's lane.
 struct HeldOrderDesk {
@@ -23,10 +25,36 @@ struct HeldOrderDesk {
             await review(order)
             return .knownToBank
         }
+        if case .deferral(let id) = order, let payment = await replica.payment(id) {
+            let digits = Int64(payment.deferral?.method.instrument.lastFour ?? "") ?? 0
+            var lines: [ClearingBreak] = []
+            for answer in await namelessCharges(like: payment) {
+                guard let answer else { return nil }
+                guard case .breaks(let own) = answer else { return .mayBeCharged }
+                lines += own.filter { $0.line?.mayBeOfCard(endingIn: digits) == true }
+            }
+            if lines.contains(where: { $0.resolution == nil }) { return .mayBeCharged }
+            if let named = found.naming(endedLines: lines.map(\.id)) {
+                return await treasury.store([.break(named)]) ? .lineHasEnded : nil
+            }
+        }
         found.resolution = Self.released + note
         guard await treasury.store([.break(found)]) else { return nil }
         await treasury.wake()
         return .ordered
+    }
+
+    /// `LineLocator` gives such a line to the shard that has sent it, or to the first.
+    private func namelessCharges(like payment: Payment) async -> [ClearingAnswer?] {
+        let view = shard.place.directory.view
+        let ask = WindowAsk.namelessCharges(payment.terms.amount, isLive: payment.isLive)
+        var (answers, group) = ([await WindowKeeper(treasury: treasury).answer(ask)], shard.group)
+        while group.rawValue != 0 {
+            group = view.map.parent(of: group) ?? GroupID(0)
+            let end = shard.loop.now + BreakDesk.patience
+            answers.append(await view.ask(.window(ask), of: Int(group.rawValue), deadline: end))
+        }
+        return answers
     }
 
     /// The reason why an operator cannot fail the order now.

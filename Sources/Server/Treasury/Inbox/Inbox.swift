@@ -21,6 +21,8 @@ struct Inbox {
     private var shard: ShardGateway { treasury.shard }
     private var replica: Replica<GatewayMachine> { treasury.replica }
     private var now: Timestamp { shard.clock.now(isLive: source.isLive) }
+    /// Begins the label under which a file is fed to `review`.
+    private static let again = "again:"
 
     /// Nil when a change was not committed.
     func answer(_ ask: InboxAsk) async -> InboxAnswer? {
@@ -36,6 +38,8 @@ struct Inbox {
             return .places(unseen)
         case .equalFees(let sales): return .places(await withEqualFees(among: sales))
         case .offer(let file): return await inLane { await admit(file).map { .verdict($0) } }
+        case .portion(let portion) where portion.label.hasPrefix(Self.again):
+            return await inLane { await review(portion).map { .verdict($0) } }
         case .portion(let portion): return await take(portion).map { .verdict($0) }
         case .refusals(let refusals): return await inLane { await note(refusals) ? .done : nil }
         case .announce(let number, let amounts):
@@ -90,10 +94,16 @@ struct Inbox {
     // MARK: Files
 
     private func admit(_ file: ForeignFile) async -> FileVerdict? {
-        let admission = Admission(
-            file, of: source.name, copy: await arrival(marked: Admission.marks(ofCopies: file)),
-            namesake: await arrival(marked: [Admission.mark(ofID: file)].compactMap { $0 }), at: now
-        )
+        let copy = await arrival(marked: Admission.marks(ofCopies: file))
+        let namesake = await arrival(marked: [Admission.mark(ofID: file)].compactMap { $0 })
+        let admission = Admission(file, of: source.name, copy: copy, namesake: namesake, at: now)
+        if let first = copy ?? namesake, copy != nil || admission.arrival?.label == first.label,
+            first.key != file.version.key, source.mapping != nil,
+            shard.window[source.name]?.mayExplain(file.day ?? CivilDay(now)) == true,
+            await row(Self.again + file.version.key + first.label) == nil
+        {
+            return .wanted(label: Self.again + first.label, from: 0)
+        }
         var rows: [InboxRow] =
             admission.verdict == .known ? [.seen(source: source.name, file.version)] : []
         var transfers: [MoneyRow] = []
@@ -110,6 +120,24 @@ struct Inbox {
             }
         }
         return await store(rows.map(MoneyRow.inbox) + transfers) ? admission.verdict : nil
+    }
+
+    /// Passes a file that has the lines of an earlier one under another name, before it counts as
+    /// a repeat or a longer version. Its rows may be second movements of a window of doubt.
+    private func review(_ portion: InboxPortion) async -> FileVerdict? {
+        let (key, label) = (portion.version.key, String(portion.label.dropFirst(Self.again.count)))
+        guard let first = await arrival(label) else { return nil }
+        var rows: [MoneyRow] = []
+        for entry in portion.entries where entry.place < first.lines.count {
+            let id = "\(first.id)-\(key.prefix(12)):\(entry.place + 1)"
+            guard entry.line.mark?.isExact != true, await mayBeRepetition(entry.line),
+                await replica.clearingBreak(id) == nil
+            else { continue }
+            rows += doubt(about: entry.line, id: id, in: "a file that repeats \(first.name)")
+        }
+        let mark = InboxRow.mark(source: source.name, key: Self.again + key + label, label: "")
+        if portion.end == portion.lines.count { rows.append(.inbox(mark)) }
+        return await store(rows) ? .wanted(label: portion.label, from: portion.end) : nil
     }
 
     /// Opens a break for each refused file, and resolves those of files that are no longer refused.
@@ -172,13 +200,13 @@ struct Inbox {
         var counter = await RowCounter(
             entries.compactMap(\.line.mark), file: file.label, of: source, treasury)
         for entry in entries {
-            let mark = entry.line.mark
+            let (mark, id) = (entry.line.mark, "\(file.id):\(entry.place + 1)")
             let isDoubtful = counter.isDoubtful(mark)
             let isAwaited = isDoubtful ? await awaits(entry.line, &intake) : false
             guard counter.isNew(mark, at: entry.place, isAwaited: isAwaited) else {
                 let mayBeDouble = isDoubtful ? await mayBeRepetition(entry.line) : false
                 if await counter.staysInDoubt(entry.line) || mayBeDouble {
-                    rows += doubt(about: entry.line, at: entry.place, in: file)
+                    rows += doubt(about: entry.line, id: id, in: file.name)
                 }
                 continue
             }
@@ -192,7 +220,7 @@ struct Inbox {
                     break
                 }
                 var found = ClearingBreak(
-                    id: "\(file.id):\(entry.place + 1)", kind: kind, source: source.name,
+                    id: id, kind: kind, source: source.name,
                     subject: ForeignText.shown(intake.subject, countMax: 64),
                     detail: "\(detail), in line \(entry.line.row) of \(file.name)",
                     since: intake.now
@@ -223,15 +251,15 @@ struct Inbox {
             content, shard.routing.links?.options(of: source.name)?.currencies ?? .standard)
     }
 
-    private func doubt(about row: ForeignLine, at place: Int, in file: Arrival) -> [MoneyRow] {
+    private func doubt(about row: ForeignLine, id: String, in file: String) -> [MoneyRow] {
         let isConfirmed = row.mark?.share.units != 0 && source.isConfirmed(among: treasury.sources)
         guard case .acquirer(let line) = row.content,
             let money = line.moneyInDoubt(isConfirmed: isConfirmed)
         else { return [] }
         let found = ClearingBreak(
-            id: "\(file.id):\(place + 1)", kind: .duplicate, source: source.name, subject: "-",
+            id: id, kind: .duplicate, source: source.name, subject: "-",
             detail: "\(ClearingBreak.equalRow), so the \(line.kind.rawValue) of \(line.net.units) "
-                + "\(line.net.currency) in line \(row.row) of \(file.name) was not counted",
+                + "\(line.net.currency) in line \(row.row) of \(file) was not counted",
             since: now)
         return [.break(found.with(money, in: shard.host.clusterVersion))]
     }
@@ -251,10 +279,10 @@ struct Inbox {
 
     private func mayBeRepetition(_ row: ForeignLine) async -> Bool {
         guard let doubt = shard.window[source.name], case .acquirer(let line) = row.content,
-            let lookup = line.lookup,
-            let place = await treasury.attempt(of: lookup, at: source.name),
-            let payment = await replica.payment(place.payment)
+            let lookup = line.lookup
         else { return false }
+        let place = await treasury.attempt(of: lookup, at: source.name)
+        let payment: Payment? = if let place { await replica.payment(place.payment) } else { nil }
         return doubt.mayHaveRepeated(line, of: payment)
     }
 

@@ -155,10 +155,15 @@ struct LostMoney {
             common == nil
             ? !number.isEmpty : has(common) != (true, true) && isOnlySender(of: line, at: link)
         guard isNamed else { return nil }
+        // The rows of `MoveMarks`.
+        for id in common == nil ? [] : line.identityKeys.map({ InboxRow.id($0, of: link) }) {
+            guard case .mark(_, _, let until)? = await replica.inboxRow(id) else { continue }
+            if Int64(until) ?? .max > doubt.from.milliseconds { return nil }
+        }
         let fitting = await treasury.merchantsOfWindow().filter { merchant in
             guard common == nil else {
-                let own = shard.traces.identity(of: merchant, at: link)
-                return own?.isComplete == true && has(own) == (true, true)
+                // One without a category counts too: the archive may lack only that.
+                return has(shard.traces.identity(of: merchant, at: link)) == (true, true)
             }
             return String(merchant.stem.text.prefix(15)).withoutLeadingZeros == number
         }

@@ -91,11 +91,10 @@ final class RestoreOperator {
         }
         guard try HeldOrder(breakID: id) != nil || commands.contains(.resend) && isUnknown(found)
         else { return nil }
-        _ = try desk.operate {
-            _ = try await MoneyOperations($0).resend(id, note: "they have none")
-            return []
+        let answers = try desk.operate {
+            [.resent(try await MoneyOperations($0).resend(id, note: "they have none"))]
         }
-        return "order_sent_again"
+        return answers == [.resent(.mayBeCharged)] ? "resend_refused" : "order_sent_again"
     }
 
     /// Whether one half of a double was a hold, and has expired since. Nothing is left to refund.

@@ -59,8 +59,8 @@ private final class RestoreRun: @unchecked Sendable {
     ]
     /// Three rounds of the archive, after which a cluster counts as silent.
     private static let silence = Duration.milliseconds(6500)
-    /// An adopted line may be a double, whose refund needs a file, and its payout another.
-    private static let roundCountMax = 7
+    /// A resend needs a closed window. A double's refund needs a file, and its payout another.
+    private static let roundCountMax = 8
 
     init(_ world: World) throws {
         self.world = world
