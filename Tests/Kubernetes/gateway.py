@@ -130,7 +130,7 @@ class Gateway:
 
     def reconcile(self, admin: str) -> None:
         journal = f"--journal=acquirer={self.journal.path}"
-        run(binary(), "reconcile", admin, self.operator, journal, "--wait=120")
+        run(binary(), "reconcile", admin, self.operator, journal, "--timeout=120s")
 
     @contextmanager
     def paying(self, region: Region, across_releases: bool = False) -> Iterator[Load]:

@@ -87,7 +87,7 @@ def replace_members(region: Region, gateway: Gateway, former_image: str) -> dict
     run(
         *(*upgrade, f"--install=IMAGE={NEW_IMAGE}; {to}", f"--revert=IMAGE={former_image}; {to}"),
         # Latency on a shared host says nothing about a release.
-        *("--observe=3", "--max-slowdown=255"),
+        *("--observe=3s", "--max-slowdown=255"),
     )
     return json.loads(run(*upgrade, "--confirm"))
 

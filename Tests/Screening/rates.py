@@ -84,7 +84,7 @@ def searcher(program: str, entries: Path, aliases: Path, folder: Path) -> Search
     with kept.open("w", encoding="utf-8", newline="") as file:
         csv.writer(file).writerows(row for row in rows(aliases, 5) if row[0] in numbers)
     command = [program, "compliance", "sanctions"]
-    packing = [*command, "pack", entries, kept, "--force", "--to", pack]
+    packing = [*command, "pack", entries, kept, "--force", "--into", pack]
     subprocess.run(packing, check=True, capture_output=True)
 
     def search(names: list[str]) -> list[dict[int, str]]:

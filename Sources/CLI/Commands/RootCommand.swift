@@ -19,19 +19,49 @@ extension RootCommand {
         console: any ParsableCommand.Type,
         laboratory: [any ParsableCommand.Type]
     ) -> CommandConfiguration {
-        let ofOperators: [any ParsableCommand.Type] = [
-            DemoCommand.self, node, AcquirerCommand.self, BankCommand.self, ClusterCommand.self,
-            PayCommand.self, RefundCommand.self, PaymentsCommand.self, EventsCommand.self,
-            TriggerCommand.self, OfflineCommand.self, DevicesCommand.self,
-            ProductsCommand.self, PricesCommand.self, MethodsCommand.self, ReportsCommand.self,
-            PaymentLinksCommand.self, MerchantsCommand.self, KeysCommand.self, AuditCommand.self,
-            LinksCommand.self, SettlementCommand.self, PayoutsCommand.self, ClockCommand.self,
-            VaultCommand.self, BackupCommand.self, LogsCommand.self, TopCommand.self, console,
-            MerchantTeamCommand.self, config, BatchCommand.reconcile,
-            BatchCommand.journal, BatchCommand.routing, RulesCommand.self, BatchCommand.risk,
-            BatchCommand.lake, ReleaseCommand.self, EdgeCommand.self,
-            BatchCommand.ranges, BatchCommand.rates, BatchCommand.packs, OAuthCommand.self,
-            FirewallCommand.self, FeaturesCommand.self, BatchCommand.totals, ComplianceCommand.self,
+        let groups: [(name: String, commands: [any ParsableCommand.Type])] = [
+            (
+                "Try-out",
+                [
+                    DemoCommand.self, PayCommand.self, TriggerCommand.self, ClockCommand.self,
+                    AcquirerCommand.self, BankCommand.self,
+                ]
+            ),
+            (
+                "Merchant",
+                [
+                    MerchantsCommand.self, KeysCommand.self, MerchantTeamCommand.self,
+                    OAuthCommand.self, PaymentsCommand.self, RefundCommand.self,
+                    EventsCommand.self, MethodsCommand.self, ProductsCommand.self,
+                    PricesCommand.self, PaymentLinksCommand.self, ReportsCommand.self,
+                    RulesCommand.self, OfflineCommand.self, DevicesCommand.self,
+                ]
+            ),
+            (
+                "Money",
+                [
+                    LinksCommand.self, BatchCommand.routing, BatchCommand.ranges,
+                    SettlementCommand.self, PayoutsCommand.self, BatchCommand.reconcile,
+                    BatchCommand.rates, BatchCommand.lake, BatchCommand.totals,
+                ]
+            ),
+            (
+                "Cluster",
+                [
+                    ClusterCommand.self, node, config, console, TopCommand.self, LogsCommand.self,
+                    BackupCommand.self, BatchCommand.journal, ReleaseCommand.self,
+                    EdgeCommand.self, FeaturesCommand.self, BatchCommand.packs,
+                    VersionCommand.self,
+                ]
+            ),
+            (
+                "Security and compliance",
+                [
+                    VaultCommand.self, FirewallCommand.self, BatchCommand.risk, AuditCommand.self,
+                    ComplianceCommand.self,
+                ]
+            ),
+            ("Laboratory", laboratory),
         ]
         return CommandConfiguration(
             commandName: "sunny",
@@ -45,6 +75,7 @@ extension RootCommand {
                   1   done, and the result is bad: breaks, a damaged journal, a node that failed
                   64  the command line is wrong
                   69  something that is needed is not there, or does not answer
+                  70  the node has halted: its last log line gives the reason
                   75  not now: the same command may work later
                   78  the configuration or the data is wrong
 
@@ -54,7 +85,8 @@ extension RootCommand {
                   place and remedy are left out where there are none.
                 """,
             version: "\(VersionReport())",
-            subcommands: ofOperators + laboratory + [VersionCommand.self])
+            groupedSubcommands: groups.map { CommandGroup(name: $0.name, subcommands: $0.commands) }
+        )
     }
 
     /// Runs the command that the arguments name. A failure ends the process.
@@ -62,7 +94,7 @@ extension RootCommand {
         ThisProcess.tuneAllocation()
         IngressServer.shareCores()
         do {
-            var command = try parseAsRoot()
+            var command = try parseCommand()
             if var watched = command as? any WatchableCommand, watched.watching.watch {
                 try watched.watch()
             }
@@ -71,29 +103,28 @@ extension RootCommand {
             failure.end()
         } catch {
             complain(inJSON: error)
-            let code = exitCode(for: error)
-            if !code.isSuccess, !(error is ExitCode), let (word, nearest) = mistypedCommand() {
-                Console.complain("Error: there is no command '\(word)'. Did you mean '\(nearest)'?")
-                Glibc.exit(code.rawValue)
-            }
             exit(withError: error)
         }
     }
 
-    /// The first word of the command line that is no command where one belongs, and the command
-    /// that was probably meant.
-    private static func mistypedCommand() -> (word: String, nearest: String)? {
-        var command: any ParsableCommand.Type = Self.self
-        for word in CommandLine.arguments.dropFirst() {
-            let subcommands = command.configuration.subcommands
-            guard !subcommands.isEmpty, !word.hasPrefix("-") else { return nil }
-            let names = subcommands.compactMap { $0.configuration.commandName }
-            guard let place = names.firstIndex(of: word) else {
-                return Spelling.nearest(to: word, among: names).map { (word, $0) }
-            }
-            command = subcommands[place]
+    private static func parseCommand() throws -> any ParsableCommand {
+        let typed = Array(CommandLine.arguments.dropFirst())
+        let call = CommandCall(Array(typed.drop { $0 == "help" }), root: self)
+        if let mistake = call.mistypedCommand { mistake.end() }
+        let words: [String]
+        do throws(CommandLineMistake) {
+            words = try ReleasedSpellings.rewrite(CommandCall(typed, root: self))
+        } catch {
+            error.end()
         }
-        return nil
+        do { return try parseAsRoot(words) } catch {
+            if exitCode(for: error) == .validationFailure,
+                let mistake = CommandCall(words, root: self).mistypedOption
+            {
+                mistake.end()
+            }
+            throw error
+        }
     }
 
     /// Prints a mistake in the command line as JSON, where that is requested; then the process
@@ -106,7 +137,7 @@ extension RootCommand {
             JSON.text(
                 ErrorReport(
                     exitCode: code.rawValue, what: message(for: error), place: nil,
-                    remedy: mistypedCommand().map { "did you mean \($0.nearest)?" })))
+                    remedy: nil)))
         Glibc.exit(code.rawValue)
     }
 }

@@ -59,7 +59,7 @@ package struct FilingLedger {
         guard unplaced.isEmpty else {
             throw FilingRefusal(
                 what: "merchants with payments have no country: \(Self.list(unplaced))",
-                remedy: "set it: sunny merchants update ID --country CODE")
+                remedy: "set it: sunny merchants update --merchant ID --country CODE")
         }
         return merchants.filter { $0.profile.country.map(isWanted) == true }
     }

@@ -127,7 +127,7 @@ struct FraudRateCommand: ParsableCommand {
         // The test clock may lead.
         let local = CivilDay(CivilClock.now)
         _ = try options.node.page()
-        let now = try options.page(FilingsPage.name(isLive: !options.test, local..<local)).now
+        let now = try options.page(FilingsPage.name(isLive: options.isLive, local..<local)).now
         let today = CivilDay(Timestamp(milliseconds: now))
         let period = FilingPeriod(
             dayCount: Self.dayCount, before: today.advanced(by: options.soFar ? 1 : 0))
@@ -145,9 +145,9 @@ struct FraudRateCommand: ParsableCommand {
         }
         let result = "\(rate) % of the value, \(tally.fraudCount) of \(tally.count) payments"
         // Test payments must not earn an exemption for live ones.
-        let parameter = "\(options.test ? "test" : "declared")_fraud_rate_percent"
+        let parameter = "\(options.isLive ? "declared" : "test")_fraud_rate_percent"
         let pack = """
-            name: \(options.test ? "test" : "fraud")-rate-\(area)
+            name: \(options.isLive ? "fraud" : "test")-rate-\(area)
             version: \("\(today)".filter(\.isNumber))
             countries: \(countries.map(\.code).sorted())
             from: \(today)

@@ -11,14 +11,16 @@ import Requests
 
 /// The options of every report to an authority.
 struct FilingOptions: ParsableArguments {
-    @Flag(help: "For test mode.")
-    var test = false
+    @Option(help: "The mode. [default: live]")
+    var mode: ModeArgument?
 
     @Flag(help: "A preview of a period that is not over.")
     var soFar = false
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
+
+    var isLive: Bool { mode != .test }
 
     /// A second apart: a long report outlasts an election, or a restart of its node.
     private static let attemptCountMax = 10
@@ -58,7 +60,7 @@ struct FilingSession {
     init(_ period: FilingPeriod, _ options: FilingOptions) throws {
         (self.period, self.options) = (period, options)
         cluster = try options.node.page().cluster
-        page = try options.page(FilingsPage.name(isLive: !options.test, period.days))
+        page = try options.page(FilingsPage.name(isLive: options.isLive, period.days))
         let end = period.days.upperBound
         guard options.soFar || page.now >= end.start.milliseconds + Self.marginMilliseconds else {
             throw CommandFailure(
@@ -68,7 +70,7 @@ struct FilingSession {
     }
 
     var scope: String {
-        "jurisdiction \(page.jurisdiction), \(options.test ? "test" : "live") mode"
+        "jurisdiction \(page.jurisdiction), \(options.isLive ? "live" : "test") mode"
             + (options.soFar ? ", preview" : "")
     }
 
@@ -76,7 +78,7 @@ struct FilingSession {
         var (count, toldAt) = (0, ContinuousClock.now)
         let ledger = FilingLedger(period, try page.merchants()) { merchant, cursor in
             let portion = try options.page(
-                FilingsPage.name(isLive: !options.test, period.days, of: merchant, from: cursor)
+                FilingsPage.name(isLive: options.isLive, period.days, of: merchant, from: cursor)
             ).portion()
             count += portion.lines.count
             if ContinuousClock.now - toldAt >= .seconds(1) {
@@ -117,11 +119,12 @@ struct FilingSession {
         let lines = ["\(period.name), \(scope): \(result)"] + files.map { "  " + $0 }
         options.output.tell(
             Report(
-                period: period.name, jurisdiction: page.jurisdiction, livemode: !options.test,
+                period: period.name, jurisdiction: page.jurisdiction, livemode: options.isLive,
                 result: result, files: files, ledger: summary.tie.rows, warnings: summary.warnings),
             lines.joined(separator: "\n") + "\n\n" + table.text,
             warning: summary.warnings.isEmpty
                 ? nil : summary.warnings.joined(separator: "\nsunny: warning: "))
+        if options.mode == nil { ModeArgument.live.warnIfWithoutLink(at: options.node) }
     }
 }
 

@@ -11,7 +11,7 @@ struct LakeExportCommand: ParsableCommand {
         discussion: """
             EXAMPLE:
               sunny lake export --config /etc/sunny/node.yaml
-              sunny lake export --once --to /tmp/lake --dir /tmp/shop
+              sunny lake export --once --into /tmp/lake --dir /tmp/shop
 
             Writes Parquet files with a Delta log, until Ctrl-C. The first export brings all \
             earlier payments. It may be killed at any moment, and several may run at a time: each \
@@ -19,7 +19,7 @@ struct LakeExportCommand: ParsableCommand {
             """)
 
     @Option(help: "The pause between two commits, from 1s to 1h.")
-    var every = RiskPeriod(argument: "10s")!
+    var every = DurationArgument.seconds(10)
 
     @Flag(help: "Return when the lake has all that was committed before.")
     var once = false
@@ -40,9 +40,7 @@ struct LakeExportCommand: ParsableCommand {
     private static let conflictCountMax = 20
 
     func validate() throws {
-        guard (1...3600).contains(every.seconds) else {
-            throw ValidationError("--every takes 1s to 1h")
-        }
+        try every.check("--every", from: .seconds(1), to: .hours(1))
     }
 
     func run() throws {

@@ -35,7 +35,7 @@ struct LakeQueryCommand: ParsableCommand {
     var jurisdiction: String?
 
     @Option(help: "The time limit, such as 10s or 1h.")
-    var timeout = RiskPeriod(argument: "300s")!
+    var timeout = DurationArgument.seconds(300)
 
     @Option(help: "The memory limit. [default: lake.query_megabytes]")
     var megabytes: Int?
@@ -61,7 +61,7 @@ struct LakeQueryCommand: ParsableCommand {
         }
         let site = try LakeSite(part, jurisdiction: name)
         var options = part.engine
-        options.timeout = .seconds(timeout.seconds)
+        options.timeout = timeout.duration
         options.megabytes = megabytes ?? options.megabytes
         let cache =
             environmentValue("XDG_CACHE_HOME") ?? (environmentValue("HOME") ?? ".") + "/.cache"

@@ -16,10 +16,10 @@ struct LakeSourceOption: ParsableArguments {
     @Option(
         help: "The lake: a folder, or s3://BUCKET/PREFIX. [default: the node's lake.destination]",
         completion: .directory)
-    var to: String?
+    var into: String?
 
     func part() throws(CommandFailure) -> LakePart {
-        if let to { return try LakePart(destination: to) }
+        if let into { return try LakePart(destination: into) }
         var path = node.config
         if let folder = node.dir.map(DemoFolder.init) {
             path = try folder.readDemo().nodes.first.map { folder.configuration(of: $0.id) }
@@ -27,7 +27,7 @@ struct LakeSourceOption: ParsableArguments {
         guard let path, let part = try ConfigurationFile.read(path).lake else {
             throw CommandFailure(
                 .usage, "no lake is named",
-                remedy: "name it: --to FOLDER, or lake.destination in the file of --config")
+                remedy: "name it: --into FOLDER, or lake.destination in the file of --config")
         }
         return part
     }

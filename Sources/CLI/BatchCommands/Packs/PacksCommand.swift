@@ -14,7 +14,7 @@ struct PacksCommand: ParsableCommand {
         commandName: "packs", abstract: "Install signed data: card ranges, rates, sanctions lists.",
         discussion: """
             EXAMPLE:
-              sunny ranges pack bins.csv --to ranges.pack --dir /tmp/shop
+              sunny ranges pack bins.csv --into ranges.pack --dir /tmp/shop
               sunny packs install ranges.pack --dir /tmp/shop
               sunny packs list --dir /tmp/shop
             """,

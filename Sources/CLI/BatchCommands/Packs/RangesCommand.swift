@@ -12,7 +12,7 @@ struct RangesCommand: ParsableCommand {
         commandName: "ranges", abstract: "Make a pack of card ranges, and look up a prefix.",
         discussion: """
             EXAMPLE:
-              sunny ranges pack bins.csv --to ranges.pack --dir /tmp/shop
+              sunny ranges pack bins.csv --into ranges.pack --dir /tmp/shop
               sunny ranges inspect ranges.pack 457173
               sunny packs install ranges.pack --dir /tmp/shop
             """,
@@ -24,8 +24,8 @@ struct RangesPackCommand: ParsableCommand {
         commandName: "pack", abstract: "Make a pack of a table of ranges, and sign it.",
         discussion: """
             EXAMPLE:
-              sunny ranges pack bins.csv --to ranges.pack --operator ./ops/ada
-              sunny ranges pack bins.csv --to ranges.pack --column low=Von --column high=Bis
+              sunny ranges pack bins.csv --into ranges.pack --operator ./ops/ada
+              sunny ranges pack bins.csv --into ranges.pack --column low=Von --column high=Bis
 
             Each row has a prefix, or the first and last number of a range, and a country; funding \
             and product are optional. Where ranges overlap, the narrowest counts.
@@ -35,7 +35,7 @@ struct RangesPackCommand: ParsableCommand {
     var file: String
 
     @Option(help: "The file to write.", completion: .file())
-    var to: String
+    var into: String
 
     @Option(help: "The day of the table, such as 2026-12-01. [default: today]")
     var date: String?
@@ -96,7 +96,7 @@ struct RangesPackCommand: ParsableCommand {
         } catch let refusal as PackFile.Refusal {
             throw refusal.failure(at: file)
         }
-        let summary = try pack.write(to: to, signedBy: signer.folder)
+        let summary = try pack.write(to: into, signedBy: signer.folder)
         let columns = RangeColumn.allCases.compactMap { column in
             reader.headings[column].map { (column.rawValue, $0) }
         }

@@ -13,7 +13,7 @@ struct RatesCommand: ParsableCommand {
         commandName: "rates", abstract: "Make a pack of exchange rates, and show those in use.",
         discussion: """
             EXAMPLE:
-              sunny rates pack eurofxref.csv --rate kes=151.2 --to rates.pack --dir /tmp/shop
+              sunny rates pack eurofxref.csv --rate kes=151.2 --into rates.pack --dir /tmp/shop
               sunny packs install rates.pack --dir /tmp/shop
               sunny rates list --dir /tmp/shop
             """,
@@ -25,7 +25,7 @@ struct RatesPackCommand: ParsableCommand {
         commandName: "pack", abstract: "Make a pack of the ECB's rates and your own, and sign it.",
         discussion: """
             EXAMPLE:
-              sunny rates pack eurofxref.csv own.csv --to rates.pack --operator ./ops/ada
+              sunny rates pack eurofxref.csv own.csv --into rates.pack --operator ./ops/ada
 
             A rate is the price of one euro. A later file replaces the rates of an earlier one, \
             and --rate those of all files.
@@ -38,7 +38,7 @@ struct RatesPackCommand: ParsableCommand {
     var rate: [String] = []
 
     @Option(help: "The file to write.", completion: .file())
-    var to: String
+    var into: String
 
     @Option(help: "Take the newest rates through this day, such as 2026-12-01. [default: today]")
     var date: String?
@@ -73,7 +73,7 @@ struct RatesPackCommand: ParsableCommand {
         let pack = try PackFile(
             .rates, date: oldest, entryCount: table.rates.count, content: table.encoded,
             sha256: sha256Digest)
-        let summary = try pack.write(to: to, signedBy: signer.folder)
+        let summary = try pack.write(to: into, signedBy: signer.folder)
         var warnings: [String] = []
         if case let unknown = read.flatMap(\.unknownHeadings), !unknown.isEmpty {
             warnings.append(

@@ -170,7 +170,8 @@ struct RulePackSignCommand: ParsableCommand {
         commandName: "sign", abstract: "Sign a rule pack for a feed or for another operator.",
         discussion: """
             EXAMPLE:
-              sunny compliance packs sign eea.yaml --jurisdiction eu --to eea.pack --operator ./ada
+              sunny compliance packs sign eea.yaml --jurisdiction eu --into eea.pack \\
+                --operator ./ada
 
             A signed pack keeps its content and gets today's date, which keeps a feed fresh.
             """)
@@ -181,7 +182,7 @@ struct RulePackSignCommand: ParsableCommand {
     var jurisdiction: String
 
     @Option(help: "The file to write.", completion: .file())
-    var to: String
+    var into: String
 
     @OptionGroup var signer: SignerOption
     @OptionGroup var output: OutputOption
@@ -190,7 +191,7 @@ struct RulePackSignCommand: ParsableCommand {
         let pack = try source.read { jurisdiction }.pack
         try source.require(pack, toBeFor: jurisdiction)
         let summary = try RulePackArgument.file(of: pack.text)
-            .write(to: to, signedBy: signer.folder)
+            .write(to: into, signedBy: signer.folder)
         let unsigned = "no operator is named, and clusters refuse the pack until it is signed"
         output.tell(summary, summary.text, warning: summary.signedBy == nil ? unsigned : nil)
     }

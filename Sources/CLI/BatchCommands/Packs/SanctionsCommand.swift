@@ -14,7 +14,7 @@ struct SanctionsCommand: ParsableCommand {
         commandName: "sanctions", abstract: "Screen merchants against OFAC's lists.",
         discussion: """
             EXAMPLE:
-              sunny compliance sanctions pack sdn.csv alt.csv --to ofac.pack --dir /tmp/shop
+              sunny compliance sanctions pack sdn.csv alt.csv --into ofac.pack --dir /tmp/shop
               sunny packs install ofac.pack --dir /tmp/shop
               sunny compliance sanctions hits --dir /tmp/shop
             """,
@@ -29,7 +29,7 @@ struct SanctionsPackCommand: ParsableCommand {
         commandName: "pack", abstract: "Make a pack of OFAC's files, and sign it.",
         discussion: """
             EXAMPLE:
-              sunny compliance sanctions pack sdn.csv alt.csv --to ofac.pack --dir /tmp/shop
+              sunny compliance sanctions pack sdn.csv alt.csv --into ofac.pack --dir /tmp/shop
 
             Add cons_prim.csv and cons_alt.csv for OFAC's other lists.
             """)
@@ -38,7 +38,7 @@ struct SanctionsPackCommand: ParsableCommand {
     var files: [String]
 
     @Option(help: "The file to write.", completion: .file())
-    var to: String
+    var into: String
 
     @Option(help: "The day of the files, such as 2026-12-01. [default: today]")
     var date: String?
@@ -77,7 +77,7 @@ struct SanctionsPackCommand: ParsableCommand {
             .sanctions, date: date.flatMap { CivilDay(written: $0) } ?? CivilDay(CivilClock.now),
             entryCount: parties.count, content: SanctionsList.content(of: parties),
             sha256: sha256Digest)
-        let summary = try pack.write(to: to, signedBy: signer.folder)
+        let summary = try pack.write(to: into, signedBy: signer.folder)
         let unsigned = "clusters refuse the pack until it is signed: sunny packs sign"
         output.tell(summary, summary.text, warning: summary.signedBy == nil ? unsigned : nil)
     }

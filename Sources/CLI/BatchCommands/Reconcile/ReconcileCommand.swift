@@ -29,7 +29,7 @@ struct ReconcileCommand: ParsableCommand {
             --adopt: see sunny backup window.
 
             Exit code 0 when all sides say the same; 1 when they contradict each other anywhere \
-            (a break); 75 when they do not, and payments are still in flight after --wait, or a \
+            (a break); 75 when they do not, and payments are still in flight after --timeout, or a \
             window of doubt is open; 69 when a node does not answer.
             """)
 
@@ -53,8 +53,8 @@ struct ReconcileCommand: ParsableCommand {
 
     @OptionGroup var output: OutputOption
 
-    @Option(help: "How many seconds to wait for requests in flight.")
-    var wait = 60
+    @Option(help: "How long to wait for requests in flight.")
+    var timeout = DurationArgument.seconds(60)
 
     @Option(help: "Compare only the payments from this day on, such as 2026-12-01.")
     var from: String?
@@ -101,9 +101,7 @@ struct ReconcileCommand: ParsableCommand {
         if dir == nil, admin.isEmpty, let usual = environmentValue("SUNNY_ADMIN") {
             admin = [usual]
         }
-        guard (0...3600).contains(wait) else {
-            throw ValidationError("--wait takes 0 to 3600 seconds")
-        }
+        try timeout.check("--timeout", from: .seconds(0), to: .hours(1))
         guard (dir == nil) != (admin.isEmpty && journal.isEmpty),
             dir != nil || !admin.isEmpty
         else {
@@ -114,7 +112,7 @@ struct ReconcileCommand: ParsableCommand {
 
     func run() throws {
         let sides = try sides()
-        let end = CivilClock.now.advanced(byMilliseconds: Int64(wait) * 1000)
+        let end = CivilClock.now.advanced(byMilliseconds: timeout.milliseconds)
         if adopt { return try adopt(sides, until: end) }
         var report = try compare(sides, until: end)
         // Work in flight resolves by itself; a break may exist only for a moment.

@@ -39,7 +39,7 @@ func withTrainer<Value>(at place: String? = nil, _ body: (Trainer) throws -> Val
                 .badConfiguration,
                 "the days of training have \(frauds) frauds and \(goods) good payments, "
                     + "and need \(Example.classCountMin) of each", at: place,
-                remedy: "use more payments, or more days: --train-days")
+                remedy: "use more payments, or more days: --train")
         case .library(let reason):
             CommandFailure(
                 .failed, "libxgboost failed: \(reason)", remedy: "is there enough memory?")

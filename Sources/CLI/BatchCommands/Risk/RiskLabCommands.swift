@@ -25,26 +25,24 @@ struct RiskGenerateCommand: ParsableCommand {
         commandName: "generate", abstract: "Print transactions with known fraud as CSV.",
         discussion: """
             EXAMPLE:
-              sunny risk generate --seed 7 --days 90 > payments.csv
+              sunny risk generate --seed 7 --period 90d > payments.csv
 
             The fraud is of stolen cards, compromised terminals, card testing, rings and robots.
             """)
 
     @OptionGroup var world: GeneratorOption
 
-    @Option(help: "The number of days.")
-    var days = 84
+    @Option(help: "The period that the transactions cover.")
+    var period = DurationArgument.days(84)
 
     func validate() throws {
-        guard (1...3660).contains(days) else {
-            throw ValidationError("--days must be from 1 to 3660")
-        }
+        try period.check("--period", from: .days(1), to: .days(3660), step: .days(1))
     }
 
     func run() throws {
         var generator = Generator(seed: world.seed, cardCount: world.cards)
         var (text, count) = (Transaction.header + "\n", 0)
-        for _ in 0..<days {
+        for _ in 0..<period.days {
             for one in generator.nextDay() {
                 text += one.line(number: count) + "\n"
                 count += 1

@@ -7,29 +7,13 @@ import Glibc
 import Primitives
 import Risk
 
-/// A period as `20s`, `30min`, `24h` or `90d`, of at most ten years.
-struct RiskPeriod: ExpressibleByArgument {
-    let seconds: Int64
-    let defaultValueDescription: String
-
-    init?(argument: String) {
-        let digits = argument.prefix { $0.isASCII && $0.isNumber }
-        let units: [Substring: Int64] = ["s": 1, "m": 60, "min": 60, "h": 3600, "d": 86_400]
-        guard digits.count <= 9, let number = Int64(digits),
-            let unit = units[argument.dropFirst(digits.count)], number * unit <= 3660 * 86_400
-        else { return nil }
-        seconds = number * unit
-        defaultValueDescription = argument
-    }
-}
-
 struct RiskLearnCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "learn", abstract: "Judge the challenger, and train the next one.",
         discussion: """
             EXAMPLE:
               sunny risk learn --every 1h --admin 127.0.0.1:8081 --operator ./ops/learner
-              sunny risk learn --test-mode --maturity 0s --dir /tmp/shop
+              sunny risk learn --mode test --maturity 0s --dir /tmp/shop
 
             Reads past decisions with their disputes, refunds and reviews from the node. Promotes \
             a challenger that was better in the shadow, and dismisses one that was not; then \
@@ -37,16 +21,16 @@ struct RiskLearnCommand: ParsableCommand {
             """)
 
     @Option(help: "Repeat after this pause, such as 1h, until Ctrl-C. [default: one round]")
-    var every: RiskPeriod?
+    var every: DurationArgument?
 
     @Option(help: "The age at which a payment without a report counts as good.")
-    var maturity = RiskPeriod(argument: "30d")!
+    var maturity = DurationArgument.days(30)
 
     @Option(help: "The period of mature payments to learn from.")
-    var window = RiskPeriod(argument: "90d")!
+    var window = DurationArgument.days(90)
 
-    @Flag(help: "Learn from test payments in place of live ones. The model scores both.")
-    var testMode = false
+    @Option(help: "The mode of the payments to learn from. The model scores both. [default: live]")
+    var mode: ModeArgument?
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
@@ -74,10 +58,12 @@ struct RiskLearnCommand: ParsableCommand {
         var installed: String?
     }
 
+    private var isLive: Bool { mode != .test }
+
     func validate() throws {
-        guard every?.seconds != 0, window.seconds > 0 else {
-            throw ValidationError("--every and --window must be at least 1s")
-        }
+        try every?.check("--every", from: .seconds(1), to: .days(3660))
+        try window.check("--window", from: .seconds(1), to: .days(3660))
+        try maturity.check("--maturity", from: .seconds(0), to: .days(3660))
     }
 
     func run() throws {
@@ -87,7 +73,9 @@ struct RiskLearnCommand: ParsableCommand {
         }
         _ = try folder.name()
         try withTrainer { trainer in
-            guard let every else { return try learn(trainer, folder) }
+            if every == nil { try learn(trainer, folder) }
+            if mode == nil { ModeArgument.live.warnIfWithoutLink(at: node) }
+            guard let every else { return }
             while true {
                 do { try learn(trainer, folder) } catch let failure as CommandFailure
                     where [.unavailable, .tryAgain].contains(failure.status)
@@ -129,7 +117,7 @@ struct RiskLearnCommand: ParsableCommand {
         } else if hasRoom {
             output.tellProgress(
                 "nothing trained: that takes \(Example.classCountMin) frauds and as many good "
-                    + "payments, in \(testMode ? "test" : "live") mode and older than "
+                    + "payments, in \(isLive ? "live" : "test") mode and older than "
                     + maturity.defaultValueDescription)
         }
         // A line for each round.
@@ -172,7 +160,7 @@ struct RiskLearnCommand: ParsableCommand {
     }
 
     private func evidence(_ page: RiskPage) throws(CommandFailure) -> Evidence {
-        let now = Timestamp(milliseconds: testMode ? page.testNow : page.now)
+        let now = Timestamp(milliseconds: isLive ? page.now : page.testNow)
         let oldest = now.advanced(byMilliseconds: -(maturity.seconds + window.seconds) * 1000)
         var evidence = Evidence(now: now, maturityMilliseconds: maturity.seconds * 1000)
         var unreadableCount = 0
@@ -181,7 +169,7 @@ struct RiskLearnCommand: ParsableCommand {
             guard let bytes = Hexadecimal.bytes(String(decoding: line, as: UTF8.self)),
                 let decision = try? PastDecision(encoded: bytes)
             else { return unreadableCount += 1 }
-            if decision.isLive != testMode, decision.at >= oldest { evidence.add(decision) }
+            if decision.isLive == isLive, decision.at >= oldest { evidence.add(decision) }
         }
         guard status == 200 else { throw node.noAnswer(address) }
         guard unreadableCount == 0 else {

@@ -28,11 +28,11 @@ struct RiskReplayCommand: ParsableCommand {
     @Option(help: "The number of folds, as far as they fit.")
     var folds = 4
 
-    @Option(help: "The days of each training.")
-    var trainDays = 7
+    @Option(help: "The length of each training period.")
+    var train = DurationArgument.days(7)
 
-    @Option(help: "The days of each test.")
-    var testDays = 7
+    @Option(help: "The length of each test period.")
+    var test = DurationArgument.days(7)
 
     @OptionGroup var output: OutputOption
 
@@ -92,9 +92,9 @@ struct RiskReplayCommand: ParsableCommand {
     }
 
     func validate() throws {
-        guard [trainDays, testDays].allSatisfy((1...365).contains), (1...52).contains(folds) else {
-            throw ValidationError("--train-days and --test-days take 1 to 365, --folds 1 to 52")
-        }
+        try train.check("--train", from: .days(1), to: .days(365), step: .days(1))
+        try test.check("--test", from: .days(1), to: .days(365), step: .days(1))
+        guard (1...52).contains(folds) else { throw ValidationError("--folds takes 1 to 52") }
         guard from.map({ CivilDay(written: $0) != nil }) ?? true else {
             throw ValidationError("--from must be a day, such as 2026-12-24")
         }
@@ -136,7 +136,8 @@ struct RiskReplayCommand: ParsableCommand {
 
     private func fittingPlan(for file: TransactionFile) throws(CommandFailure) -> ReplayPlan {
         if let plan = ReplayPlan(
-            days: file.days, trainDays: trainDays, delayDays: input.delayDays, testDays: testDays,
+            days: file.days, trainDays: train.days, delayDays: input.delay.days,
+            testDays: test.days,
             foldCount: folds, start: from.flatMap { CivilDay(written: $0)?.number })
         {
             return plan
@@ -144,11 +145,11 @@ struct RiskReplayCommand: ParsableCommand {
         let (first, last) = (file.days.lowerBound, file.days.upperBound)
         throw CommandFailure(
             .badConfiguration,
-            "a fold takes \(trainDays + input.delayDays + testDays) days"
+            "a fold takes \(train.days + input.delay.days + test.days) days"
                 + (from.map { " from \($0)" } ?? "")
                 + ", and the file has \(TransactionFile.text(ofDay: first)) to "
                 + TransactionFile.text(ofDay: last), at: input.path,
-            remedy: "choose others: --from, --train-days, --delay-days, --test-days")
+            remedy: "choose others: --from, --train, --delay, --test")
     }
 
     private func summary(
@@ -158,7 +159,7 @@ struct RiskReplayCommand: ParsableCommand {
         guard let first = results.first else {
             throw CommandFailure(
                 .badConfiguration, "the days of the tests lack frauds, or good payments",
-                at: input.path, remedy: "choose others: --from, --test-days")
+                at: input.path, remedy: "choose others: --from, --test")
         }
         let reports = ReportTally(sumOf: results.map(\.reports))
         let isCold = first.start < file.days.lowerBound + Int64(plan.delayDays)
@@ -168,7 +169,7 @@ struct RiskReplayCommand: ParsableCommand {
                 Fold(
                     trainedFrom: TransactionFile.text(ofDay: $0.start),
                     testedFrom: TransactionFile.text(
-                        ofDay: $0.start + Int64(trainDays + plan.delayDays)),
+                        ofDay: $0.start + Int64(train.days + plan.delayDays)),
                     payments: $0.paymentCount, frauds: $0.fraudCount, figures: Figures($0.figures))
             }, mean: Figures(ReplayFigures(meanOf: results.map(\.figures))),
             withoutModel: Figures(ReplayFigures(meanOf: results.map(\.untrained))),

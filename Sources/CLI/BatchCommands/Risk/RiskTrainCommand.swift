@@ -14,7 +14,7 @@ struct RiskTrainCommand: ParsableCommand {
         commandName: "train", abstract: "Train a model on labelled transactions, and sign it.",
         discussion: """
             EXAMPLE:
-              sunny risk train payments.csv --to fraud.model --operator ./ops/ada
+              sunny risk train payments.csv --into fraud.model --operator ./ops/ada
 
             The columns are those of sunny risk replay. The model compares amounts in the \
             file's currency only, and scores other payments without their amount.
@@ -23,20 +23,18 @@ struct RiskTrainCommand: ParsableCommand {
     @OptionGroup var input: TransactionFileOption
 
     @Option(help: "The model file to write.", completion: .file())
-    var to: String
+    var into: String
 
-    @Option(help: "Train on so many of the file's last days.")
-    var trainDays = 28
+    @Option(help: "Train on this period at the end of the file.")
+    var train = DurationArgument.days(28)
 
     @OptionGroup var signer: SignerOption
     @OptionGroup var output: OutputOption
 
     func validate() throws {
-        guard (1...3660).contains(trainDays) else {
-            throw ValidationError("--train-days must be from 1 to 3660")
-        }
-        guard Files.absolute(to) != Files.absolute(input.path) else {
-            throw ValidationError("--to would overwrite the transactions")
+        try train.check("--train", from: .days(1), to: .days(3660), step: .days(1))
+        guard Files.absolute(into) != Files.absolute(input.path) else {
+            throw ValidationError("--into would overwrite the transactions")
         }
     }
 
@@ -46,11 +44,11 @@ struct RiskTrainCommand: ParsableCommand {
         var model = try withTrainer(at: input.path) { trainer in
             let file = try TransactionFile(input)
             var stream = FeatureStream(
-                delayDays: input.delayDays, historyCountMax: input.cardHistories)
+                delayDays: input.delay.days, historyCountMax: input.cardHistories)
             var sample = TrainingSample()
             try file.forEach { one in
                 let features = stream.next(one).features
-                guard one.day > file.days.upperBound - Int64(trainDays) else { return }
+                guard one.day > file.days.upperBound - Int64(train.days) else { return }
                 sample.add(Example(features, isFraud: one.isFraud))
             }
             let examples = sample.examples
@@ -59,7 +57,7 @@ struct RiskTrainCommand: ParsableCommand {
                 in: AmountUnit(currency: UInt32(input.currency.value.number)), at: CivilClock.now)
         }
         try signer.folder?.sign(&model)
-        try model.write(to: to, signedBy: name, output)
+        try model.write(to: into, signedBy: name, output)
     }
 }
 

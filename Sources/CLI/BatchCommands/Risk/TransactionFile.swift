@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandKit
 import ConfigText
 import FraudLab
 import Glibc
@@ -44,8 +45,8 @@ struct TransactionFileOption: ParsableArguments {
     @Option(help: "The currency of the amounts, such as inr.")
     var currency = CurrencyArgument(argument: "usd")!
 
-    @Option(help: "The days until a fraud is reported.")
-    var delayDays = 7
+    @Option(help: "The time until a fraud is reported.")
+    var delay = DurationArgument.days(7)
 
     @Option(help: "The number of cards whose history is kept. [default: a node's 65536]")
     var cardHistories: Int?
@@ -54,9 +55,7 @@ struct TransactionFileOption: ParsableArguments {
         guard cardHistories.map((1...4_194_304).contains) ?? true else {
             throw ValidationError("--card-histories must be from 1 to 4194304")
         }
-        guard (0...365).contains(delayDays) else {
-            throw ValidationError("--delay-days must be from 0 to 365")
-        }
+        try delay.check("--delay", from: .days(0), to: .days(365), step: .days(1))
     }
 }
 

@@ -14,7 +14,7 @@ struct RoutingReplayCommand: ParsableCommand {
         discussion: """
             EXAMPLE:
               sunny routing replay --dir /tmp/shop
-              sunny routing replay policy.yaml --hours 72 --admin 127.0.0.1:8081
+              sunny routing replay policy.yaml --period 72h --admin 127.0.0.1:8081
 
             Shows what each policy that decided has achieved, and estimates what those in the \
             shadow, and that of the file, would have. It reads the shards of the node that is \
@@ -24,11 +24,11 @@ struct RoutingReplayCommand: ParsableCommand {
     @Argument(help: "A file with a part `routing`.", completion: .file())
     var file: String?
 
-    @Option(help: "The hours up to the newest attempt that count.")
-    var hours = 24
+    @Option(help: "The period that counts, up to the newest attempt.")
+    var period = DurationArgument.hours(24)
 
-    @Option(help: "live or test. [default: live, if it has any attempts]")
-    var mode: String?
+    @Option(help: "The mode. [default: live, if it has any attempts]")
+    var mode: ModeArgument?
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
@@ -82,10 +82,7 @@ struct RoutingReplayCommand: ParsableCommand {
     }
 
     func validate() throws {
-        guard (1...8760).contains(hours) else { throw ValidationError("--hours takes 1 to 8760") }
-        guard ["live", "test"].contains(mode ?? "live") else {
-            throw ValidationError("--mode takes live or test")
-        }
+        try period.check("--period", from: .hours(1), to: .days(365))
     }
 
     func run() throws {
@@ -111,10 +108,10 @@ struct RoutingReplayCommand: ParsableCommand {
         output.tell(report, Self.text(report))
     }
 
-    /// Those of the mode and the hours, the oldest first.
+    /// Those of the mode and the period, the oldest first.
     private func attempts() throws(CommandFailure) -> [RoutedAttempt] {
         let address = try node.address()
-        var isLive = mode == "live"
+        var isLive = mode == .live
         var found: [RoutedAttempt] = []
         func keepNewest() {
             found.sort { $0.at < $1.at }
@@ -133,7 +130,7 @@ struct RoutingReplayCommand: ParsableCommand {
         }
         keepNewest()
         let newest = found.last?.at ?? 0
-        return found.filter { newest - $0.at <= Int64(hours) * 3_600_000 }
+        return found.filter { newest - $0.at <= period.milliseconds }
     }
 
     private static func sum(_ policy: String, _ attempts: [RoutedAttempt]) -> Decided {

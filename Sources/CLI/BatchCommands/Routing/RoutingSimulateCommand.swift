@@ -9,7 +9,7 @@ struct RoutingSimulateCommand: ParsableCommand {
         commandName: "simulate", abstract: "Measure the router among drifting acquirers.",
         discussion: """
             EXAMPLE:
-              sunny routing simulate --worlds 3 --minutes 30
+              sunny routing simulate --worlds 3 --period 30min
 
             Each seeded world has three acquirers whose approval rates differ by brand and \
             country, and drift. Later the best one breaks, and recovers. The router has the \
@@ -22,8 +22,8 @@ struct RoutingSimulateCommand: ParsableCommand {
     @Option(help: "How many worlds, 1 to 1000.")
     var worlds = 10
 
-    @Option(help: "The simulated minutes of each, 6 to 1440.")
-    var minutes = 120
+    @Option(help: "The simulated time of each, 6min to 24h.")
+    var period = DurationArgument.hours(2)
 
     @Option(help: "Payments a second, 1 to 1000.")
     var rate = 50
@@ -50,9 +50,12 @@ struct RoutingSimulateCommand: ParsableCommand {
         let nanosecondsPerPayment: Int64
     }
 
+    private var minutes: Int { Int(period.seconds / 60) }
+
     func validate() throws {
+        try period.check("--period", from: .minutes(6), to: .hours(24), step: .minutes(1))
         let ranges: [(String, Int, ClosedRange<Int>)] = [
-            ("worlds", worlds, 1...1000), ("minutes", minutes, 6...1440), ("rate", rate, 1...1000),
+            ("worlds", worlds, 1...1000), ("rate", rate, 1...1000),
             ("spread", spread, 0...5),
         ]
         for (name, value, range) in ranges where !range.contains(value) {

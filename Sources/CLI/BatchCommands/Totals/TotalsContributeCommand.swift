@@ -11,7 +11,7 @@ struct TotalsContributeCommand: ParsableCommand {
         commandName: "contribute", abstract: "Encrypt a jurisdiction's counters of a past period.",
         discussion: """
             EXAMPLE:
-              sunny totals contribute 2026-11 --live --folder jurisdiction-eu --into eu.json
+              sunny totals contribute 2026-11 --mode live --folder jurisdiction-eu --into eu.json
 
             Run it at a node of that jurisdiction. It counts the period's balance transactions \
             once: a second call gives the same file.
@@ -20,8 +20,7 @@ struct TotalsContributeCommand: ParsableCommand {
     @Argument(help: "A month such as 2026-11, or a day, as the ceremony has set.")
     var period: String
 
-    @Flag(help: "For live mode.")
-    var live = false
+    @OptionGroup var modeOption: ModeOption
 
     @Option(help: "The jurisdiction's folder from the ceremony.", completion: .directory)
     var folder: String
@@ -45,14 +44,14 @@ struct TotalsContributeCommand: ParsableCommand {
         let file: String
     }
 
-    private var mode: String { live ? "live" : "test" }
+    private var mode: String { modeOption.value.rawValue }
 
     func run() throws {
         try hardenProcess()
         let own = TotalsFolder(path: folder)
         let secret: TotalsContributor = try TotalsFile.read(
             own.secretPath, "a jurisdiction's secret")
-        let period = TotalsPeriod(period, isLive: live)
+        let period = TotalsPeriod(period, isLive: modeOption.value.isLive)
         let days = try TotalsCommand.explained(.usage) { try secret.key.days(of: period) }
         let made: TotalsContribution = try TotalsCommand.explained {
             try own.once(
@@ -69,6 +68,7 @@ struct TotalsContributeCommand: ParsableCommand {
                 contribution: made.id.short, jurisdiction: secret.jurisdiction, period: period,
                 isSmall: made.label.isSmall, file: into),
             "The \(line) is in \(into).", warning: made.label.isSmall ? small : nil)
+        modeOption.warnIfDefaultHasNoLink(at: node)
     }
 
     private func merchants(of jurisdiction: String, after end: CivilDay) throws -> [String] {

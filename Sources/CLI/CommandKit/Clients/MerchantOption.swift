@@ -28,6 +28,8 @@ package struct MerchantOption: ParsableArguments {
         completion: .file())
     var authority: String?
 
+    @OptionGroup var expected: KeyExpectation
+
     /// By the options' values: a command loads the authorities once, and stays with its node.
     private static let clients = Mutex<[[String?]: APIClient]>([:])
 
@@ -68,15 +70,16 @@ package struct MerchantOption: ParsableArguments {
     }
 
     package func client() throws(CommandFailure) -> APIClient {
-        let values = [dir, api, key, authority]
+        let values = [dir, api, key, authority, expected.merchant, expected.mode?.rawValue]
         if let known = Self.clients.withLock({ $0[values] }) { return known }
         let demo = try dir.map { dir throws(CommandFailure) in
             try DemoFolder(path: dir).readDemo()
         }
         let urls = try Self.urls(in: api ?? demo?.nodes.map(\.http).joined(separator: ",") ?? "")
+        let secret = try secretKey(demo)
         let client = APIClient(
-            urls, key: try secretKey(demo),
-            tls: urls.contains(where: \.isSecure) ? try tls() : nil)
+            urls, key: secret, tls: urls.contains(where: \.isSecure) ? try tls() : nil)
+        try expected.check(secret, of: client)
         Self.clients.withLock { $0[values] = client }
         return client
     }

@@ -86,7 +86,7 @@ package struct DemoLauncher: Sendable {
         let process = try DemoProcess.start(
             id,
             [
-                "lake", "export", "--config", folder.configuration(of: demo.nodes[0].id), "--to",
+                "lake", "export", "--config", folder.configuration(of: demo.nodes[0].id), "--into",
                 folder.lake, "--every", "2s",
             ] + supervision(folder.portsFile(of: id)), mark: folder.lake, log: folder.log(of: id))
         _ = try waitForAddresses(of: process, folder.portsFile(of: id))

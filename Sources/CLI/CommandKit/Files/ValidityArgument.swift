@@ -10,13 +10,9 @@ package struct ValidityArgument: ExpressibleByArgument, CustomStringConvertible 
     private static let seconds: ClosedRange<Int64> = 10...366 * 86_400
 
     package init?(argument: String) {
-        let digits = argument.prefix { $0.isASCII && $0.isNumber }
-        let units: [Substring: Int64] = ["s": 1, "min": 60, "h": 3600, "d": 86_400]
-        guard digits.count <= 9, let number = Int64(digits),
-            let unit = units[argument.dropFirst(digits.count)],
-            Self.seconds.contains(number * unit)
+        guard let given = DurationArgument(argument: argument), Self.seconds.contains(given.seconds)
         else { return nil }
-        duration = .seconds(number * unit)
+        duration = .seconds(given.seconds)
         description = argument
     }
 

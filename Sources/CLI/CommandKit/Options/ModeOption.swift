@@ -1,5 +1,5 @@
 import Admin
-package import ArgumentParser
+import ArgumentParser
 
 /// The value of `--mode`.
 package enum ModeArgument: String, CaseIterable, ExpressibleByArgument, Sendable {
@@ -9,7 +9,7 @@ package enum ModeArgument: String, CaseIterable, ExpressibleByArgument, Sendable
 
     /// Warns that this mode, a command's default, has no link while the other mode has one. Call it
     /// after the command has succeeded: after a failure, standard error holds only the error.
-    package func warnIfWithoutLink(at node: AdminOption) {
+    package func warnIfWithoutLink(at node: AdminOption, remedy: String = "repeat it with") {
         guard let page: LinksPage = try? node.page("links"),
             page.regions.allSatisfy({ $0.links != nil })
         else { return }
@@ -17,7 +17,7 @@ package enum ModeArgument: String, CaseIterable, ExpressibleByArgument, Sendable
         guard !modes.contains(rawValue), let other = modes.first else { return }
         Console.complain(
             "sunny: warning: this command used \(self) mode, its default, but the cluster has no "
-                + "link in \(self) mode. For \(other) mode, repeat it with --mode \(other).")
+                + "link in \(self) mode. For \(other) mode, \(remedy) --mode \(other).")
     }
 }
 
@@ -29,8 +29,9 @@ package struct ModeOption: ParsableArguments {
     package init() {}
 
     package var value: ModeArgument { given ?? .test }
+    package var isDefault: Bool { given == nil }
 
     package func warnIfDefaultHasNoLink(at node: AdminOption) {
-        if given == nil { value.warnIfWithoutLink(at: node) }
+        if isDefault { value.warnIfWithoutLink(at: node) }
     }
 }

@@ -240,7 +240,7 @@ struct ClusterInitCommand: ParsableCommand {
             3. Start each node there:      sunny node --config \(first)/node.yaml
             4. See that they found others: sunny cluster status --config \(first)/node.yaml
 
-            \(shop ?? "Then make a live key: sunny merchants create, and sunny keys create --live.")
+            \(shop ?? "Then make a live key: sunny merchants create --name NAME --mode live")
             """
     }
 

@@ -98,10 +98,10 @@ struct ClusterUpgradeCommand: ParsableCommand {
 }
 
 struct UpgradeLimits: ParsableArguments {
-    @Option(help: "How many seconds requests are watched, before and behind each node.")
-    var observe: UInt16 = 30
-    @Option(help: "How many seconds a node has to catch up.")
-    var timeout: UInt16 = 600
+    @Option(help: "How long requests are watched, before and behind each node.")
+    var observe = DurationArgument.seconds(30)
+    @Option(help: "How long a node has to catch up.")
+    var timeout = DurationArgument.minutes(10)
     @Option(help: "The rise of a node's failed requests that stops it, in per cent of all.")
     var maxErrors: UInt8 = 1
     @Option(help: "The factor on the p99 that stops it, above a quarter of a second.")

@@ -56,8 +56,8 @@ struct ClusterWaitCommand: ParsableCommand {
             meanwhile before the next one may go. Exit code 75 when that takes too long.
             """)
 
-    @Option(help: "The timeout in seconds.")
-    var timeout = 600
+    @Option(help: "How long to wait.")
+    var timeout = DurationArgument.minutes(10)
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
@@ -71,12 +71,8 @@ struct ClusterWaitCommand: ParsableCommand {
     /// Entries that are on their way all the time.
     private static let lagMax: UInt64 = 1000
 
-    func validate() throws {
-        guard timeout >= 0 else { throw ValidationError("--timeout must not be negative") }
-    }
-
     func run() throws {
-        let end = CivilClock.now.advanced(byMilliseconds: Int64(timeout) * 1000)
+        let end = CivilClock.now.advanced(byMilliseconds: timeout.milliseconds)
         var last = ""
         while true {
             let reasons = reasonsToWait()
@@ -86,7 +82,7 @@ struct ClusterWaitCommand: ParsableCommand {
             last = text
             guard CivilClock.now < end else {
                 throw CommandFailure(
-                    .tryAgain, "not ready after \(timeout) seconds: \(text)",
+                    .tryAgain, "not ready after \(timeout.seconds) seconds: \(text)",
                     at: "\(try node.address())", remedy: "sunny cluster status tells more")
             }
             usleep(Self.lookMicroseconds)

@@ -31,7 +31,7 @@ struct RollingUpgrade {
                 .tryAgain, "the cluster is not well: \(reason)",
                 remedy: "no node was touched; sunny cluster status tells more")
         }
-        output.tellProgress("watching the requests for \(limits.observe) s")
+        output.tellProgress("watching the requests for \(limits.observe)")
         let usual = watch()
         try node.setUpgradeHold(true)
         for (place, member) in order.enumerated() {
@@ -89,7 +89,7 @@ struct RollingUpgrade {
 
     /// Waits until all is well three times in a row; the last obstacle after the timeout.
     private func settle(_ more: () -> String? = { nil }) -> String? {
-        let end = ContinuousClock.now + .seconds(limits.timeout)
+        let end = ContinuousClock.now + limits.timeout.duration
         var (wellCount, told) = (0, "")
         while wellCount < 3 {
             usleep(200_000)
@@ -124,7 +124,7 @@ struct RollingUpgrade {
     /// The requests of one period, by node.
     private func watch() -> [String: Vitals] {
         let before = node.vitals(of: cluster)
-        sleep(UInt32(limits.observe))
+        sleep(UInt32(limits.observe.seconds))
         return node.vitals(of: cluster).reduce(into: [:]) {
             $0[$1.key] = $1.value.since(before[$1.key] ?? Vitals())
         }

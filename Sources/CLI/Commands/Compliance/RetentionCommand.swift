@@ -12,13 +12,25 @@ struct RetentionCommand: ParsableCommand {
         abstract: "Set how long each kind of data is kept.",
         discussion: """
             EXAMPLE:
-              sunny compliance retention preview payments 3650 --dir /tmp/shop
-              sunny compliance retention set payments 3650 --dir /tmp/shop
+              sunny compliance retention preview payments 3650d --dir /tmp/shop
+              sunny compliance retention set payments 3650d --dir /tmp/shop
 
             Nothing is removed until a period is set. Unfinished objects stay, and so do those \
             under a legal hold.
             """,
         subcommands: [ShowPeriods.self, PreviewPeriod.self, SetPeriod.self, UnsetPeriod.self])
+}
+
+private var periodHelp: ArgumentHelp {
+    ArgumentHelp("The time from an object's last use, such as 3650d.", valueName: "period")
+}
+
+/// A number without a unit is the released spelling of days.
+private func wholeDays(_ text: String) throws -> Int {
+    if let days = Int(text) { return days }
+    guard let period = DurationArgument(argument: text), period.seconds.isMultiple(of: 86_400)
+    else { throw ValidationError("the period takes whole days, such as 3650d") }
+    return period.days
 }
 
 private struct PeriodOptions: ParsableArguments {
@@ -91,10 +103,10 @@ private struct ShowPeriods: ParsableCommand {
 private struct PreviewPeriod: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "preview", abstract: "Count what a period would remove now.",
-        discussion: "EXAMPLE:\n  sunny compliance retention preview payments 3650 --dir /tmp/shop")
+        discussion: "EXAMPLE:\n  sunny compliance retention preview payments 3650d --dir /tmp/shop")
 
     @OptionGroup var period: PeriodOptions
-    @Argument(help: "The days from an object's last use.") var days: Int
+    @Argument(help: periodHelp, transform: wholeDays) var days: Int
 
     func run() throws {
         let counts = try period.preview(days: days)
@@ -105,10 +117,10 @@ private struct PreviewPeriod: ParsableCommand {
 private struct SetPeriod: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "set", abstract: "Set a period. Removals cannot be undone.",
-        discussion: "EXAMPLE:\n  sunny compliance retention set payments 3650 --dir /tmp/shop")
+        discussion: "EXAMPLE:\n  sunny compliance retention set payments 3650d --dir /tmp/shop")
 
     @OptionGroup var period: PeriodOptions
-    @Argument(help: "The days from an object's last use.") var days: Int
+    @Argument(help: periodHelp, transform: wholeDays) var days: Int
     @Flag(help: "Set it also if data would go at once.") var yes = false
 
     func run() throws {

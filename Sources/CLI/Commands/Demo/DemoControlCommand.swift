@@ -19,6 +19,7 @@ struct DemoControlCommand: ParsableCommand {
     var id: String
 
     @OptionGroup var dir: DemoFolderOption
+    @OptionGroup var output: OutputOption
 
     @Argument(help: "The words of the command; `help` lists them.")
     var words: [String]
@@ -40,7 +41,7 @@ struct DemoControlCommand: ParsableCommand {
                 remedy: "start it: sunny demo restart \(id) --dir \(folder.path)")
         }
         let lines = String(decoding: reply, as: UTF8.self).split(separator: "\n")
-        Console.print(lines.joined(separator: "\n"))
+        output.tell(["reply": lines.map { String($0) }], lines.joined(separator: "\n"))
         guard lines.first?.hasPrefix("ok") == true else {
             throw ExitCode(ExitStatus.usage.rawValue)
         }

@@ -17,6 +17,7 @@ struct DemoKillCommand: ParsableCommand {
     var id: String
 
     @OptionGroup var dir: DemoFolderOption
+    @OptionGroup var output: OutputOption
 
     func run() throws {
         let folder = dir.folder
@@ -32,6 +33,6 @@ struct DemoKillCommand: ParsableCommand {
                 .tryAgain, "\(id) (process \(process.pid)) has not ended after 10 seconds",
                 remedy: "its disk may be stuck; try again")
         }
-        Console.print("\(id) is dead.")
+        output.tell(["killed": id], "\(id) is dead.")
     }
 }

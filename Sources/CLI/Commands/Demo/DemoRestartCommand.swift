@@ -18,6 +18,12 @@ struct DemoRestartCommand: ParsableCommand {
     var ids: [String]
 
     @OptionGroup var dir: DemoFolderOption
+    @OptionGroup var output: OutputOption
+
+    private struct Report: Encodable {
+        let restarted: [String]
+        let ready: Bool
+    }
 
     func run() throws {
         let folder = dir.folder
@@ -42,13 +48,15 @@ struct DemoRestartCommand: ParsableCommand {
         }
         guard runningCount > current.nodes.count / 2 || started.isEmpty else {
             let names = started.map(\.process.id).joined(separator: ", ")
-            Console.print(
+            output.tell(
+                Report(restarted: ids, ready: false),
                 "\(names) runs, and is ready once a majority of the nodes runs: "
                     + "\(runningCount) of \(current.nodes.count) do.")
             return
         }
         let obstacle = try launcher.waitUntilReady(started)
-        for id in ids { Console.print(obstacle.map { "\(id) runs; \($0)" } ?? "\(id) is ready.") }
+        let lines = ids.map { id in obstacle.map { "\(id) runs; \($0)" } ?? "\(id) is ready." }
+        output.tell(Report(restarted: ids, ready: obstacle == nil), lines.joined(separator: "\n"))
     }
 
     /// Nil for an acquirer and the signer, which are ready.

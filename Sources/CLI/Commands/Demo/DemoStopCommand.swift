@@ -14,6 +14,7 @@ struct DemoStopCommand: ParsableCommand {
             """)
 
     @OptionGroup var dir: DemoFolderOption
+    @OptionGroup var output: OutputOption
 
     func run() throws {
         let folder = dir.folder
@@ -27,6 +28,6 @@ struct DemoStopCommand: ParsableCommand {
         if try folder.readSettings()?.isTemporary == true, try !folder.isSupervised() {
             Files.remove(folder.path)
         }
-        Console.print("The demo in \(folder.path) has ended.")
+        output.tell(["stopped": folder.path], "The demo in \(folder.path) has ended.")
     }
 }

@@ -70,7 +70,8 @@ enum DemoText {
 
             Get a link to the merchant's console, open the operators', and let a customer pay:
 
-              \(program) team invite \(merchant) you@shop.example --role owner --dir \(folder.path)
+              \(program) team invite you@shop.example --merchant \(merchant) --role owner \
+            --dir \(folder.path)
               \(program) console --dir \(folder.path)
               \(program) payment-links create --name Tea --amount 1099 --dir \(folder.path)
             \(hasMethods ? methods : "")

@@ -134,27 +134,26 @@ private struct CredentialsRollCommand: ParsableCommand {
               sunny links credentials roll stripe --file new.env --admin 127.0.0.1:8081
 
             Fields that the file leaves out stay. A new key is used at once. Notifications that \
-            are signed with the earlier notice secret are accepted for --keep-hours.
+            are signed with the earlier notice secret are accepted for --keep.
             """)
 
     @OptionGroup var account: LinkAccountOptions
     @OptionGroup var input: CredentialInput
 
-    @Option(help: "The hours for which the earlier notice secret stays valid, up to 168.")
-    var keepHours = 24
+    @Option(help: "How long the earlier notice secret stays valid, up to 7d.")
+    var keep = DurationArgument.hours(24)
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
 
     func validate() throws {
         let hoursMax = LinkCredentialInput.keepSecondsMax / 3600
-        guard (0...hoursMax).contains(keepHours) else {
-            throw ValidationError("--keep-hours must be from 0 to \(hoursMax)")
-        }
+        try keep.check("--keep", from: .seconds(0), to: .hours(UInt16(hoursMax)))
     }
 
     func run() throws {
-        let action = CredentialChange.Action.roll(try input.fields(), keepSeconds: keepHours * 3600)
+        let action = CredentialChange.Action.roll(
+            try input.fields(), keepSeconds: Int(keep.seconds))
         try output.tell(node.change(action, of: account), as: "rolled", account)
     }
 }

@@ -11,7 +11,7 @@ struct LinksCheckCommand: ParsableCommand {
         discussion: """
             EXAMPLE:
               sunny links check stripe --admin 127.0.0.1:8081
-              sunny links check adyen --currency eur --wait 120 --admin 127.0.0.1:8081
+              sunny links check adyen --currency eur --timeout 2min --admin 127.0.0.1:8081
 
             The payments go through the links of the asked node's region, belong to no merchant, \
             and are canceled or refunded in the end. On a live link only the credential is \
@@ -26,8 +26,8 @@ struct LinksCheckCommand: ParsableCommand {
     @Option(help: "The currency of the payments, for each method that has it.")
     var currency = "usd"
 
-    @Option(help: "The seconds to wait for each notification or payer; 0 where none can come.")
-    var wait = 60
+    @Option(help: "How long to wait for each notification or payer; 0s where none can come.")
+    var timeout = DurationArgument.seconds(60)
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
@@ -38,15 +38,14 @@ struct LinksCheckCommand: ParsableCommand {
         guard Currency(code: currency.lowercased()) != nil else {
             throw ValidationError("--currency takes a code of ISO 4217, such as eur")
         }
-        guard (0...LinkCheckPage.waitSecondsMax).contains(wait) else {
-            throw ValidationError("--wait must be from 0 to \(LinkCheckPage.waitSecondsMax)")
-        }
+        let timeoutMax = DurationArgument.seconds(UInt16(LinkCheckPage.waitSecondsMax))
+        try timeout.check("--timeout", from: .seconds(0), to: timeoutMax)
     }
 
     func run() throws {
         let input = LinkCheckInput(
             link: account.link, merchant: account.merchant, currency: currency.lowercased(),
-            wait: wait)
+            wait: Int(timeout.seconds))
         let id = try node.change(.start, input, remedy: "sunny links list shows the links").line
         Console.progress("checking \(account.title)")
         let page = try end(of: id)

@@ -12,11 +12,12 @@ struct KeysCommand: ParsableCommand {
         commandName: "keys", abstract: "Create, list, roll and revoke merchants' keys.",
         discussion: """
             EXAMPLE:
-              sunny keys create acct_1a0… --live --dir /tmp/shop
-              sunny keys create acct_1a0… --access refunds:write,charges:read --dir /tmp/shop
-              sunny keys create acct_1a0… --publishable --dir /tmp/shop
-              sunny keys roll acct_1a0… 1 --keep 24h --dir /tmp/shop
-              sunny keys revoke acct_1a0… 1 --dir /tmp/shop
+              sunny keys create --merchant acct_1a0… --mode live --dir /tmp/shop
+              sunny keys create --merchant acct_1a0… --access refunds:write,charges:read \\
+                --dir /tmp/shop
+              sunny keys create --merchant acct_1a0… --publishable --dir /tmp/shop
+              sunny keys roll 1 --merchant acct_1a0… --keep 24h --dir /tmp/shop
+              sunny keys revoke 1 --merchant acct_1a0… --dir /tmp/shop
 
             A secret key is made here and shown once: the cluster only has its SHA-256. A key \
             works at every node as soon as this command is done, and a revoked one at none.
@@ -29,17 +30,13 @@ struct KeysCommand: ParsableCommand {
 
 /// A key that names its account.
 struct NewKey {
-    enum Mode: String {
-        case test, live
-    }
-
     let text: String
-    let mode: Mode
+    let mode: ModeArgument
 
     var isPublishable: Bool { text.hasPrefix("pk_") }
 
     /// - Parameter merchant: `acct_…`.
-    init(of merchant: String, mode: Mode, access: String = "all") throws(CommandFailure) {
+    init(of merchant: String, mode: ModeArgument, access: String = "all") throws(CommandFailure) {
         guard let id = MerchantID(merchant) else {
             throw CommandFailure(
                 .usage, "\(merchant) is not a merchant",
@@ -87,15 +84,15 @@ struct KeysCreateCommand: ParsableCommand {
         commandName: "create", abstract: "Make a secret or a publishable key.",
         discussion: """
             EXAMPLE:
-              sunny keys create acct_1a0… --live --name till --dir /tmp/shop
-              sunny keys create acct_1a0… --access refunds:write,charges:read --dir /tmp/shop
+              sunny keys create --merchant acct_1a0… --mode live --name till --dir /tmp/shop
+              sunny keys create --merchant acct_1a0… --access refunds:write,charges:read \\
+                --dir /tmp/shop
             """)
 
-    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
-    @Flag(help: "For live mode.")
-    var live = false
+    @OptionGroup var mode: ModeOption
 
     @Flag(help: "For browsers: it can only store cards, and pay with a client secret.")
     var publishable = false
@@ -124,11 +121,12 @@ struct KeysCreateCommand: ParsableCommand {
 
     func run() throws {
         let access = publishable ? "publishable" : access
-        let key = try NewKey(of: merchant, mode: live ? .live : .test, access: access)
+        let key = try NewKey(of: merchant, mode: mode.value, access: access)
         let changed = try node.changeMerchant(
             .add, key.input(of: merchant, name: name, access: access))
         let report = KeyReport(key, of: merchant, number: changed.keys.last?.number ?? 0)
         output.tell(report, report.text)
+        mode.warnIfDefaultHasNoLink(at: node)
     }
 }
 
@@ -137,10 +135,10 @@ struct KeysListCommand: ParsableCommand {
         commandName: "list", abstract: "List a merchant's keys.",
         discussion: """
             EXAMPLE:
-              sunny keys list acct_1a0… --dir /tmp/shop
+              sunny keys list --merchant acct_1a0… --dir /tmp/shop
             """)
 
-    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
     @OptionGroup var node: AdminOption
@@ -157,29 +155,23 @@ struct KeysRollCommand: ParsableCommand {
         commandName: "roll", abstract: "Replace a key; the old one works on for a while.",
         discussion: """
             EXAMPLE:
-              sunny keys roll acct_1a0… 1 --keep 24h --dir /tmp/shop
+              sunny keys roll 1 --merchant acct_1a0… --keep 24h --dir /tmp/shop
             """)
 
-    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
     @Argument(help: "The key's number, from `sunny keys list`.")
     var number: Int
 
     @Option(help: "How long the old key works on: 0s, 30min, 24h, 7d.")
-    var keep = "24h"
+    var keep = DurationArgument.hours(24)
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
 
-    private var keepSeconds: Int64? {
-        keep == "0s" ? 0 : ValidityArgument(argument: keep)?.duration.components.seconds
-    }
-
     func validate() throws {
-        guard keepSeconds != nil else {
-            throw ValidationError("--keep takes 0s, or a time from 10s to 366d, such as 24h")
-        }
+        try keep.check("--keep", from: .seconds(0), to: .days(366))
     }
 
     func run() throws {
@@ -194,7 +186,7 @@ struct KeysRollCommand: ParsableCommand {
             of: merchant, mode: old.mode == "live" ? .live : .test, access: access)
         let input = key.input(
             of: merchant, name: old.name, access: access, replacing: number,
-            keepSeconds: keepSeconds ?? 0)
+            keepSeconds: keep.seconds)
         let changed = try node.changeMerchant(.roll, input)
         let report = KeyReport(key, of: merchant, number: changed.keys.last?.number ?? 0)
         let end = changed.keys.first { $0.number == number }?.ends ?? ""
@@ -207,10 +199,10 @@ struct KeysRevokeCommand: ParsableCommand {
         commandName: "revoke", abstract: "End a key now.",
         discussion: """
             EXAMPLE:
-              sunny keys revoke acct_1a0… 1 --dir /tmp/shop
+              sunny keys revoke 1 --merchant acct_1a0… --dir /tmp/shop
             """)
 
-    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
     @Argument(help: "The key's number, from `sunny keys list`.")

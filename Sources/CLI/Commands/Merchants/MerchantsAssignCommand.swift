@@ -8,15 +8,16 @@ struct MerchantsAssignCommand: ParsableCommand {
         abstract: "Enter the merchant number and terminals that an acquirer has assigned.",
         discussion: """
             EXAMPLE:
-              sunny merchants assign acct_1a0… --link acquirer-1 --merchant-number 4711000123 \\
-                --category 5942 --terminals T0000001..T0000004 --dir /tmp/shop
+              sunny merchants assign --merchant acct_1a0… --link acquirer-1 \\
+                --merchant-number 4711000123 --category 5942 --terminals T0000001..T0000004 \\
+                --dir /tmp/shop
 
             The link needs the key identity in the nodes' files, which gives what is not entered \
             here. An empty value removes one part. Captures, refunds and reversals of earlier \
             payments keep the merchant number and terminal of their payment.
             """)
 
-    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
     @Option(help: "The link to the acquirer.")

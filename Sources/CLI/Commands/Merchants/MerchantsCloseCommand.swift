@@ -7,14 +7,14 @@ struct MerchantsCloseCommand: ParsableCommand {
         commandName: "close", abstract: "End a merchant's access and its new payments.",
         discussion: """
             EXAMPLE:
-              sunny merchants close acct_1a0… --dir /tmp/shop
+              sunny merchants close --merchant acct_1a0… --dir /tmp/shop
 
             Revokes its keys, locks out its team and its OAuth clients, closes its payment pages \
             and disables its webhook endpoints. Settlement, chargebacks and scheduled payouts go \
             on. Its data stays until a retention period removes it.
             """)
 
-    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
     @Flag(help: "Close it despite a live balance, or open payments, payouts or disputes.")
@@ -34,13 +34,13 @@ struct MerchantsReopenCommand: ParsableCommand {
         commandName: "reopen", abstract: "Open a closed merchant again.",
         discussion: """
             EXAMPLE:
-              sunny merchants reopen acct_1a0… --dir /tmp/shop
+              sunny merchants reopen --merchant acct_1a0… --dir /tmp/shop
 
             Its team, OAuth clients and payment pages work again. Its keys stay revoked, and its \
             webhook endpoints disabled.
             """)
 
-    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
     @OptionGroup var node: AdminOption

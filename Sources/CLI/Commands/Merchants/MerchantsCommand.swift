@@ -11,7 +11,7 @@ struct MerchantsCommand: ParsableCommand {
             EXAMPLE:
               sunny merchants create --name "Corner Shop" --dir /tmp/shop
               sunny merchants list --dir /tmp/shop
-              sunny merchants update acct_1a0… --basis-points 250 --dir /tmp/shop
+              sunny merchants update --merchant acct_1a0… --basis-points 250 --dir /tmp/shop
 
             Merchants are data of the cluster, and changed at any node. Changes need an operator's \
             certificate; sunny audit lists them.
@@ -97,13 +97,13 @@ struct MerchantSettingsOptions: ParsableArguments {
 
 struct MerchantsCreateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "create", abstract: "Create a merchant, with a key for test mode.",
+        commandName: "create", abstract: "Create a merchant, with its first secret key.",
         discussion: """
             EXAMPLE:
               sunny merchants create --name "Corner Shop" --dir /tmp/shop
 
-            Its secret key is shown this once. sunny keys create makes further ones, also for live \
-            mode, and with --publishable those for the shop's pages.
+            Its secret key is shown this once. sunny keys create makes further ones, and with \
+            --publishable those for the shop's pages. --mode is the key's mode.
             """)
 
     @Option(help: "The name. Statements show its words in Latin letters, without accents.")
@@ -112,6 +112,7 @@ struct MerchantsCreateCommand: ParsableCommand {
     @Option(help: "Where its cards stay. [default: any jurisdiction]")
     var jurisdiction: String?
 
+    @OptionGroup var mode: ModeOption
     @OptionGroup var settings: MerchantSettingsOptions
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
@@ -126,15 +127,19 @@ struct MerchantsCreateCommand: ParsableCommand {
         var input = settings.input
         (input.name, input.jurisdiction) = (name, jurisdiction)
         let made = try node.changeMerchant(.create, input)
-        let key = try NewKey(of: made.id, mode: .test)
+        let key = try NewKey(of: made.id, mode: mode.value)
         let merchant = try node.changeMerchant(.add, key.input(of: made.id, name: "first key"))
         output.tell(
             Report(merchant: merchant, secretKey: key.text),
             """
             \(name) is the merchant \(merchant.id).\(MerchantText.statementNote(name))
 
-            Secret key for test mode, shown this once: \(key.text)
+            Secret key for \(mode.value) mode, shown this once: \(key.text)
             """)
+        if mode.isDefault {
+            mode.value.warnIfWithoutLink(
+                at: node, remedy: "run sunny keys create --merchant \(merchant.id)")
+        }
     }
 }
 
@@ -160,10 +165,10 @@ struct MerchantsShowCommand: ParsableCommand {
         commandName: "show", abstract: "Show a merchant and its keys.",
         discussion: """
             EXAMPLE:
-              sunny merchants show acct_1a0… --dir /tmp/shop
+              sunny merchants show --merchant acct_1a0… --dir /tmp/shop
             """)
 
-    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
     @OptionGroup var node: AdminOption
@@ -180,13 +185,13 @@ struct MerchantsUpdateCommand: ParsableCommand {
         commandName: "update", abstract: "Change a merchant's name, address, fees and limits.",
         discussion: """
             EXAMPLE:
-              sunny merchants update acct_1a0… --basis-points 250 --dir /tmp/shop
+              sunny merchants update --merchant acct_1a0… --basis-points 250 --dir /tmp/shop
 
             Fees count for the payments that are approved from then on. A merchant that stands in \
             the nodes' files does not follow their settings any more.
             """)
 
-    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
     @Option(help: "The name. Statements show its words in Latin letters, without accents.")

@@ -14,8 +14,9 @@ struct OAuthCommand: ParsableCommand {
         commandName: "oauth", abstract: "Create, list and revoke merchants' OAuth clients.",
         discussion: """
             EXAMPLE:
-              sunny oauth create acct_1a0… --name till --scope refunds:write --dir /tmp/shop
-              sunny oauth list acct_1a0… --dir /tmp/shop
+              sunny oauth create --merchant acct_1a0… --name till --scope refunds:write \\
+                --dir /tmp/shop
+              sunny oauth list --merchant acct_1a0… --dir /tmp/shop
 
             A client gets short tokens for its own merchant. With a redirect URI it can also ask \
             other merchants for their consent. Teams do the same in their console, under Apps.
@@ -59,12 +60,13 @@ struct OAuthCreateCommand: ParsableCommand {
         commandName: "create", abstract: "Register a client, with a secret or a public key.",
         discussion: """
             EXAMPLE:
-              sunny oauth create acct_1a0… --name till --scope refunds:write --dir /tmp/shop
+              sunny oauth create --merchant acct_1a0… --name till --scope refunds:write \\
+                --dir /tmp/shop
 
             The secret is made here and shown once: the cluster only has its SHA-256.
             """)
 
-    @Argument(help: "The merchant: acct_… from `sunny merchants list`.", transform: merchantID)
+    @Option(help: "The merchant: acct_… from `sunny merchants list`.", transform: merchantID)
     var merchant: MerchantID
 
     @Option(help: "Its name, which the consent page shows.")
@@ -77,8 +79,7 @@ struct OAuthCreateCommand: ParsableCommand {
             """)
     var scope: String
 
-    @Flag(help: "For live mode.")
-    var live = false
+    @OptionGroup var mode: ModeOption
 
     @Option(
         name: .customLong("redirect-uri"),
@@ -116,7 +117,7 @@ struct OAuthCreateCommand: ParsableCommand {
     }
 
     func run() throws {
-        let owner = MerchantMode(merchant: merchant, isLive: live)
+        let owner = MerchantMode(merchant: merchant, isLive: mode.value.isLive)
         let id = OAuthClientID(owner: owner, random: SystemRandom())
         let secret = isPublic || publicKey != nil ? nil : id.newSecret(random: SystemRandom())
         var input = OAuthInput(merchant: "\(merchant)", client: "\(id)")
@@ -133,6 +134,7 @@ struct OAuthCreateCommand: ParsableCommand {
         output.tell(
             Report(client: client, clientSecret: secret),
             "Client: \(id)" + (secret.map { "\nSecret, shown this once: \($0)" } ?? ""))
+        mode.warnIfDefaultHasNoLink(at: node)
     }
 
     /// Reads the key here: a private one, named by mistake, must not reach the audit log.
@@ -154,10 +156,10 @@ struct OAuthListCommand: ParsableCommand {
         commandName: "list", abstract: "List a merchant's clients, and those that act for it.",
         discussion: """
             EXAMPLE:
-              sunny oauth list acct_1a0… --dir /tmp/shop
+              sunny oauth list --merchant acct_1a0… --dir /tmp/shop
             """)
 
-    @Argument(help: "The merchant: acct_… from `sunny merchants list`.", transform: merchantID)
+    @Option(help: "The merchant: acct_… from `sunny merchants list`.", transform: merchantID)
     var merchant: MerchantID
 
     @OptionGroup var node: AdminOption
@@ -195,7 +197,7 @@ struct OAuthRevokeCommand: ParsableCommand {
     func run() throws {
         let revoked = try node.changeClient(
             .revoke, OAuthInput(merchant: "\(client.owner.merchant)", client: "\(client)"),
-            remedy: "sunny oauth list \(client.owner.merchant) shows its status")
+            remedy: "sunny oauth list --merchant \(client.owner.merchant) shows its status")
         output.tell(revoked, "\(client) and its tokens have ended, at every node")
     }
 }
@@ -205,10 +207,10 @@ struct OAuthDisconnectCommand: ParsableCommand {
         commandName: "disconnect", abstract: "End one merchant's consent to a client.",
         discussion: """
             EXAMPLE:
-              sunny oauth disconnect acct_2b1… ca_test_1a0… --dir /tmp/shop
+              sunny oauth disconnect ca_test_1a0… --merchant acct_2b1… --dir /tmp/shop
             """)
 
-    @Argument(help: "The merchant who has consented.", transform: merchantID)
+    @Option(help: "The merchant who has consented.", transform: merchantID)
     var merchant: MerchantID
 
     @Argument(help: "The client: ca_… from `sunny oauth list`.", transform: clientID)
@@ -220,7 +222,7 @@ struct OAuthDisconnectCommand: ParsableCommand {
     func run() throws {
         let answer = try node.change(
             .disconnect, OAuthInput(merchant: "\(merchant)", client: "\(client)"),
-            remedy: "sunny oauth list \(merchant) shows the clients that act for it")
+            remedy: "sunny oauth list --merchant \(merchant) shows the clients that act for it")
         output.tell(["merchant": "\(merchant)", "client": "\(client)"], answer.line)
     }
 }

@@ -12,8 +12,8 @@ struct MerchantTeamCommand: ParsableCommand {
         commandName: "team", abstract: "Invite people to a merchant's console, and remove them.",
         discussion: """
             EXAMPLE:
-              sunny team invite acct_1a0… ada@shop.example --role owner --dir /tmp/shop
-              sunny team list acct_1a0… --dir /tmp/shop
+              sunny team invite ada@shop.example --merchant acct_1a0… --role owner --dir /tmp/shop
+              sunny team list --merchant acct_1a0… --dir /tmp/shop
 
             An operator invites the first owner, who invites the others in the console. For a \
             person who has lost all credentials: remove, and invite again.
@@ -37,7 +37,7 @@ struct RoleArgument: ExpressibleByArgument {
 
 /// A member of a merchant's team.
 struct TeamMemberArguments: ParsableArguments {
-    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
     @Argument(help: "The person's e-mail address. No mail is sent to it.")
@@ -60,7 +60,7 @@ struct TeamMemberArguments: ParsableArguments {
     ) throws(CommandFailure) -> TeamPage.Member {
         let input = TeamInput(merchant: merchant, email: email, role: role, digest: digest)
         let answer = try node.change(
-            action, input, remedy: "sunny team list \(merchant) shows the team")
+            action, input, remedy: "sunny team list --merchant \(merchant) shows the team")
         guard let member = JSON.decode(TeamPage.Member.self, Array(answer.line.utf8)) else {
             throw CommandFailure(
                 .unavailable, "this node answers as another version does",
@@ -75,7 +75,7 @@ struct TeamInviteCommand: ParsableCommand {
         commandName: "invite", abstract: "Make a link with which a person joins the team.",
         discussion: """
             EXAMPLE:
-              sunny team invite acct_1a0… ada@shop.example --role owner --dir /tmp/shop
+              sunny team invite ada@shop.example --merchant acct_1a0… --role owner --dir /tmp/shop
 
             The link is shown once, and works once within a week. A second invitation replaces it.
             """)
@@ -127,10 +127,10 @@ struct TeamListCommand: ParsableCommand {
         commandName: "list", abstract: "List a merchant's team.",
         discussion: """
             EXAMPLE:
-              sunny team list acct_1a0… --dir /tmp/shop
+              sunny team list --merchant acct_1a0… --dir /tmp/shop
             """)
 
-    @Argument(help: "The merchant: acct_… from `sunny merchants list`.")
+    @Option(help: "The merchant: acct_… from `sunny merchants list`.")
     var merchant: String
 
     @OptionGroup var node: AdminOption
@@ -155,7 +155,7 @@ struct TeamUpdateCommand: ParsableCommand {
         commandName: "update", abstract: "Change a person's role.",
         discussion: """
             EXAMPLE:
-              sunny team update acct_1a0… ada@shop.example --role admin --dir /tmp/shop
+              sunny team update ada@shop.example --merchant acct_1a0… --role admin --dir /tmp/shop
             """)
 
     @OptionGroup var member: TeamMemberArguments
@@ -174,7 +174,7 @@ struct TeamRemoveCommand: ParsableCommand {
         commandName: "remove", abstract: "Remove a person, and end all of the person's sessions.",
         discussion: """
             EXAMPLE:
-              sunny team remove acct_1a0… ada@shop.example --dir /tmp/shop
+              sunny team remove ada@shop.example --merchant acct_1a0… --dir /tmp/shop
             """)
 
     @OptionGroup var member: TeamMemberArguments

@@ -60,40 +60,31 @@ struct ClockAdvanceCommand: ParsableCommand {
             """)
 
     @Argument(help: "How far: 90s, 30min, 12h, or up to 366d.")
-    var time: String
+    var time: DurationArgument
 
-    @Option(help: "How many seconds to wait for each day; 0 moves the clock at once.")
-    var wait: UInt16 = 60
+    @Option(help: "How long to wait for each day; 0s moves the clock at once.")
+    var timeout = DurationArgument.seconds(60)
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
 
-    private var milliseconds: Int64? {
-        let digits = time.prefix { $0.isNumber }
-        let units: [Substring: Int64] = ["s": 1, "m": 60, "min": 60, "h": 3600, "d": 86_400]
-        guard let number = Int32(digits), let unit = units[time.dropFirst(digits.count)],
-            Int64(number) * unit <= 366 * 86_400
-        else { return nil }
-        return Int64(number) * unit * 1000
-    }
-
     func validate() throws {
-        guard milliseconds != nil else {
+        guard time.seconds <= 366 * 86_400 else {
             throw ValidationError("name a time such as 90s, 30min, 12h, or up to 366d")
         }
     }
 
     func run() throws {
         var lead = try (node.page("settlement") as SettlementPage).testLeadMilliseconds
-        let target = lead + (milliseconds ?? 0)
+        let target = lead + time.milliseconds
         guard target <= ClearingFolder.clockLeadMax else {
             throw CommandFailure(
                 .usage, "the test clock is at most ten years ahead", remedy: "name a shorter time")
         }
         repeat {
-            lead = wait == 0 ? target : min(target, lead + CivilDay.milliseconds)
+            lead = timeout.seconds == 0 ? target : min(target, lead + CivilDay.milliseconds)
             try set(lead)
-            guard wait > 0, let laggard = laggard() else { continue }
+            guard timeout.seconds > 0, let laggard = laggard() else { continue }
             try set(target)
             throw CommandFailure(
                 .tryAgain, "the clock has moved, and \(laggard)",
@@ -120,7 +111,7 @@ struct ClockAdvanceCommand: ParsableCommand {
 
     /// Waits for the day's work; returns what is not done in time.
     private func laggard() -> String? {
-        let end = CivilClock.now.advanced(byMilliseconds: Int64(wait) * 1000)
+        let end = CivilClock.now.advanced(byMilliseconds: timeout.milliseconds)
         while true {
             let page: SettlementPage? = try? node.page("settlement")
             let late = page?.sources.first { !$0.isLive && !$0.isCurrent }

@@ -72,7 +72,7 @@ struct ReportsCommand: ParsableCommand {
         var columns: String?
 
         @Option(help: "The file to write. [default: standard output]", completion: .file())
-        var to: String?
+        var into: String?
 
         @OptionGroup var merchant: MerchantOption
         @OptionGroup var output: OutputOption
@@ -104,14 +104,14 @@ struct ReportsCommand: ParsableCommand {
                     .failed, run.error ?? "the result was removed", at: run.id,
                     remedy: "docs/reference/api/reports.md has the limits of a run")
             }
-            guard to != nil || !OutputOption.isJSONAsked else { return output.tell(run, "") }
+            guard into != nil || !OutputOption.isJSONAsked else { return output.tell(run, "") }
             let bytes = try merchant.call("GET", "/v1/files/\(file.id)/contents")
-            if let to {
-                try Files.write(bytes, to: to)
-                output.tell(run, "Wrote \(file.size) bytes to \(to).")
+            if let into {
+                try Files.write(bytes, to: into)
+                output.tell(run, "Wrote \(file.size) bytes to \(into).")
             } else if !Console.write(bytes, to: STDOUT_FILENO) {
                 throw CommandFailure(
-                    .failed, "the report was not written whole", remedy: "use --to")
+                    .failed, "the report was not written whole", remedy: "use --into")
             }
         }
 

@@ -78,14 +78,14 @@ struct OfflineCommand: ParsableCommand {
             abstract: "Take offline payments in the currencies that have limits.",
             discussion: """
                 EXAMPLE:
-                  sunny offline enable --accept-liability --max-age 7200 --dir /tmp/shop
+                  sunny offline enable --accept-liability --max-age 2h --dir /tmp/shop
                 """)
 
         @Flag(help: "The merchant bears the loss if an issuer declines later.")
         var acceptLiability = false
 
-        @Option(help: "The seconds after which a payment that still waits fails.")
-        var maxAge: Int64?
+        @Option(help: "The time after which a payment that still waits fails, such as 2h.")
+        var maxAge: DurationArgument?
 
         @Flag(inversion: .prefixedNo, help: "Whether the gateway defers too, or only devices sell.")
         var deferPayments: Bool?
@@ -105,7 +105,7 @@ struct OfflineCommand: ParsableCommand {
                 settingsPath,
                 [
                     "enabled": "true", "accept_liability": "true",
-                    "max_age_seconds": maxAge?.description,
+                    "max_age_seconds": maxAge?.seconds.description,
                     "defer_payments": deferPayments?.description,
                 ])
             output.tell(report, report.text)

@@ -47,7 +47,7 @@ struct ReleaseCommand: ParsableCommand {
             commandName: "canary", abstract: "Let green nodes serve a share of the merchants.",
             discussion: """
                 EXAMPLE:
-                  sunny release canary --percent 10 --observe 600
+                  sunny release canary --percent 10 --observe 10min
 
                 Green leads whole shards, so the real share is printed. The cluster takes them \
                 back when they do worse than before and than the rest, also after this command has \
@@ -59,8 +59,8 @@ struct ReleaseCommand: ParsableCommand {
         var percent: Int?
         @Option(help: "A shard, in place of a share. Can be repeated.")
         var shard: [UInt32] = []
-        @Option(help: "How many seconds to wait for a verdict.")
-        var observe: UInt32 = 0
+        @Option(help: "How long to wait for a verdict.")
+        var observe = DurationArgument.seconds(0)
         @Option(help: "The rise of failed requests that ends it, in percentage points.")
         var maxErrors = CanaryLimits().errorPoints
         @Option(help: "The rise of declined payments that ends it, in percentage points.")
@@ -89,11 +89,13 @@ struct ReleaseCommand: ParsableCommand {
                     maxErrors: Int(maxErrors), maxDeclines: Int(maxDeclines),
                     maxSlowdown: Int(maxSlowdown)))
             var page = try driver.settle(.canary, waiting)
-            if observe > 0 {
-                page = try driver.watch(seconds: observe) { $0.stage != .canary }.page
+            if observe.seconds > 0 {
+                page = try driver.watch(seconds: UInt32(observe.seconds)) { $0.stage != .canary }
+                    .page
             }
             try driver.conclude(page, .canary)
-            guard observe > 0, let missing = page.canary?.missingPayments, missing > 0 else {
+            guard observe.seconds > 0, let missing = page.canary?.missingPayments, missing > 0
+            else {
                 return
             }
             throw CommandFailure(
@@ -212,6 +214,6 @@ struct ReleaseCommand: ParsableCommand {
 struct ReleaseWaiting: ParsableArguments {
     @Flag(inversion: .prefixedNo, help: "Wait until the shards have moved.")
     var wait = true
-    @Option(help: "How many seconds to wait. The cluster goes on afterwards.")
-    var timeout: UInt32 = 3600
+    @Option(help: "How long to wait. The cluster goes on afterwards.")
+    var timeout = DurationArgument.hours(1)
 }

@@ -38,13 +38,13 @@ struct ReleaseDriver {
     /// Waits until everything has moved, or the release is in another stage.
     func settle(_ stage: ReleasePage.Stage, _ waiting: ReleaseWaiting) throws -> ReleasePage {
         guard waiting.wait else { return try page() }
-        let (page, isDone) = try watch(seconds: waiting.timeout) {
+        let (page, isDone) = try watch(seconds: UInt32(waiting.timeout.seconds)) {
             $0.stage != stage || $0.pending == 0 && $0.leaving.isEmpty
         }
         guard isDone else {
             throw CommandFailure(
                 .tryAgain,
-                "not done after \(waiting.timeout) seconds: \(ReleaseText.progress(page))",
+                "not done after \(waiting.timeout.seconds) seconds: \(ReleaseText.progress(page))",
                 remedy: "the cluster goes on; \(Self.remedy)")
         }
         return page

@@ -23,8 +23,8 @@ struct VaultEraseCommand: ParsableCommand {
     @Argument(help: "A customer, cus_…, or a payment method or checkout session without one.")
     var id: String
 
-    @Option(help: "How long to wait for open payments, in seconds.")
-    var timeout: UInt32 = 60
+    @Option(help: "How long to wait for open payments.")
+    var timeout = DurationArgument.seconds(60)
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
@@ -40,7 +40,7 @@ struct VaultEraseCommand: ParsableCommand {
     }
 
     func run() throws {
-        let end = CivilClock.now.advanced(byMilliseconds: Int64(timeout) * 1000)
+        let end = CivilClock.now.advanced(byMilliseconds: timeout.milliseconds)
         while true {
             let answer: ErasureAnswer = try node.askVault(.erase, ErasureInput(id: id))
             let open = answer.open.joined(separator: ", ")

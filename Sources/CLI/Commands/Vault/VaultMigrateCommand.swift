@@ -18,8 +18,8 @@ struct VaultMigrateCommand: ParsableCommand {
             for nodes that are down, and goes on without this command. Exit code 75 at the timeout.
             """)
 
-    @Option(help: "How long to wait, in seconds.")
-    var timeout: UInt32 = 3600
+    @Option(help: "How long to wait.")
+    var timeout = DurationArgument.hours(1)
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
@@ -33,12 +33,12 @@ struct VaultMigrateCommand: ParsableCommand {
 struct KeyReplacement {
     let node: AdminOption
     let output: OutputOption
-    let timeout: UInt32
+    let timeout: DurationArgument
 
     private static let lookMicroseconds: UInt32 = 250_000
 
     func run(_ change: VaultKeyInput.Action) throws {
-        let end = CivilClock.now.advanced(byMilliseconds: Int64(timeout) * 1000)
+        let end = CivilClock.now.advanced(byMilliseconds: timeout.milliseconds)
         let order: KeyOrder = try node.askVault(change, VaultKeyInput())
         var (told, wasAway): ([String], Bool) = ([], false)
         repeat {
@@ -64,7 +64,7 @@ struct KeyReplacement {
             if waits.isEmpty { return try finish(page, order) }
         } while CivilClock.now < end
         throw CommandFailure(
-            .tryAgain, "the keys are not replaced on all nodes after \(timeout) seconds",
+            .tryAgain, "the keys are not replaced on all nodes after \(timeout.seconds) seconds",
             remedy: "it goes on; sunny vault status shows the nodes that it waits for")
     }
 

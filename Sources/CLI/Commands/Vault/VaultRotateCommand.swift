@@ -30,8 +30,8 @@ struct VaultRotateCommand: ParsableCommand {
     @Option(help: "The key to replace.")
     var key = Key.data
 
-    @Option(help: "How long to wait, in seconds.")
-    var timeout: UInt32 = 3600
+    @Option(help: "How long to wait.")
+    var timeout = DurationArgument.hours(1)
 
     @OptionGroup var node: AdminOption
     @OptionGroup var output: OutputOption
@@ -43,7 +43,7 @@ struct VaultRotateCommand: ParsableCommand {
             return try KeyReplacement(node: node, output: output, timeout: timeout)
                 .run(key == .hsm ? .rotateHSMKey : .rotateEncryptionKey)
         }
-        let end = CivilClock.now.advanced(byMilliseconds: Int64(timeout) * 1000)
+        let end = CivilClock.now.advanced(byMilliseconds: timeout.milliseconds)
         let version =
             try (node.askVault(.rotate, VaultKeyInput()) as [String: UInt32])["version"] ?? 0
         output.tellProgress("rotating to key \(version)")
@@ -68,7 +68,7 @@ struct VaultRotateCommand: ParsableCommand {
             }
         } while CivilClock.now < end
         throw CommandFailure(
-            .tryAgain, "the rotation has not ended after \(timeout) seconds",
+            .tryAgain, "the rotation has not ended after \(timeout.seconds) seconds",
             remedy: "it goes on; sunny vault status shows the nodes that it waits for")
     }
 

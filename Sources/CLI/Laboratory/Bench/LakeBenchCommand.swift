@@ -12,13 +12,13 @@ struct LakeBenchCommand: ParsableCommand {
         commandName: "lake", abstract: "Fill a new lake with invented payments, and measure that.",
         discussion: """
             EXAMPLE:
-              sunny bench lake --to /tmp/lake --jurisdiction eu --count 1000000
+              sunny bench lake --into /tmp/lake --jurisdiction eu --count 1000000
 
             The files are written, joined and removed as an exporter would over those days.
             """)
 
     @Option(help: "A folder, or s3://BUCKET/PREFIX.", completion: .directory)
-    var to: String
+    var into: String
 
     @Option(help: "The jurisdiction of the lake.")
     var jurisdiction: String
@@ -26,39 +26,40 @@ struct LakeBenchCommand: ParsableCommand {
     @Option(help: "The number of payments.")
     var count = 1_000_000
 
-    @Option(help: "The days over which they are spread, up to now.")
-    var days = 365
+    @Option(help: "The period over which they are spread, up to now.")
+    var period = DurationArgument.days(365)
 
     @Option(help: "The payments of one commit.")
     var batch = 10_000
 
     @Option(help: "A merchant that has a share of them; may be repeated.")
-    var account: [String] = []
+    var merchant: [String] = []
 
-    @Flag(help: "Make them payments of live mode.")
-    var live = false
+    @Option(help: "The mode of the payments.")
+    var mode = ModeArgument.test
+
+    @OptionGroup var output: OutputOption
 
     func validate() throws {
-        guard (1...1_000_000_000).contains(count), (1...3650).contains(days),
-            (1...LakeFile.rowCountMax).contains(batch)
+        try period.check("--period", from: .days(1), to: .days(3650))
+        guard (1...1_000_000_000).contains(count), (1...LakeFile.rowCountMax).contains(batch)
         else {
             throw ValidationError(
-                "--count takes 1 to 1000000000, --days 1 to 3650, "
-                    + "and --batch 1 to \(LakeFile.rowCountMax)")
+                "--count takes 1 to 1000000000, and --batch 1 to \(LakeFile.rowCountMax)")
         }
     }
 
     func run() throws {
-        let site = try LakeSite(LakePart(destination: to), jurisdiction: jurisdiction)
+        let site = try LakeSite(LakePart(destination: into), jurisdiction: jurisdiction)
         var writer = try site.openWriter()
         guard writer.state.sequence == 0 else {
             throw CommandFailure(
                 .usage, "a lake exists here", at: site.place, remedy: "name an empty destination")
         }
         var source = SyntheticLake(
-            accounts: account.isEmpty ? ["acct_bench"] : account, isLive: live,
+            accounts: merchant.isEmpty ? ["acct_bench"] : merchant, isLive: mode.isLive,
             payerCount: count / 3 + 1)
-        let (end, step) = (CivilClock.now, Double(days) * 86_400_000 / Double(count))
+        let (end, step) = (CivilClock.now, Double(period.milliseconds) / Double(count))
         for done in 1...count {
             // Some days of the week are busier than others.
             let (even, turn) = (Double(done - count) * step, 7 * 86_400_000 / (2 * Double.pi))
@@ -72,8 +73,13 @@ struct LakeBenchCommand: ParsableCommand {
         }
         let files = LakeTable.allCases.flatMap(writer.state.files)
         let byteCount = files.reduce(0) { $0 + $1.byteCount }
-        Console.print(
-            "\(count) payments in \(files.count) files; each took \(byteCount / count) bytes "
-                + "and \(clock() * 1000 / count) ns of CPU, its invention included")
+        let (bytes, nanoseconds) = (byteCount / count, clock() * 1000 / count)
+        output.tell(
+            [
+                "payments": count, "files": files.count, "bytes_per_payment": bytes,
+                "nanoseconds_per_payment": nanoseconds,
+            ],
+            "\(count) payments in \(files.count) files; each took \(bytes) bytes "
+                + "and \(nanoseconds) ns of CPU, its invention included")
     }
 }

@@ -83,8 +83,10 @@ struct ChaosExplainCommand: ParsableCommand {
     var scenario: String
 
     @OptionGroup var scenarios: ScenarioOption
+    @OptionGroup var output: OutputOption
 
     func run() throws {
-        Console.print(try scenarios.read(scenario).explanation)
+        let explanation = try scenarios.read(scenario).explanation
+        output.tell(["explanation": explanation], explanation)
     }
 }

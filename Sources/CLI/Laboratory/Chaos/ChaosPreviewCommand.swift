@@ -80,6 +80,8 @@ struct ChaosAbortCommand: ParsableCommand {
             terminal does the same.
             """)
 
+    @OptionGroup var output: OutputOption
+
     func run() throws {
         let harnesses = RunFolder.harnesses
         guard !harnesses.isEmpty else {
@@ -88,6 +90,6 @@ struct ChaosAbortCommand: ParsableCommand {
                 remedy: "simulated ones end with Ctrl-C, and touch nothing")
         }
         for harness in harnesses { kill(harness, SIGINT) }
-        Console.print("asked \(harnesses.count) to end all faults")
+        output.tell(["aborted": harnesses.count], "asked \(harnesses.count) to end all faults")
     }
 }

@@ -18,7 +18,7 @@ struct ChaosShopCommand: ParsableCommand {
                 --webhook http://127.0.0.1:3000/hooks
 
             For each fault of the scenario --order is run once: it has your shop take one order, \
-            and finds the API's address in $SUNNY_API. After --wait seconds --check prints all \
+            and finds the API's address in $SUNNY_API. After --pause, --check prints all \
             orders as JSON: [{"order": "17", "payment": "pi_…", "state": "delivered"}, …]. \
             Payments should have metadata[order].
 
@@ -38,8 +38,8 @@ struct ChaosShopCommand: ParsableCommand {
     @Option(help: "Where your shop takes events; its secret is in $SUNNY_WEBHOOK_SECRET then.")
     var webhook: String?
 
-    @Option(help: "Seconds from the last order to the check: late events are to arrive.")
-    var wait = 45
+    @Option(help: "The time from the last order to the check, in which late events arrive.")
+    var pause = DurationArgument.seconds(45)
 
     @Option(help: "The port of the address in $SUNNY_API. [default: a free one]")
     var port: UInt16?
@@ -70,7 +70,7 @@ struct ChaosShopCommand: ParsableCommand {
                 "there is no scenario \(scenario)" + (nearest.map { ": did you mean \($0)?" } ?? "")
             )
         }
-        guard (0...600).contains(wait) else { throw ValidationError("--wait takes 0 to 600") }
+        try pause.check("--pause", from: .seconds(0), to: .minutes(10))
     }
 
     private static func faults(of scenario: String) -> [OrderedFault] {
@@ -118,8 +118,8 @@ struct ChaosShopCommand: ParsableCommand {
             ordered.append((fault, Set(try payments().map(\.id)).subtracting(known)))
         }
         proxy.order(nil)
-        output.tellProgress("waiting \(wait) s for late events")
-        sleep(UInt32(wait))
+        output.tellProgress("waiting \(pause) for late events")
+        sleep(UInt32(pause.seconds))
         let made = try payments().filter { !before.contains($0.id) }
         let orders = try orders(check)
         let findings = ShopAudit.findings(orders: orders, payments: made).map { finding in

@@ -63,17 +63,13 @@ struct SimulateGatewayCommand: ParsableCommand {
     var history: String?
 
     @Option(help: "The folder for the history and the script of a failing seed.")
-    var keep: String?
+    var into: String?
 
     @Flag(inversion: .prefixedNo, help: "Reduce the first failing seed to a minimal script.")
     var shrink = true
 
-    @Option(name: .shortAndLong, help: "table or json (one line for each seed).")
-    var output: OutputFormat = .table
-
-    enum OutputFormat: String, ExpressibleByArgument {
-        case table, json
-    }
+    @Option(name: .shortAndLong, help: "The output format. JSON has one line for each seed.")
+    var output = OutputOption.Format.text
 
     func validate() throws {
         for (option, isGiven) in [
@@ -120,7 +116,7 @@ struct SimulateGatewayCommand: ParsableCommand {
                 failures.append((seed, "\(failure)"))
             }
         }
-        if output == .table {
+        if output == .text {
             if phases { print(met.text) }
             // With the traces and histories that were written, and each seed once.
             let speed = virtual / (ContinuousClock.now - begun)
@@ -174,7 +170,7 @@ struct SimulateGatewayCommand: ParsableCommand {
 
     private func keptFile(_ seed: UInt64, _ ending: String) throws -> String {
         let folder =
-            keep.map { URL(filePath: $0) }
+            into.map { URL(filePath: $0) }
             ?? FileManager.default.temporaryDirectory.appending(path: "sunny-simulate")
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
         return folder.appending(path: "seed-\(seed).\(ending)").path
@@ -187,7 +183,7 @@ struct SimulateGatewayCommand: ParsableCommand {
     private func keepHistory(of verdict: GatewayScenario.Verdict) throws {
         let path = try keptFile(verdict.seed, "ndjson")
         try write(verdict.history.ndjson, to: path)
-        if output == .table { print("  what its clients saw: \(path)") }
+        if output == .text { print("  what its clients saw: \(path)") }
     }
 
     private func shrink(
@@ -202,7 +198,7 @@ struct SimulateGatewayCommand: ParsableCommand {
         let path = try keptFile(seed, "faults")
         let lines = "# seed \(seed): \(result.violation.split(separator: "\n").first ?? "")\n"
         try write(Array((lines + result.script.text).utf8), to: path)
-        guard output == .table else { return }
+        guard output == .text else { return }
         print(
             "seed \(seed), \(script.faults.count) faults cut down to "
                 + "\(result.script.faults.count) in \(result.runCount) runs, breaks:")
@@ -234,16 +230,16 @@ struct SimulateGatewayCommand: ParsableCommand {
                     + "\"requests\":\(verdict.requestCount),\"starts\":\(verdict.nodeStartCount),"
                     + "\"violations\":\(problems.count),\"faults\":{\(faults)}"
                     + (phases ? ",\"phases\":\(Self.json(verdict.phaseCounts))" : "") + "}")
-        case .table where !problems.isEmpty:
+        case .text where !problems.isEmpty:
             print("seed \(verdict.seed) FAILED" + (dialect == nil ? "" : " in \(verdict.dialect)"))
             for problem in problems { print("  \(problem)") }
-        case .table where seeds.seed != nil:
+        case .text where seeds.seed != nil:
             print(
                 "seed \(verdict.seed): trace \(String(verdict.traceHash, radix: 16)), "
                     + "\(verdict.stepCount) steps, \(verdict.virtualDuration) of virtual time, "
                     + "\(verdict.paymentCount) payments, \(verdict.requestCount) requests, "
                     + "\(verdict.nodeStartCount) starts of the node")
-        case .table:
+        case .text:
             break
         }
     }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandKit
 import CoreSimulator
 import Foundation
 import Linearizability
@@ -35,8 +36,8 @@ struct SimulateRaftCommand: ParsableCommand {
         completion: .file())
     var history: String?
 
-    @Option(name: .shortAndLong, help: "table or json (one line for each seed).")
-    var output: SimulateGatewayCommand.OutputFormat = .table
+    @Option(name: .shortAndLong, help: "The output format. JSON has one line for each seed.")
+    var output = OutputOption.Format.text
 
     func validate() throws {
         if trace, seeds.seed == nil { throw ValidationError("--trace goes with --seed S") }
@@ -65,7 +66,7 @@ struct SimulateRaftCommand: ParsableCommand {
             }
         }
         let seconds = Double((ContinuousClock.now - begun) / .milliseconds(1)) / 1000
-        if output == .table {
+        if output == .text {
             let rate = Int(Double(eventCount) / max(seconds, 0.001))
             print(
                 "\(range.count) seeds, \(operationCount) operations, \(eventCount) events, "
@@ -98,7 +99,7 @@ struct SimulateRaftCommand: ParsableCommand {
                     + "\"answered\":\(verdict.answeredCount),"
                     + "\"committed\":\(verdict.committedCount),"
                     + "\"violations\":\(problems.count),\"faults\":{\(faults)}}")
-        case .table:
+        case .text:
             if !problems.isEmpty {
                 print("seed \(verdict.seed) FAILED")
                 for problem in problems { print("  \(problem)") }

@@ -73,7 +73,9 @@ struct PaymentsBenchCommand: ParsableCommand {
     var rounds: Int = 5
 
     @Option(help: "The length of each load.")
-    var seconds: Double = 2
+    var period = DurationArgument.seconds(2)
+
+    var seconds: Double { Double(period.milliseconds) / 1000 }
 
     @Option(help: "Requests a second in ramp, mix and https. [default: 10 to 110 % of a peak; 200]")
     var rates: List<Int>?
@@ -112,7 +114,7 @@ struct PaymentsBenchCommand: ParsableCommand {
             throw ValidationError("--nodes takes 1, 3 and 5")
         }
         guard (0.1...600).contains(seconds) else {
-            throw ValidationError("--seconds takes 0.1 to 600")
+            throw ValidationError("--period takes 100ms to 10min")
         }
         let bounds: [(name: String, values: [Int], range: ClosedRange<Int>)] = [
             ("connections", connections.values, 1...1000), ("rounds", [rounds], 1...100),

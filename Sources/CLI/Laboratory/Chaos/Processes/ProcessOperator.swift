@@ -23,7 +23,7 @@ struct ProcessOperator: Sendable {
         case .backup: return persist(["backup", "create", "--full"])
         case .keyRotation: return persist(["vault", "rotate"])
         default:
-            return persist(["clock", "advance", "1d", "--wait", "0"])
+            return persist(["clock", "advance", "1d", "--timeout", "0s"])
                 && persist(["clock", "advance", "0s"])
         }
     }
