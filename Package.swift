@@ -433,8 +433,8 @@ let commandLine = layer(
         room(
             "Evidence",
             [
-                "Admin", "Archive", "Cluster", "CommandKit", "ConfigText", "MerchantAPI",
-                "Node", "Primitives", "Settings", "Transport", argumentParser,
+                "Admin", "Archive", "Cluster", "CommandKit", "ConfigText", "Links",
+                "MerchantAPI", "Node", "Primitives", "Settings", "Transport", argumentParser,
             ], settings: unoptimized),
         room(
             "BatchCommands",
@@ -462,7 +462,7 @@ let commandLine = layer(
             "Daemon",
             [
                 "Admin", "Archive", "Cluster", "CommandKit", "ConfigText", "Connectors", "Edge",
-                "Environment", "Firewall", "Gateway", "HSM", "HTTPClient", "ISO8583",
+                "Environment", "Evidence", "Firewall", "Gateway", "HSM", "HTTPClient", "ISO8583",
                 "ISO8583Link", "Ingress", "Insight", "Inspection", "Journal", "Keyring", "Lake",
                 "Links",
                 "MAC", "MerchantAPI", "MerchantConsole", "Node", "NodeTLS", "Packs", "Payments",

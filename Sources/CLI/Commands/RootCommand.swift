@@ -16,7 +16,7 @@ extension RootCommand {
     /// The commands of other libraries are passed in, so that all of them compile side by side.
     package static func configure(
         node: any ParsableCommand.Type, config: any ParsableCommand.Type,
-        console: any ParsableCommand.Type,
+        doctor: any ParsableCommand.Type, console: any ParsableCommand.Type,
         laboratory: [any ParsableCommand.Type]
     ) -> CommandConfiguration {
         let groups: [(name: String, commands: [any ParsableCommand.Type])] = [
@@ -48,7 +48,8 @@ extension RootCommand {
             (
                 "Cluster",
                 [
-                    ClusterCommand.self, node, config, console, TopCommand.self, LogsCommand.self,
+                    ClusterCommand.self, node, config, doctor, console, TopCommand.self,
+                    LogsCommand.self,
                     BackupCommand.self, BatchCommand.journal, ReleaseCommand.self,
                     EdgeCommand.self, FeaturesCommand.self, BatchCommand.packs,
                     VersionCommand.self,

@@ -1,3 +1,4 @@
+import Admin
 import CommandKit
 import NodeTLS
 import Payments
@@ -18,8 +19,6 @@ final class CertificateWatch: Sendable {
     private let operatorAuthorities: String?
     /// The certificate that ends last, of each operator who has signed a change.
     private let operators = Mutex<[String: CertificateLife]>([:])
-
-    private static let operatorPrefix = "operator/"
 
     /// Blocks.
     init(
@@ -65,20 +64,9 @@ final class CertificateWatch: Sendable {
         lives.merge(listeners.lives) { $1 }
         for (name, life) in operators.withLock({ $0 })
         where now < life.end && !revoked.contains(name) {
-            lives[Self.operatorPrefix + name] = life
+            lives[SafeguardsPage.Certificate.operatorPrefix + name] = life
         }
         return lives
-    }
-
-    static func remedy(for name: String) -> String {
-        switch name {
-        case "node": "sunny cluster renew and SIGHUP, or start the signer"
-        case "https", "monitoring": "replace its files and send SIGHUP"
-        case "authority": "trust a new authority beside it, and issue all certificates anew"
-        case _ where name.hasPrefix(operatorPrefix): "sunny cluster operator create"
-        case _ where name.hasPrefix("link/"): "get its successor from the acquirer, into the file"
-        default: "add its successor to the file of this key, and restart the node"
-        }
     }
 
     /// A file of authorities may keep old ones beside their successors.

@@ -91,17 +91,24 @@ struct ConfigCheckCommand: ParsableCommand {
                 + "which asks \(found.nodes.joined(separator: ", "))" + (certificate ?? ""))
     }
 
-    private func check(_ node: NodeFile) throws {
+    /// Reads everything that a start reads, or only the files that are on any machine.
+    static func examine(
+        _ node: NodeFile, isOwnMachine: Bool
+    ) throws(CommandFailure) -> (channels: TLSChannels?, warnings: [String]) {
         let stores = StoreCheck(file: node)
         try stores.checkPresentFiles()
-        let files =
-            withoutCertificate ? nil : try StartFiles(node, logger: Logger(label: "config"))
-        var warnings = withoutCertificate ? [] : try stores.checkForStart()
-        let (configuration, channels) = (node.configuration, files?.channels)
-        for link in configuration.links {
+        let files = isOwnMachine ? try StartFiles(node, logger: Logger(label: "config")) : nil
+        var warnings = isOwnMachine ? try stores.checkForStart() : []
+        for link in node.configuration.links {
             warnings += HostLinkFiles.warnings(
                 of: link, files?.hostLinks.channels[link.name], now: CivilClock.now)
         }
+        return (files?.channels, warnings)
+    }
+
+    private func check(_ node: NodeFile) throws {
+        let (channels, warnings) = try Self.examine(node, isOwnMachine: !withoutCertificate)
+        let configuration = node.configuration
         let findings = Findings(
             file: file, node: configuration.name, cluster: node.clusterName,
             region: configuration.region, nodes: node.plan.nodes.map(\.profile.name),

@@ -60,7 +60,7 @@ struct StandingWarnings {
                 isOver ? "certificate expired" : "certificate expires soon",
                 metadata: [
                     "certificate": "\(name)", "valid_until": "\(CivilText.text(life.end))",
-                    "remedy": "\(CertificateWatch.remedy(for: name))",
+                    "remedy": "\(SafeguardsPage.Certificate.remedy(for: name))",
                 ])
         }
     }

@@ -9,7 +9,8 @@ import OperatorConsole
 @main
 struct SunnyLab: RootCommand {
     static let configuration = configure(
-        node: NodeCommand.self, config: ConfigCommand.self, console: OperatorConsoleCommand.self,
+        node: NodeCommand.self, config: ConfigCommand.self, doctor: DoctorCommand.self,
+        console: OperatorConsoleCommand.self,
         laboratory: [SimulateCommand.self, ChaosCommand.self, BenchCommand.self])
 
     static func main() { runCommand() }

@@ -11,7 +11,8 @@ import OperatorConsole
 @main
 struct Sunny: RootCommand {
     static let configuration = configure(
-        node: NodeCommand.self, config: ConfigCommand.self, console: OperatorConsoleCommand.self,
+        node: NodeCommand.self, config: ConfigCommand.self, doctor: DoctorCommand.self,
+        console: OperatorConsoleCommand.self,
         laboratory: [Simulate.self, Chaos.self, Bench.self])
 
     static func main() {

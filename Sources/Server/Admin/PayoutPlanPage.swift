@@ -25,6 +25,8 @@ package struct PayoutPlanPage: Codable, Sendable {
     package let accounts: [Account]
     /// Money that the next payouts will not have; left out before version 18.
     package private(set) var heldBack: [Held]?
+    /// Whether the node's file has a bank in this mode; left out by older releases.
+    package private(set) var hasBank: Bool?
 
     fileprivate init(_ plan: PayoutPlan) {
         schedule = plan.schedule.rawValue
@@ -42,6 +44,7 @@ package struct PayoutPlanPage: Codable, Sendable {
             let plan = try? await MoneyOperations(node).plan(of: owner)
         else { return nil }
         self.init(plan)
+        hasBank = MoneyOperations(node).sources.contains { $0.isBank && $0.isLive == owner.isLive }
         do throws(MoneyObstacle) {
             heldBack = try await MoneyOperations(node).heldFunds(of: owner)?.map {
                 Held(

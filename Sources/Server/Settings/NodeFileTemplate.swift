@@ -12,6 +12,10 @@ public struct NodeFileTemplate: Sendable {
         public let isLive: Bool
         /// Further keys, each as a line such as `card_numbers: true`.
         public var settings: [String] = []
+        /// The folder of an ISO 8583 acquirer's settlement files.
+        public var folder: String?
+        /// Whether a processor has cleared the account for card numbers; nil leaves the key out.
+        public var takesCardNumbers: Bool?
 
         public enum Target: Sendable {
             case iso8583(SocketAddress)
@@ -23,6 +27,21 @@ public struct NodeFileTemplate: Sendable {
             self.name = name
             self.target = target
             self.isLive = isLive
+        }
+    }
+
+    public struct Bank: Sendable {
+        public let name: String
+        public let isLive: Bool
+        public let folder: String
+        /// Further keys, each as a line such as `format: iso20022`.
+        public let settings: [String]
+
+        public init(name: String, isLive: Bool, folder: String, settings: [String]) {
+            self.name = name
+            self.isLive = isLive
+            self.folder = folder
+            self.settings = settings
         }
     }
 
@@ -59,10 +78,7 @@ public struct NodeFileTemplate: Sendable {
     /// Where the certificate is renewed; nil when only the operator does that.
     public var signer: SocketAddress?
     public var links: [Link]
-    /// Whether each link, and a bank, has the folder `NAME.files` beside the file.
-    public var hasFolders = false
-    /// Further lines of that bank.
-    public var bankSettings: [String] = []
+    public var banks: [Bank] = []
     /// A merchant in test mode; nil for none.
     public var merchant: Merchant?
     /// Whether events may be sent to this machine, as of a demo.
@@ -273,50 +289,90 @@ public struct NodeFileTemplate: Sendable {
             """
     }
 
-    private var business: String {
-        let links = links.map { link in
-            var lines = ["  - name: \(link.name)"]
-            let mode = "mode: \(link.isLive ? "live" : "test")"
-            switch link.target {
-            case .iso8583(let address):
-                lines += ["address: \(yaml(address))", mode]
-                if hasFolders { lines.append("folder: \(link.name).files") }
-            case .processor(let kind, let url):
-                lines += ["kind: \(kind)"] + (url.map { ["address: \(yaml($0))"] } ?? []) + [mode]
-                if kind == "stripe" {
-                    lines.append("# Until Stripe has opened it: omit_parameters: [mit_exemption]")
-                }
+    private func text(of link: Link) -> String {
+        var lines = ["  - name: \(link.name)"]
+        let mode = "mode: \(link.isLive ? "live" : "test")"
+        switch link.target {
+        case .iso8583(let address):
+            lines += [
+                "address: \(yaml(address))", mode,
+                "# The acquirer's settlement files, on a volume that all nodes share. Without",
+                "# this folder, payments stay pending.",
+                link.folder.map { "folder: \(yaml($0))" } ?? "# folder: /srv/sunny/\(link.name)",
+            ]
+        case .processor(let kind, let url):
+            lines += ["kind: \(kind)"] + (url.map { ["address: \(yaml($0))"] } ?? []) + [mode]
+            lines.append("# Its API key is in no file: sunny links credentials set \(link.name)")
+            if let takesCardNumbers = link.takesCardNumbers {
+                lines += [
+                    "# true once the processor has cleared your account for card numbers. With",
+                    "# false, customers enter their cards on the processor's page.",
+                    "card_numbers: \(takesCardNumbers)",
+                ]
             }
-            return (lines + link.settings).joined(separator: "\n    ")
-        }.joined(separator: "\n")
-        let bank = ["name: bank", "mode: test", "folder: bank.files"] + bankSettings
-        let banks = hasFolders ? "\nbanks:\n  - \(bank.joined(separator: "\n    "))" : ""
-        return """
-            # Acquirers, in the order in which they are preferred; the same on every node.
-            # With a part routing a policy chooses among them: see docs/connect/routing.md.
-            links:
-            \(links)\(banks)
+            if kind == "stripe" {
+                lines.append("# Until Stripe has opened it: omit_parameters: [mit_exemption]")
+            }
+        }
+        return (lines + link.settings).joined(separator: "\n    ")
+    }
 
-            # Merchants and the SHA-256 of their secret keys; the same on every node.
-            \(merchants)
+    private var banksSection: String {
+        let explanation = """
+            # The banks that pay merchants out, at most one for each mode; the same on every node.
+            # All nodes share a bank's folder: orders go to its out/, and statements come to in/.
+            # With format: iso20022, account is the gateway's own account at that bank.
+            """
+        guard !banks.isEmpty else {
+            return explanation + """
 
-            # Hundredths of a per cent, and a fixed sum in the charge's smallest unit.
-            fees:
-              basis_points: 290
-              fixed_minor_units: 30
+                # banks:
+                #   - name: bank
+                #     mode: live
+                #     folder: /srv/sunny/bank
+                #     format: iso20022
+                #     account: {name: Example Payments, iban: DE89370400440532013000}
+                """
+        }
+        let entries = banks.map { bank in
+            let lines = [
+                "\n  - name: \(yaml(bank.name))", "mode: \(bank.isLive ? "live" : "test")",
+                "folder: \(yaml(bank.folder))",
+            ]
+            return (lines + bank.settings).joined(separator: "\n    ")
+        }
+        return explanation + "\nbanks:" + entries.joined()
+    }
 
-            # Events go to merchants' endpoints at public addresses only, unless this is true.
-            webhooks:
-              allow_private_addresses: \(allowsPrivateWebhooks)
+    private var business: String {
+        """
+        # Acquirers, in the order in which they are preferred; the same on every node.
+        # With a part routing a policy chooses among them: see docs/connect/routing.md.
+        links:
+        \(links.map(text(of:)).joined(separator: "\n"))
 
-            # Operators show certificates of the cluster's authority: sunny cluster operator create.
-            # New commands need one. Those of older releases do too if this is true.
-            operators:
-              required: false
-              \(authoritiesLine)
-              # Admin pages that show payments need a certificate too.
-              \(isProduction ? "" : "# ")signed_reads: true
-            """ + consoleLines
+        \(banksSection)
+
+        # Merchants and the SHA-256 of their secret keys; the same on every node.
+        \(merchants)
+
+        # Hundredths of a per cent, and a fixed sum in the charge's smallest unit.
+        fees:
+          basis_points: 290
+          fixed_minor_units: 30
+
+        # Events go to merchants' endpoints at public addresses only, unless this is true.
+        webhooks:
+          allow_private_addresses: \(allowsPrivateWebhooks)
+
+        # Operators show certificates of the cluster's authority: sunny cluster operator create.
+        # New commands need one. Those of older releases do too if this is true.
+        operators:
+          required: false
+          \(authoritiesLine)
+          # Admin pages that show payments need a certificate too.
+          \(isProduction ? "" : "# ")signed_reads: true
+        """ + consoleLines
     }
 
     private var merchants: String {

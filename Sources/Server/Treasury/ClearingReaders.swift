@@ -9,7 +9,7 @@ import Primitives
 /// shards whose links the node owns.
 package struct ClearingReaders: Sendable {
     package let sources: [ClearingSource]
-    private let exchange: ExchangeParts?
+    package let exchange: ExchangeParts?
     private let router: GatewayRouter
     private let folders: [FolderReader]
     private let inboxes: [InboxReader]

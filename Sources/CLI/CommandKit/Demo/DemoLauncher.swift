@@ -389,7 +389,6 @@ enum DemoConfiguration {
         if let shardCount { template.shardCount = shardCount }
         template.allowsPrivateWebhooks = true
         template.passkeyDomain = demo.passkeyDomain
-        template.hasFolders = true
         if demo.hasLake == true {
             // Queries and restarts come from other shells, which lack this one's variables.
             (template.lake, template.lakeEngine) = (folder.lake, DuckDB.find(nil))
@@ -397,7 +396,11 @@ enum DemoConfiguration {
         template.hasFirewall = demo.hasFirewall == true
         template.backup = demo.backupFolder.map { ($0, nil) }
         let hosts = demo.acquirers.filter { $0.processor == nil }.map(\.id)
-        template.bankSettings = demo.bank?.settings(confirming: hosts) ?? []
+        template.banks = [
+            NodeFileTemplate.Bank(
+                name: "bank", isLive: false, folder: "bank.files",
+                settings: demo.bank?.settings(confirming: hosts) ?? [])
+        ]
         template.peerListener = node.listenPort.map { local($0, node.host) }
         template.https = (local(node.httpsPort ?? 0, node.host), "https/node.crt", "https/node.key")
         template.operatorAuthorities = "authority/authority.crt"
@@ -415,6 +418,7 @@ enum DemoConfiguration {
                     kind: $0.kind.rawValue, url: $0.kind == .sepa ? nil : "http://\(address)")
             }
                 ?? .iso8583(address))
+        link.folder = "\(acquirer.id).files"
         link.settings = acquirer.processor?.settings(of: acquirer.id, at: address) ?? []
         link.settings += try acquirer.dialect?.settings(in: folder) ?? []
         link.settings += acquirer.settlement?.settings ?? []

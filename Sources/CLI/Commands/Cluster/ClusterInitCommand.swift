@@ -239,6 +239,7 @@ struct ClusterInitCommand: ParsableCommand {
                only: it holds the node's key\(vaultStep)
             3. Start each node there:      sunny node --config \(first)/node.yaml
             4. See that they found others: sunny cluster status --config \(first)/node.yaml
+            5. See what live money needs:  sunny doctor --config \(first)/node.yaml
 
             \(shop ?? "Then make a live key: sunny merchants create --name NAME --mode live")
             """

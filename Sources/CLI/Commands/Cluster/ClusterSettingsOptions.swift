@@ -53,6 +53,22 @@ struct ClusterSettingsOptions: ParsableArguments {
         help: "An acquirer in live mode, in the same forms. May be repeated.")
     var liveAcquirers: [AcquirerArgument] = []
 
+    @Flag(
+        help: """
+            Send card numbers to Stripe or Adyen, which must have cleared your account for them. \
+            Without this flag, customers enter their cards on the processor's page.
+            """)
+    var cardNumbers = false
+
+    @Option(
+        name: .customLong("acquirer-folder"), parsing: .singleValue,
+        help: ArgumentHelp(
+            "The shared folder of an ISO 8583 acquirer's settlement files. May be repeated.",
+            valueName: "name=folder"))
+    var acquirerFolders: [NamedFolder] = []
+
+    @OptionGroup var banks: BankOptions
+
     @Option(help: "The jurisdiction in which card data stays. [default: world]")
     var jurisdiction: String?
 
@@ -119,6 +135,23 @@ struct ClusterSettingsOptions: ParsableArguments {
         guard backupRegion == nil || backup != nil else {
             throw ValidationError("--backup-region needs --backup")
         }
+        try validateLinks()
+    }
+
+    private func validateLinks() throws {
+        let hosts = links.filter { if case .iso8583 = $0.target { true } else { false } }
+        guard !cardNumbers || hosts.count < links.count else {
+            throw ValidationError(
+                "--card-numbers needs a link to Stripe or Adyen, such as --live-acquirer "
+                    + "stripe=stripe; an ISO 8583 acquirer always gets card numbers")
+        }
+        let names = acquirerFolders.map(\.name)
+        guard Set(names).count == names.count, Set(names).isSubset(of: hosts.map(\.name)) else {
+            throw ValidationError(
+                "--acquirer-folder takes the name of an ISO 8583 acquirer, once for each; "
+                    + "Stripe and Adyen need no folder")
+        }
+        for folder in acquirerFolders { try folder.validate("--acquirer-folder") }
     }
 
     /// Whether none of the options was given.
@@ -126,7 +159,8 @@ struct ClusterSettingsOptions: ParsableArguments {
         [name, jurisdiction, signer, httpsCertificate, backup].allSatisfy { $0 == nil }
             && shards == nil && replicas == nil && monitoringPort == nil
             && acquirers.isEmpty && liveAcquirers.isEmpty && trustedProxies.isEmpty
-            && !production && !proxyProtocol
+            && !production && !proxyProtocol && !cardNumbers && acquirerFolders.isEmpty
+            && banks.all.isEmpty
     }
 
     /// The port with TLS of a machine's first node; nil without a certificate.
@@ -134,10 +168,15 @@ struct ClusterSettingsOptions: ParsableArguments {
 
     var links: [NodeFileTemplate.Link] {
         let tests = acquirers.isEmpty && liveAcquirers.isEmpty ? [.usual] : acquirers
-        return tests.map { NodeFileTemplate.Link(name: $0.name, $0.target) }
-            + liveAcquirers.map {
-                NodeFileTemplate.Link(name: $0.name, $0.target, isLive: true)
-            }
+        return tests.map { link(to: $0, isLive: false) }
+            + liveAcquirers.map { link(to: $0, isLive: true) }
+    }
+
+    private func link(to acquirer: AcquirerArgument, isLive: Bool) -> NodeFileTemplate.Link {
+        var link = NodeFileTemplate.Link(name: acquirer.name, acquirer.target, isLive: isLive)
+        link.folder = acquirerFolders.first { $0.name == acquirer.name }?.path
+        link.takesCardNumbers = cardNumbers
+        return link
     }
 
     /// The files that every node's file names, by their names.
@@ -173,6 +212,7 @@ struct ClusterSettingsOptions: ParsableArguments {
         template.trustedProxies = trustedProxies
         template.usesProxyProtocol = proxyProtocol
         template.backup = backup.map { ($0, backupRegion) }
+        template.banks = banks.all
         return template.text
     }
 

@@ -67,9 +67,14 @@ struct PayoutsCommand: ParsableCommand {
         }
         var held = TextTable("AMOUNT", "CURRENCY", "IS HELD BACK")
         for one in plan.heldBack ?? [] { held.add("\(one.amount)", one.currency, one.words) }
+        let schedule =
+            plan.hasBank == false
+            ? "No payouts are made in \(mode) mode, because the cluster has no bank in that mode. "
+                + "Add one under banks in every node's file; the schedule is \(plan.schedule)."
+            : "Payouts in \(mode) mode are \(plan.schedule)."
         output.tell(
             plan,
-            "Payouts in \(mode) mode are \(plan.schedule).\n\n"
+            "\(schedule)\n\n"
                 + (plan.accounts.isEmpty
                     ? "There is no account yet: name one with --account." : table.text)
                 + (plan.heldBack?.isEmpty == false ? "\n\n" + held.text : ""))

@@ -18,13 +18,21 @@ struct BackupCheck {
     func observations(in jurisdiction: String) -> [Fact] {
         let pages = survey.pages.values.filter { $0.vault.jurisdiction == jurisdiction }
         guard !pages.isEmpty else { return [.unknown("no node answers")] }
+        guard let (id, age) = Self.last(among: pages, now: survey.now) else {
+            return [.failed("has no backup: sunny backup create")]
+        }
+        return [age, read(id, in: jurisdiction)]
+    }
+
+    /// The newest backup that these nodes have recorded, and whether it is recent.
+    static func last(among pages: [SafeguardsPage], now: Timestamp) -> (id: String, age: Fact)? {
         guard let last = pages.compactMap(\.backups).max(by: { $0.lastAt ?? 0 < $1.lastAt ?? 0 }),
             let id = last.lastId, let time = last.lastAt
-        else { return [.failed("has no backup: sunny backup create")] }
-        let hours = max(0, survey.now.seconds &- time) / 3600
-        let limit = max(last.everyHours, 24) &+ Self.graceHours
+        else { return nil }
+        let hours = max(0, now.seconds &- time) / 3600
+        let limit = max(last.everyHours, 24) &+ graceHours
         let age = "the last backup is \(hours) hours old, of at most \(limit)"
-        return [.require(hours <= limit, age, else: age), read(id, in: jurisdiction)]
+        return (id, .require(hours <= limit, age, else: age))
     }
 
     private func read(_ id: String, in jurisdiction: String) -> Fact {

@@ -22,7 +22,7 @@ struct Survey {
     let assessments: [AssessmentsPage.Entry]?
 
     /// An admin port takes 64 connections.
-    private static let jobCount = 8
+    static let jobCount = 8
 
     init(_ admin: AdminOption, jurisdiction: String?) throws {
         self.admin = admin
@@ -36,16 +36,7 @@ struct Survey {
                 remedy: "it has \(known.joined(separator: ", "))")
         }
         Console.progress("reading \(cluster.members.count) nodes")
-        let found = try cluster.members.mapSideBySide(jobs: Self.jobCount) { member in
-            // The first answer may be late, as the node loads the Core Rule Set for it.
-            (0..<(member.link == .down ? 1 : 3)).reduce(SafeguardsPage?.none) { page, _ in
-                page
-                    ?? admin.page("safeguards", of: member.name).flatMap {
-                        JSON.decode(SafeguardsPage.self, $0)
-                    }
-            }
-        }
-        pages = found.compactMap { $0 }.reduce(into: [:]) { $0[$1.node] = $1 }
+        pages = try Self.pages("safeguards", of: cluster, by: admin)
         assessments = (try? admin.page("assessments") as AssessmentsPage)?.assessments
         let merchants = (try? admin.page("merchants") as MerchantsPage)?.merchants.filter {
             $0.closed == nil
@@ -55,6 +46,19 @@ struct Survey {
             let page: TeamPage? = try? admin.page("team?merchant=\(id)")
             return (id, page?.problem == nil ? page?.members.filter { $0.status == "active" } : nil)
         }
+    }
+
+    /// A page of each node that answers, by the node's name.
+    static func pages<Page: Decodable & Sendable>(
+        _ name: String, of cluster: ClusterPage, by admin: AdminOption
+    ) throws -> [String: Page] {
+        let found = try cluster.members.mapSideBySide(jobs: jobCount) { member in
+            // The first answer may be late, as the node loads the Core Rule Set for it.
+            (0..<(member.link == .down ? 1 : 3)).reduce(Page?.none) { page, _ in
+                page ?? admin.page(name, of: member.name).flatMap { JSON.decode(Page.self, $0) }
+            }
+        }
+        return zip(cluster.members, found).reduce(into: [:]) { $0[$1.0.name] = $1.1 }
     }
 
     var jurisdictions: [String] { Set(members.map(\.jurisdiction)).sorted() }

@@ -37,6 +37,20 @@ package struct SafeguardsPage: Codable, Sendable {
         package let name: String
         package let begin: Int64
         package let end: Int64
+
+        package static let operatorPrefix = "operator/"
+
+        package static func remedy(for name: String) -> String {
+            switch name {
+            case "node": "sunny cluster renew and SIGHUP, or start the signer"
+            case "https", "monitoring": "replace its files and send SIGHUP"
+            case "authority": "trust a new authority beside it, and issue all certificates anew"
+            case _ where name.hasPrefix(operatorPrefix): "sunny cluster operator create"
+            case _ where name.hasPrefix("link/"):
+                "get its successor from the acquirer, into the file"
+            default: "add its successor to the file of this key, and restart the node"
+            }
+        }
     }
 
     package struct Backups: Codable, Sendable {

@@ -102,6 +102,7 @@ package enum AdminRoutes {
             JSON.line(await RoutingPage.Member(host.node, host.file.configuration))
         },
         PeerPage("safeguards", .open) { host, _ in JSON.line(await host.safeguards()) },
+        PeerPage("setup", .open) { host, _ in JSON.line(await SetupPage(host)) },
         PeerPage("sources", .open) { host, _ in
             await DutiesPage.sourcesOfLeaders(host.node).map(JSON.line)
         },

@@ -24,6 +24,7 @@ package actor MoneyOperations: NodePart {
     package init(_ node: Node) { self.node = node }
 
     package nonisolated var sources: [ClearingSource] { node.clearing.sources }
+    package nonisolated var exchange: ExchangeParts? { node.clearing.exchange }
 
     /// The links whose processors' books settle their payments.
     package nonisolated var linksWithBooks: [LinkOptions] {

@@ -4,7 +4,7 @@ import Environment
 import Gateway
 import Links
 package import Payments
-import Primitives
+package import Primitives
 
 /// The reason why a change of a link's credential was not made.
 package enum CredentialFailure: Error, Sendable {
@@ -41,6 +41,11 @@ package actor CredentialStore: NodePart {
 
     package func needsNoticeSecret(_ link: String) -> Bool {
         node.webLinks[link]?.connector.noticeProof == .noticeSecret
+    }
+
+    /// The last time of each outcome of a link's notifications at this node.
+    package func lastNotifications(of link: String) async -> [String: Timestamp] {
+        await node.notices.lastOutcomes[link] ?? [:]
     }
 
     /// Commits a change, and returns the credential once every reachable node has it.

@@ -66,6 +66,8 @@ actor NoticeDesk: LoopActor, NoticeReceiver, AskHandler {
     private let notifications: MetricRegistry.Counter
     private let strays: MetricRegistry.Counter
     private var inFlightCount = 0
+    /// By link, the last time of each outcome since the node's start.
+    private(set) var lastOutcomes: [String: [String: Timestamp]] = [:]
     /// The last notices about payments of `sunny links check`.
     private var checked: [ProcessorNotice] = []
 
@@ -105,14 +107,19 @@ actor NoticeDesk: LoopActor, NoticeReceiver, AskHandler {
         do throws(NoticeRefusal) {
             guard let link else { throw .unknownLink }
             try await take(request, link, account: address?.account)
-            notifications.add(1, name, "acknowledged")
+            note("acknowledged", of: name)
             response = link.connector.acknowledgement
         } catch {
-            notifications.add(1, name, error.rawValue)
+            note(error.rawValue, of: name)
             onNotice(.notificationRefused(link: name, error))
             response = error.response
         }
         return APIResponse(status: response.status, headers: response.headers, body: response.body)
+    }
+
+    private func note(_ outcome: String, of link: String) {
+        notifications.add(1, link, outcome)
+        lastOutcomes[link, default: [:]][outcome] = cluster.time.timestamp
     }
 
     private func take(

@@ -1,0 +1,171 @@
+import Admin
+import CommandKit
+import Primitives
+
+/// Judges the nodes, and the means to recover from their loss.
+struct HealthFindings {
+    let reading: Reading
+
+    private var cluster: ClusterPage { reading.cluster }
+
+    var nodes: [Finding] {
+        cluster.members.flatMap { member in findings(of: member).map { $0.at([member.name]) } }
+    }
+
+    private func findings(of member: ClusterPage.Member) -> [Finding] {
+        guard let view = reading.views[member.name] else {
+            let remedy =
+                "on its machine: systemctl start sunny; if it stays down, "
+                + "sunny doctor --config /etc/sunny/node.yaml"
+            return [.failed("does not answer", remedy)]
+        }
+        var found = (view.reasons ?? []).map {
+            Finding.failed("is not ready: \($0)", "see docs/operate/troubleshooting.md")
+        }
+        if let unfit = member.unfit {
+            found.append(.failed("leads no shard: \(unfit)", "see docs/operate/troubleshooting.md"))
+        }
+        if let reason = view.archiveAwaited {
+            found.append(
+                .failed(
+                    "old work waits for the archive: \(reason)",
+                    "mount backup.destination; if no copy has taken over, sunny backup resume"))
+        }
+        return found.isEmpty ? [.ok("runs and is ready")] : found
+    }
+
+    var replicas: [Finding] {
+        guard cluster.whole == true else {
+            return [
+                .failed(
+                    cluster.health ?? "a shard lacks a replica",
+                    "start the missing nodes, then: sunny cluster wait")
+            ]
+        }
+        guard cluster.survivedLosses ?? 0 > 0 else {
+            return [
+                .warning(
+                    "a shard has fewer than three replicas, so one failed node stops payments",
+                    "add nodes with sunny cluster join (docs/operate/grow.md)")
+            ]
+        }
+        return [.ok("every shard has three or more replicas, all running")]
+    }
+
+    var version: [Finding] {
+        let (version, newest) = (cluster.version ?? 1, ClusterVersion.newest.rawValue)
+        guard version < newest else { return [.ok("the cluster works in version \(version)")] }
+        let remedy =
+            cluster.heldBackBy.map { "upgrade \($0) (docs/operate/upgrade.md)" }
+            ?? (cluster.isUpgrading
+                ? "sunny cluster upgrade --confirm" : "sunny cluster version --raise")
+        return [.failed("the cluster works in version \(version), and not in \(newest)", remedy)]
+    }
+
+    var files: [Finding] {
+        var differences = cluster.differences ?? [:]
+        // Nodes do not compare their banks.
+        func banks(_ node: String) -> [String]? {
+            reading.setups[node]?.folders.filter(\.isBank).map(\.source)
+        }
+        let own = banks(cluster.node)
+        let others = reading.setups.keys.filter { banks($0) != own }
+        if own != nil, !others.isEmpty { differences["banks"] = others }
+        let found = differences.map { key, nodes in
+            Finding.failed(
+                "\(key) in the file differ from those of \(cluster.node)",
+                "make \(key) equal in every node.yaml, and restart the changed nodes"
+            ).at(nodes)
+        }
+        return found
+            + reading.eachNode(reading.setups) { _ in
+                found.isEmpty ? [.ok("the shared settings are equal on all nodes")] : []
+            }
+    }
+
+    private func eachNode(_ judge: (NodeChecks) -> [Finding]) -> [Finding] {
+        reading.eachNode(reading.safeguards) { judge(NodeChecks(page: $0, now: reading.now)) }
+    }
+
+    var clocks: [Finding] {
+        eachNode { [.from($0.clocks, "keep the clocks right by NTP: timedatectl set-ntp true")] }
+    }
+
+    var certificates: [Finding] {
+        eachNode { checks in
+            let found = checks.page.certificates.compactMap(fault(of:)) + tls(checks.page)
+            return found.isEmpty ? [.ok("all are valid, and none needs renewal yet")] : found
+        }
+    }
+
+    private func fault(of certificate: SafeguardsPage.Certificate) -> Finding? {
+        let (name, begin, end) = (certificate.name, certificate.begin, certificate.end)
+        let remedy = SafeguardsPage.Certificate.remedy(for: name)
+        let (now, day) = (reading.now.seconds, CivilDay(Timestamp(milliseconds: end &* 1000)))
+        guard begin <= now, now < end else {
+            return .failed("the certificate \(name) is not valid now; its end is \(day)", remedy)
+        }
+        // The last third of its life, as in the node's log.
+        guard end &- now < (end &- begin) / 3 else { return nil }
+        return .warning("the certificate \(name) expires on \(day)", remedy)
+    }
+
+    private func tls(_ page: SafeguardsPage) -> [Finding] {
+        guard page.minimumTls == nil else { return [] }
+        return [
+            .warning(
+                "the API has no TLS of its own, and a proxy's certificate is not checked",
+                "set listen.https, listen.certificate and listen.key")
+        ]
+    }
+
+    var vault: [Finding] {
+        eachNode { checks in
+            let guide = "see docs/operate/vault.md"
+            let keys = Finding.from(checks.protectedKeys, guide)
+            guard keys.verdict == .ok, checks.hsm.verdict != .passed else { return [keys] }
+            return [.warning(checks.hsm.text, guide)]
+        }
+    }
+
+    private static let noDestination = Finding.failed(
+        "has no backup.destination",
+        "set backup.destination in every node.yaml, and restart the nodes")
+
+    var backups: [Finding] {
+        let destinations = eachNode { checks in
+            guard let backups = checks.page.backups else { return [Self.noDestination] }
+            guard !backups.isDestinationUp else { return [] }
+            return [
+                .failed(
+                    "backup.destination cannot be read",
+                    "mount its volume, or correct the bucket's keys; sunny logs has the reason")
+            ]
+        }
+        let places = Dictionary(grouping: reading.safeguards.values.filter { $0.backups != nil }) {
+            $0.vault.jurisdiction
+        }
+        return destinations
+            + places.values.map { pages in
+                let age = BackupCheck.last(among: pages, now: reading.now)?.age
+                return Finding.from(age ?? .failed("no backup was made"), "sunny backup create")
+                    .at(pages.map(\.node))
+            }
+    }
+
+    var keyCopy: [Finding] {
+        eachNode { checks in
+            guard let backups = checks.page.backups, backups.isDestinationUp else {
+                return [.unknown("copies are recorded at backup.destination", "mend backups first")]
+            }
+            guard !backups.isKeyringKept else {
+                return [.ok("a copy of the present keyring is recorded")]
+            }
+            return [
+                .failed(
+                    "no copy of the present keyring is recorded, and backups need one",
+                    "on a node: sunny backup keyring FOLDER --config /etc/sunny/node.yaml")
+            ]
+        }
+    }
+}
