@@ -125,7 +125,7 @@ def test_charts_are_drawn_at_home(cluster: TwoJurisdictions) -> None:
             session.call(f"chart?account={account}&jurisdiction={law}")["unavailable"]
             for law in PLACES.values()
         )
-    assert "need a lake" in at_home and cluster.base(cluster.home) in abroad
+    assert "are not enabled" in at_home and cluster.base(cluster.home) in abroad
 
 
 def test_the_body_is_not_waited_for(cluster: TwoJurisdictions) -> None:

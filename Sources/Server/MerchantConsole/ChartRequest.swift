@@ -96,14 +96,16 @@ struct ChartRequest: Sendable {
                     + "\(guide.addresses(in: home).first ?? "a node there").")
         }
         guard let lake = service.lake else {
-            throw .noChart("Charts need a lake, and the gateway's operator has not set one up.")
+            throw .noChart("Charts are not enabled. Ask your operator to set up analytics.")
         }
         return try await lake.run(query, for: caller).mapError { APIError($0) }.get()
     }
 
     /// From the merchant's shard: the lake has no devices or addresses.
     private func rings(at service: isolated ConsoleService) async throws(APIError) -> JSONValue {
-        guard let merchant else { throw .noChart("A ring is one merchant's: name an account.") }
+        guard let merchant else {
+            throw .noChart("Fraud rings are shown per merchant. Name an account.")
+        }
         guard service.gateway.clusterVersion.supports(.sharedRisk) else { throw .beingUpdated }
         guard
             case .report(.rings(let rings)) = await service.gateway.answer(
@@ -142,8 +144,9 @@ extension APIError {
         self =
             switch failure {
             case .noEngine:
-                .noChart("Charts need DuckDB, and the gateway's operator has not installed it.")
-            case .noLake: .noChart("The gateway's operator has not exported to the lake yet.")
+                .noChart("Charts are not enabled. Ask your operator to install DuckDB.")
+            case .noLake:
+                .noChart("Charts have no data yet. Ask your operator to start the export.")
             case .busy:
                 APIError(
                     status: 429, kind: .invalidRequest, code: "rate_limit",
@@ -154,7 +157,7 @@ extension APIError {
             case .rejected, .unavailable:
                 APIError(
                     status: 503, kind: .apiError, code: failure.code,
-                    message: "The lake cannot be read at the moment. Try again in a minute.")
+                    message: "The data for charts is unavailable. Try again in a minute.")
             }
     }
 }

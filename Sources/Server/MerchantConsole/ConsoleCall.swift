@@ -33,6 +33,16 @@ struct ConsoleCall: Sendable {
     /// An identity provider or an app chooses these, and its ids may be any number.
     private static let providersNames = ["issuer", "client_secret", "roles", "code", "request"]
 
+    /// The only parameter of a look-up for the rows of a page.
+    mutating func listedIDs() throws(APIError) -> [String] {
+        let texts = try parameters.takeArray("ids")
+        try parameters.finish()
+        guard texts.count <= ConsoleQuery.recordCountMax else {
+            throw .invalid("Name up to \(ConsoleQuery.recordCountMax) objects.", param: "ids")
+        }
+        return texts
+    }
+
     /// A name for people, which tables and logs can show.
     mutating func label(_ name: String) throws(APIError) -> String {
         guard let text = try parameters.text(name, characterCountMax: 100) else {
@@ -71,6 +81,22 @@ extension ConsoleService {
         guard case .object(.account(let account)?) = try await ask(.account, of: merchant, call)
         else { throw .signedOut }
         return account
+    }
+
+    /// The merchant's records of both modes; none while older nodes cannot read them by id.
+    func records(
+        _ ids: [RecordID], of merchant: MerchantID, _ call: ConsoleCall
+    ) async throws(APIError) -> [MerchantRecord] {
+        guard gateway.clusterVersion.supports(.makers) else { return [] }
+        var found: [MerchantRecord] = []
+        for start in stride(from: 0, to: ids.count, by: ConsoleQuery.recordCountMax) {
+            let query = ConsoleQuery.records(
+                Array(ids[start...].prefix(ConsoleQuery.recordCountMax)))
+            guard case .objects(let records, _) = try await ask(.console(query), of: merchant, call)
+            else { throw .consoleUnavailable }
+            found += records
+        }
+        return found
     }
 
     func member(

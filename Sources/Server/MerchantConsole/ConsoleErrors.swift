@@ -10,7 +10,7 @@ extension APIError {
     /// The same for every part that is wrong, so that it tells a guesser nothing.
     static let wrongSignIn = APIError(
         status: 401, kind: .invalidRequest, code: "sign_in_failed",
-        message: "That did not work. Check each entry; a code works once, so wait for the next.")
+        message: "Sign-in failed. Check your entries. A code works once, so wait for a new one.")
 
     static let tooManySignIns = APIError(
         status: 429, kind: .invalidRequest, code: "rate_limit",
@@ -47,7 +47,7 @@ extension APIError {
             case .noSuchPasskey: missing("You have no such passkey.")
             case .emailIsTaken:
                 .invalid(
-                    "This address has joined the team already. To start it anew, remove it first.",
+                    "This person is already a member. To invite them again, remove them first.",
                     param: "email")
             case .teamIsFull:
                 .invalid("A team has up to \(TeamMember.countMax) members. Remove one first.")
@@ -61,7 +61,7 @@ extension APIError {
                 .forbidden(
                     "Single sign-on is suspended: the person who set it up is no owner any more. "
                         + "Ask an owner to check and save it under Team.", code: "role")
-            case .lastOwner: .invalid("A team needs an owner. Make another one first.")
+            case .lastOwner: .invalid("A team needs an owner. Appoint another one first.")
             case .wrongProof: .wrongSignIn
             case .noRole:
                 .forbidden(
@@ -84,7 +84,7 @@ extension APIError {
             switch refusal {
             case .tooManyKeys:
                 .invalid("An account has up to \(Account.keyCountMax) keys. Revoke one first.")
-            case .keyHasEnded: .invalid("This key has ended already.")
+            case .keyHasEnded: .invalid("This key is already revoked or has expired.")
             case .exists, .missing, .noSuchKey, .keyIsTaken, .closed, .hasBalance,
                 .hasOpenPayments, .hasOpenPayouts, .hasOpenDisputes, .hasSanctionsHit:
                 .consoleUnavailable

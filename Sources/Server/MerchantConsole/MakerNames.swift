@@ -21,7 +21,8 @@ struct MakerNames: Sendable {
         showsAddresses = user.member.role.permissions.contains(.team)
         revokedOperators = await service.revokedOperators(.local) ?? []
         let ids = Set(makers.compactMap { $0?.record(at: user.merchant) })
-        records = try await Self.records(ids.sorted { $0.stem < $1.stem }, service, user, call)
+        records = try await service.records(
+            ids.sorted { $0.stem < $1.stem }, of: user.merchant, call)
     }
 
     /// Writes the member `created_by`, which is null for an object without a maker.
@@ -52,11 +53,7 @@ struct MakerNames: Sendable {
     private static func list(
         _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
     ) async throws(APIError) -> APIResponse {
-        let texts = try call.parameters.takeArray("ids")
-        try call.parameters.finish()
-        guard texts.count <= ConsoleQuery.recordCountMax else {
-            throw .invalid("Name up to \(ConsoleQuery.recordCountMax) objects.", param: "ids")
-        }
+        let texts = try call.listedIDs()
         var kinds: [(prefix: String, kind: RecordKind)] = [
             (DeviceKind.prefix, .device), (PaymentLinkKind.prefix, .paymentLink),
         ]
@@ -73,28 +70,12 @@ struct MakerNames: Sendable {
             }
         }
         let isLive = call.isLive
-        let found = try await records(ids, service, user, call).filter { $0.isLive == isLive }
+        let found = try await service.records(ids, of: user.merchant, call)
+            .filter { $0.isLive == isLive }
         let names = try await MakerNames(of: found.map(\.maker), service, user, call)
         return .console(list: found) { writer, record in
             writer.member("id", record.id.flatMap { named[$0] })
             names.write(record.maker, to: &writer)
         }
-    }
-
-    private static func records(
-        _ ids: [RecordID], _ service: isolated ConsoleService, _ user: SignedIn, _ call: ConsoleCall
-    ) async throws(APIError) -> [MerchantRecord] {
-        guard service.gateway.clusterVersion.supports(.makers) else { return [] }
-        var found: [MerchantRecord] = []
-        for start in stride(from: 0, to: ids.count, by: ConsoleQuery.recordCountMax) {
-            let query = ConsoleQuery.records(
-                Array(ids[start...].prefix(ConsoleQuery.recordCountMax)))
-            guard
-                case .objects(let records, _) = try await service.ask(
-                    .console(query), of: user.merchant, call)
-            else { throw .consoleUnavailable }
-            found += records
-        }
-        return found
     }
 }

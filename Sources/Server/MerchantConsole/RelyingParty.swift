@@ -130,7 +130,7 @@ package struct RelyingParty: Sendable {
 
     private func discover() async throws(SignOnFailure) -> JSONValue {
         guard HTTPURL(issuer)?.isConfidential == true, !issuer.contains(where: "?#".contains) else {
-            throw .provider("An issuer is an address of https without a query.")
+            throw .provider("The issuer must be an https URL without a query.")
         }
         let root = issuer.hasSuffix("/") ? issuer : issuer + "/"
         let metadata = try await document("metadata", at: root + ".well-known/openid-configuration")

@@ -91,7 +91,7 @@ extension ConsoleService {
         _ type: String, _ call: inout ConsoleCall
     ) async throws(APIError) -> (response: PasskeyResponse, challenge: Timestamp)? {
         guard let passkeyDomain else {
-            throw .invalid("Passkeys are off: the gateway has no console.passkey_domain.")
+            throw .invalid("Passkeys are off. Ask your operator to set console.passkey_domain.")
         }
         guard
             let response = try PasskeyResponse(&call.parameters, type: type, domain: passkeyDomain)

@@ -53,7 +53,10 @@ extension SearchPage {
     fileprivate func matches(
         in object: ListedObject, _ phrases: [String: SearchPhrase], before number: Int = .max
     ) -> [SearchMatch] {
-        func hasText(_ text: String) -> Bool { phrases[text]?.isIn(object.searchTexts) ?? false }
+        func hasText(_ text: String) -> Bool {
+            phrases[text]?.isIn(object.searchTexts) == true
+                || object.searchReferences.contains { $0.lowercased() == text }
+        }
         return switch (kind, object) {
         case (.charges, .payment(let payment, _)):
             payment.attempts.reversed().compactMap {

@@ -74,7 +74,8 @@ package struct SearchTerm: Hashable, Sendable {
                     + all(record.metadata) { record.searchValue($0) }
             case .transaction(let transaction): transaction.filters.map { SearchTerm($0) }
             }
-        return ofFields + object.searchTexts.flatMap { all(.text, $0, ofCharge: false) }
+        let texts = object.searchTexts + object.searchReferences
+        return ofFields + texts.flatMap { all(.text, $0, ofCharge: false) }
     }
 
     private static func all(

@@ -42,6 +42,21 @@ extension ListedObject {
         return texts.compactMap { $0 }
     }
 
+    /// The ids by which a processor, a bank or a card scheme knows a payment or its refunds, and
+    /// those of its payment methods. A `text` condition has to equal one as a whole: their parts,
+    /// such as `pm`, would find every payment.
+    var searchReferences: [String] {
+        guard case .payment(let payment, _) = self else { return [] }
+        var found: [String?] = [payment.method?.id.description]
+        for attempt in payment.attempts {
+            found += [attempt.method.id.description, attempt.trace.reference, attempt.creditID]
+            found += [attempt.processor?.id, attempt.processor?.networkTransactionID]
+        }
+        for refund in payment.refunds { found += [refund.trace.reference, refund.processorID] }
+        for surplus in payment.surpluses { found.append(surplus.credit.id) }
+        return found.compactMap { $0 }
+    }
+
     /// The term that its payments have.
     fileprivate var termOfPayments: SearchTerm? {
         switch self {

@@ -1,0 +1,50 @@
+import MerchantAPI
+import Payments
+import Primitives
+import Requests
+
+/// Facts that a page shows beside the ids in its rows, in one request for all rows. An id that the
+/// merchant does not have in this mode is left out.
+enum RowLookups {
+    static let routes: [ConsoleRoute] = [
+        .member("GET /customer_names", .read, customerNames),
+        .member("GET /transaction_payouts", .read, transactionPayouts),
+    ]
+
+    /// A deleted or erased customer has no name, and is left out too.
+    private static func customerNames(
+        _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
+    ) async throws(APIError) -> APIResponse {
+        let ids = try call.listedIDs().compactMap { CustomerID($0) }
+        let isLive = call.isLive
+        let customers = try await service.records(
+            ids.map { RecordID(.customer, $0.stem) }, of: user.merchant, call
+        ).compactMap { Customer(record: $0) }.filter { $0.isLive == isLive && $0.details != nil }
+        return .console(list: customers) { writer, customer in
+            writer.member("id", customer.id.description)
+            writer.member("name", customer.details?.contact.name)
+            writer.member("email", customer.details?.contact.email)
+        }
+    }
+
+    /// The scheduled payouts that include some balance transactions.
+    private static func transactionPayouts(
+        _ service: isolated ConsoleService, _ user: SignedIn, _ call: inout ConsoleCall
+    ) async throws(APIError) -> APIResponse {
+        let ids = try call.listedIDs().compactMap { BalanceTransactionID($0) }
+        guard service.gateway.clusterVersion.supports(.supportSearch) else { throw .beingUpdated }
+        guard
+            case .report(.payouts(let payouts)) = try await service.ask(
+                .console(.payouts(of: ids)), of: user.merchant, isLive: call.isLive, call)
+        else { throw .consoleUnavailable }
+        let paid = zip(ids, payouts).compactMap { id, payout in
+            payout.map { (id: id, payout: $0) }
+        }
+        return .console(list: paid) { writer, one in
+            writer.member("id", one.id.description)
+            writer.member("payout", one.payout.id.description)
+            writer.member("status", one.payout.status.name)
+            writer.member("arrival_date", one.payout.arrival.start.seconds)
+        }
+    }
+}
