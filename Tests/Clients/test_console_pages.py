@@ -202,10 +202,10 @@ def test_a_role_is_offered_what_it_may_do(stocked, open_tab, role, pages, action
         tab.open(pages_of(objects)[name])
         offered |= set(tab.main.get_by_role("button").all_inner_texts())
     assert offered & ALL_ACTIONS == actions
-    links = tab.page.get_by_role("navigation", name="Main").get_by_role("link")
+    links = tab.page.get_by_role("navigation", name="Main").locator("a")
     expect(links).to_have_text([*pages.split(", "), "Your security"])
     tab.open("team")
-    expect(tab.heading).to_have_text("Team" if "Team" in pages else "Not for your role")
+    expect(tab.heading).to_have_text("Team" if "Team" in pages else "Access denied")
 
 
 def test_an_admin_invites_changes_and_removes_but_leaves_owners_alone(shop, open_tab):

@@ -188,7 +188,7 @@ def test_support_finds_an_order_on_a_phone(shop: Merchant, tab: Tab) -> None:
     expect(tab.row("Green tea").get_by_role("cell")).to_have_text(["Green tea", "2", "$2.04"])
     expect(tab.main).to_contain_text("ticket-9")
     expect(tab.main).to_contain_text("Row F")
-    expect(tab.main).to_contain_text("No model is installed")
+    expect(tab.main).to_contain_text("No risk model is installed")
     tab.review("order")
 
 
@@ -240,7 +240,7 @@ def test_a_rule_is_tested_before_it_is_saved(shop: Merchant, tab: Tab) -> None:
     tab.open("rules")
     tab.button("Add rule").click()
     tab.fill({"Rule": "Block if :email: = '😀' or :amount_usd: > 100"})
-    tab.button("Test against the past").click()
+    tab.button("Test on past payments").click()
     expect(tab.main.locator("mark")).to_have_text(":amount_usd:")
     tab.main.get_by_text("Attributes that a rule can name").click()
     expect(entry(tab, ":amount_in_usd: number")).to_be_visible()
@@ -249,7 +249,7 @@ def test_a_rule_is_tested_before_it_is_saved(shop: Merchant, tab: Tab) -> None:
 
     tab.fill({"Rule": "Block if :amount_in_usd: > 100"})
     expect(tab.button("Save")).to_have_count(0)
-    tab.button("Test against the past").click()
+    tab.button("Test on past payments").click()
     expect(tab.main).to_contain_text("It matches 1 of your 2 charges")
     expect(tab.main.get_by_role("link", name=large.latest_charge)).to_be_visible()
     tab.review("rule-test")
@@ -261,7 +261,7 @@ def test_a_rule_is_tested_before_it_is_saved(shop: Merchant, tab: Tab) -> None:
 
     tab.button("Edit").click()
     tab.fill({"Rule": "Review if :risk_score: > 50"})
-    tab.button("Test against the past").click()
+    tab.button("Test on past payments").click()
     tab.button("Save").click()
     expect(tab.main.locator(".items .rule")).to_have_text(["Review if :risk_score: > 50"])
     tab.review("rules-with-warning")

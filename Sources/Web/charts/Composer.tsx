@@ -117,7 +117,7 @@ function withZone(choices: Choices): Choices {
 
 export type Reply = Answer | { unavailable: string };
 
-interface ComposerProps {
+interface ComposerProps extends Pick<ViewProps<never>, "customer"> {
   lead: string;
   load: (choices: Choices, signal: AbortSignal) => Promise<Reply>;
   /** Left out for a person who may not export. */
@@ -129,7 +129,7 @@ interface ComposerProps {
 }
 
 export function Composer(props: ComposerProps): JSX.Element {
-  const { lead, load, csv, scope, actions, children } = props;
+  const { lead, load, csv, scope, actions, customer, children } = props;
   const [chosen] = useParameter("measure");
   const [measure, title, View, takes] = MEASURES.find(([name]) => name === chosen) ?? VOLUME;
   const given = SPLIT.map((name) => [name, useParameter(name)[0]] as const)
@@ -161,9 +161,9 @@ export function Composer(props: ComposerProps): JSX.Element {
   const filterCount = given.filter(([name]) => name in FILTERS || name === "time_zone").length;
   const show = (found: Reply): JSX.Element => {
     if ("unavailable" in found) {
-      return <Card><Empty title="No chart here">{found.unavailable}</Empty></Card>;
+      return <Card><Empty title="Chart unavailable">{found.unavailable}</Empty></Card>;
     }
-    if (found.data.length > 0) return <View answer={found as never} title={title} />;
+    if (found.data.length > 0) return <View answer={found as never} {...{ title, customer }} />;
     const action = choices.mode === "live"
       && <Button onClick={() => choose({ mode: "test" })}>Show test mode</Button>;
     const reason = found.withheld ?? "No data for these choices";

@@ -43,7 +43,7 @@ export function CohortsView({ answer, title }: ViewProps<Sampled<CohortCell>>): 
   );
   const later = (cohorts[0]?.[1] ?? []).slice(1).map((_, at): Column<[string, CohortCell[]]> => (
     { title: `+${at + 1}`, end: true, cell: ([, cells]) => shade(cells[at + 1]) }));
-  const lead = `The share that paid again, so many ${answer.step}s after their first payment.`;
+  const lead = `The share who paid again, by ${answer.step}s since their first payment.`;
   return (
     <Card title={title} lead={lead + sampleNote(answer)}>
       <Table

@@ -15,8 +15,8 @@ export function ForecastView({ answer, title }: ViewProps<Forecast>): JSX.Elemen
     values: data.map((day) => day.expected),
     band: data.map(({ low, high }) => low === null || high === null ? null : [low, high] as const),
   };
-  const lead = `On days that it had not seen, it was off by ${format(error_mean)} a day, and `
-    + `the same day last week by ${format(error_last_week)}. The band should hold 8 of 10 days.`;
+  const lead = `In a backtest, the forecast was off by ${format(error_mean)} a day, and `
+    + `the same day last week by ${format(error_last_week)}. The band is an 80% interval.`;
   return (
     <>
       {withheld && <Notice>{withheld}</Notice>}
@@ -32,7 +32,7 @@ export function ForecastView({ answer, title }: ViewProps<Forecast>): JSX.Elemen
       {!withheld && (
         <Card>
           <Table
-            label="The days ahead"
+            label="Forecast by day"
             rows={data.filter((day) => day.expected !== null)}
             rowKey={(day) => day.period}
             columns={[

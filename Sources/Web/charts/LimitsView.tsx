@@ -40,7 +40,7 @@ export function LimitsView({ answer, title }: ViewProps<Answer<Month>>): JSX.Ele
   );
   const way = (row: Row): JSX.Element => (
     <>
-      <progress className="limit" value={row.progress} aria-label="The way to the limit" />
+      <progress className="limit" value={row.progress} aria-label="Share of the limit" />
       <p className="soft">{formatCount(row.cases)} of {formatCount(row.cases_limit)} cases</p>
     </>
   );

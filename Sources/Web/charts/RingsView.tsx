@@ -40,7 +40,9 @@ function layOut({ nodes, edges }: Ring): { x: number; y: number }[] {
   return points;
 }
 
-function RingCard({ ring }: { ring: Ring }): JSX.Element {
+type RingProps = { ring: Ring } & Pick<ViewProps<never>, "customer">;
+
+function RingCard({ ring, customer = (id) => <code>{id}</code> }: RingProps): JSX.Element {
   const points = useMemo(() => layOut(ring), [ring]);
   const nodes = ring.nodes.map((node, at) => {
     const number = ring.nodes.slice(0, at + 1).filter(({ kind }) => kind === node.kind).length;
@@ -81,7 +83,7 @@ function RingCard({ ring }: { ring: Ring }): JSX.Element {
         rows={customers}
         rowKey={({ at }) => at}
         columns={[
-          { title: "Customer", cell: (one) => <>{one.number} <code>{one.label}</code></> },
+          { title: "Customer", cell: (one) => <>{one.number} {customer(one.label)}</> },
           { title: "Report", cell: (one) => one.is_fraud && <Badge tone="bad">Fraud</Badge> },
           { title: "Linked by", cell: ({ at }) => links(at) },
         ]}
@@ -90,6 +92,6 @@ function RingCard({ ring }: { ring: Ring }): JSX.Element {
   );
 }
 
-export function RingsView({ answer }: ViewProps<Answer<Ring>>): JSX.Element {
-  return <>{answer.data.map((ring, at) => <RingCard key={at} ring={ring} />)}</>;
+export function RingsView({ answer, customer }: ViewProps<Answer<Ring>>): JSX.Element {
+  return <>{answer.data.map((ring, at) => <RingCard key={at} {...{ ring, customer }} />)}</>;
 }

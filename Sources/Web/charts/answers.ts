@@ -17,6 +17,8 @@ export interface Answer<Row = unknown> {
 export interface ViewProps<A> {
   answer: A;
   title: string;
+  /** Shows a customer's id. Operators see no names. */
+  customer?: (id: string) => JSX.Element;
 }
 
 const dates = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat =>

@@ -28,7 +28,7 @@ function View({ page, allowed }: { page: string; allowed: Route[] }): JSX.Elemen
   const route = ROUTES.find(({ path }) => match(path, page));
   if (!route) return <Unavailable title="Page not found">Nothing is at this address</Unavailable>;
   if (!allowed.includes(route)) {
-    return <Unavailable title="Not for your role">An owner can give you access</Unavailable>;
+    return <Unavailable title="Access denied">Ask an owner to change your role</Unavailable>;
   }
   return <route.view id={match(route.path, page)?.[0] ?? ""} />;
 }

@@ -4,7 +4,7 @@ import { addressOf, at } from "./addresses";
 import { announce } from "./parts/Toast";
 
 const EXAMPLES = {
-  payments: "Search name, email, order, amount, last 4 or ID",
+  payments: "Search name, email, order, amount, last 4, ID or reference",
   products: "Search name, key:value or ID",
   customers: "Search name, email, key:value or ID",
 };

@@ -29,6 +29,9 @@ const PAGES_BY_PREFIX = new Map([
   ["pi", "payments"],
   ["ch", "charges"],
   ["re", "refunds"],
+  ["cs", "payments/of"],
+  ["prv", "payments/of"],
+  ["txn", "payments/of"],
   ["dp", "disputes"],
   ["cus", "customers"],
   ["prod", "products"],
@@ -40,6 +43,6 @@ const PAGES_BY_PREFIX = new Map([
 
 /** The address of the object with this id; null if objects of its kind have no page. */
 export function addressOf(id: string, mode = currentMode()): string | null {
-  const page = PAGES_BY_PREFIX.get(/^([a-z]+)_[0-9A-Za-z]+$/.exec(id)?.[1] ?? "");
+  const page = PAGES_BY_PREFIX.get(/^([a-z]+)_(?:test_|live_)?[0-9A-Za-z]+$/.exec(id)?.[1] ?? "");
   return page ? at(`${page}/${id}`, mode) : null;
 }

@@ -28,7 +28,8 @@ import { Overview } from "./overview/Overview";
 import { DeviceSales, Devices } from "./payments/Devices";
 import { DisputePage } from "./payments/DisputePage";
 import { Disputes } from "./payments/Disputes";
-import { PaymentOfPart, PaymentPage } from "./payments/PaymentPage";
+import { PaymentOfPart } from "./payments/PaymentOfPart";
+import { PaymentPage } from "./payments/PaymentPage";
 import { Payments } from "./payments/Payments";
 import { Refunds } from "./payments/Refunds";
 import { Reviews } from "./risk/Reviews";
@@ -49,6 +50,7 @@ export const ROUTES: Route[] = [
   { path: "charts", view: Charts, listed: ["", "Charts", "z"] },
   { path: "payments", view: Payments, listed: ["", "Payments", "p"] },
   { path: "payments/:id", view: PaymentPage },
+  { path: "payments/of/:id", view: PaymentOfPart },
   { path: "charges/:id", view: PaymentOfPart },
   { path: "refunds", view: Refunds, listed: ["", "Refunds", "r"] },
   { path: "refunds/:id", view: PaymentOfPart },

@@ -27,6 +27,56 @@ function currentOf(destinations: readonly Destination[], path: string): Destinat
     .sort((one, other) => other.to.length - one.to.length)[0];
 }
 
+/** So many rows, links and titles, fit a browser's window on a screen 720 pixels high. */
+const ROWS_MAX = 19;
+
+interface NavigationProps {
+  groups: readonly NavigationGroup[];
+  current: Destination | undefined;
+}
+
+/** With too many rows, one titled group is open at a time: at first that of the current page. */
+function Navigation({ groups, current }: NavigationProps): JSX.Element {
+  const shown = groups.filter(({ items }) => items.length > 0);
+  const rows = shown.reduce((sum, { title, items }) => sum + items.length + (title ? 1 : 0), 0);
+  const own = shown.find(({ items }) => items.some((item) => item === current))?.title;
+  const [open, setOpen] = useState(own);
+  useEffect(() => {
+    if (own) setOpen(own);
+  }, [own, current?.to]);
+  const folds = rows > ROWS_MAX;
+  const heading = (title: string): JSX.Element => folds
+    ? (
+      <button
+        type="button"
+        className="side-fold"
+        aria-expanded={title === open}
+        onClick={() => setOpen(title === open ? undefined : title)}
+      >
+        {title}
+      </button>
+    )
+    : <p className="side-group">{title}</p>;
+  return (
+    <nav aria-label="Main">
+      {shown.map(({ title, items }, index) => (
+        <div key={index}>
+          {title && heading(title)}
+          <ul hidden={folds && !!title && title !== open}>
+            {items.map((item) => (
+              <li key={item.to}>
+                <Link to={item.to} aria-current={item === current ? "page" : undefined}>
+                  {item.label}
+                </Link>
+              </li>
+            ))}
+          </ul>
+        </div>
+      ))}
+    </nav>
+  );
+}
+
 export function Shell({ name, navigation, top, foot, children }: ShellProps): JSX.Element {
   const path = usePath();
   const [isMenuOpen, setMenuOpen] = useState(false);
@@ -60,22 +110,7 @@ export function Shell({ name, navigation, top, foot, children }: ShellProps): JS
           <Button aria-expanded={isMenuOpen} onClick={() => setMenuOpen(!isMenuOpen)}>Menu</Button>
         </div>
         <div className="side-body">
-          <nav aria-label="Main">
-            {navigation.filter(({ items }) => items.length > 0).map(({ title, items }, index) => (
-              <div key={index}>
-                {title && <p className="side-group">{title}</p>}
-                <ul>
-                  {items.map((item) => (
-                    <li key={item.to}>
-                      <Link to={item.to} aria-current={item === current ? "page" : undefined}>
-                        {item.label}
-                      </Link>
-                    </li>
-                  ))}
-                </ul>
-              </div>
-            ))}
-          </nav>
+          <Navigation groups={navigation} current={current} />
           <div className="side-foot">
             {foot}
             <button type="button" className="side-action" onClick={() => setHelpOpen(true)}>

@@ -9,6 +9,7 @@ export * from "./Facts";
 export * from "./Field";
 export * from "./format";
 export * from "./Logo";
+export * from "./MethodIcon";
 export * from "./Page";
 export * from "./router";
 export * from "./Shell";

@@ -45,7 +45,7 @@ function Entries({ lines }: { lines: Line[] }): JSX.Element {
 export function AuditLog(): JSX.Element {
   const list = usePaged<Line>("/audit");
   return (
-    <Page title="Audit log" lead="What your team and Sunny's operators did, in both modes.">
+    <Page title="Audit log" lead="Changes by your team and by operators, in test and live mode.">
       <Card><Paged from={list}>{(lines) => <Entries lines={lines} />}</Paged></Card>
     </Page>
   );

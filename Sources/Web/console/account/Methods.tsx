@@ -1,4 +1,4 @@
-import { Badge, Card, Loaded, Page } from "../../design";
+import { Badge, Card, Loaded, MethodIcon, Page } from "../../design";
 import { useCan } from "../access/session";
 import { post } from "../api/client";
 import { List } from "../api/objects";
@@ -32,7 +32,7 @@ function Switch({ type, configuration, onDone }: Props): JSX.Element {
       <p>
         {next === "on"
           ? "New payments offer it where their currency and amount fit."
-          : "New payments no longer offer it. Those that are under way go on."}
+          : "New payments no longer offer it. Payments in progress continue."}
       </p>
       {next === "on" && type === "sepa_debit" && (
         <p>
@@ -53,7 +53,7 @@ function Method(props: Props): JSX.Element {
     <li>
       <div>
         <p className="row">
-          <strong>{name}</strong>
+          <MethodIcon type={type}><strong>{name}</strong></MethodIcon>
           <Badge tone={available ? "good" : "neutral"}>{value === "on" ? "On" : "Off"}</Badge>
         </p>
         <p className="soft">
@@ -70,7 +70,7 @@ export function Methods(): JSX.Element {
   return (
     <Page
       title="Payment methods"
-      lead="What customers are offered, unless your server names a payment's methods itself."
+      lead="Customers can choose these methods, unless your server sets payment_method_types."
     >
       <Card>
         <Loaded from={found}>

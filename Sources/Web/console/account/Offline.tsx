@@ -9,7 +9,9 @@ import { Action } from "../parts/Action";
 import { at } from "../addresses";
 
 const PATH = "/v1/offline_settings";
-const WARNING = <p className="soft">Narrower terms also refuse sales that devices still hold.</p>;
+const WARNING = (
+  <p className="soft">Stricter limits also apply to sales that devices have not uploaded.</p>
+);
 
 type Row = OfflineLimit & { currency: string };
 
@@ -32,7 +34,7 @@ function TermsAction({ settings, onDone }: Props): JSX.Element {
           defer_payments: String(entries.isChecked("defer")),
           max_age_seconds: Math.round(Number(entries.text("hours")) * 3600),
         }, { key });
-        return "The terms are saved. Payments that wait already are still sent.";
+        return "The settings are saved. Queued payments are still sent.";
       }}
     >
       <Check
@@ -42,7 +44,7 @@ function TermsAction({ settings, onDone }: Props): JSX.Element {
       />
       <Check
         name="defer"
-        label="Also online payments while no acquirer answers, and not only those of devices"
+        label="Also queue online payments while no acquirer answers"
         defaultChecked={settings.defer_payments}
       />
       <Field
@@ -118,7 +120,7 @@ function Terms({ settings, onDone }: Props): JSX.Element {
       />
       {rows.length > 0
         ? <Table label="Limits" columns={columns} rows={rows} rowKey={(row) => row.currency} />
-        : <p className="soft">Only currencies with limits are taken offline. None has any.</p>}
+        : <p className="soft">Add limits for a currency to accept it offline.</p>}
       <div className="row">
         {canChange && <TermsAction {...{ settings, onDone }} />}
         {canChange && <LimitAction onDone={onDone} />}

@@ -24,7 +24,7 @@ function Passkeys(): JSX.Element {
         return "The passkey is added.";
       }}
     >
-      <Field label="Name" name="name" hint="Says which device has it." maxLength={100} required />
+      <Field label="Name" name="name" hint="Such as “Work laptop”." maxLength={100} required />
     </Action>
   );
   const items = passkeys.map(({ id, name, created }) => (
@@ -76,8 +76,8 @@ function Password(): JSX.Element {
     <Card
       title="Password"
       lead={member.has_password
-        ? "You have one, with an authenticator app. A change replaces both."
-        : "You have none. A password goes with an authenticator app."}
+        ? "You sign in with a password and an authenticator app. A change replaces both."
+        : "You have no password. A password also needs an authenticator app."}
       actions={
         <Action label={label} submit="Save" run={setPassword} onDone={reload}>
           <NewPassword />
@@ -114,7 +114,7 @@ export function Security(): JSX.Element {
       lead={<>{member.email}, in account <code className="whole">{account.id}</code></>}
     >
       {member.single_sign_on
-        ? <Card title="Single sign-on" lead="Your team's identity provider has your credentials." />
+        ? <Card title="Single sign-on" lead="Your team's identity provider manages your sign-in." />
         : <><Passkeys /><Password /><Recovery /></>}
       <Sessions />
     </Page>

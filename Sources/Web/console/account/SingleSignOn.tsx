@@ -21,8 +21,8 @@ const NAMES = [
   "issuer", "client_id", "client_secret", "scope", "role_claim", "email_claim", "role_source",
 ];
 const ROLE_SOURCES = [
-  ["provider", "Follow the groups at each sign-in"],
-  ["team", "Begin with the groups, and are changed here"],
+  ["provider", "Set from the groups at each sign-in"],
+  ["team", "Set from the groups once, then managed here"],
 ] as const;
 
 export const useSignOnSettings = () =>
@@ -80,7 +80,7 @@ function ProviderFields({ old }: { old: Provider | null }): JSX.Element {
         options={ROLE_SOURCES}
         defaultValue={old?.role_source ?? "provider"}
       />
-      {old && <p className="soft">Saving ends the sessions and invitations of its people.</p>}
+      {old && <p className="soft">Saving signs out all SSO members and ends their invitations.</p>}
     </>
   );
 }
@@ -114,7 +114,7 @@ export function SingleSignOn({ settings }: SingleSignOnProps): JSX.Element {
   return (
     <Card
       title="Single sign-on"
-      lead="By your OpenID Connect provider. Owners set it up, and keep their own credentials."
+      lead="Sign in through your OpenID Connect provider. Owners keep their own credentials."
       actions={actions}
     >
       <Loaded from={settings}>

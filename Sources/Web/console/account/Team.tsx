@@ -74,10 +74,10 @@ function MemberActions({ member, roles, onDone }: MemberActionsProps): JSX.Eleme
         onDone={onDone}
         run={() => remove(path).then(() => `${member.email} is removed.`)}
       >
-        <p>Their sessions end at once, and so do the open invitations that name them.</p>
+        <p>They are signed out at once, and the open invitations that they sent expire.</p>
         <p>
-          Their keys, webhooks and apps go on, as do the people they have brought in, and older
-          invitations that name no author. Check them.
+          Their keys, webhooks and apps keep working. So do members that they invited, and
+        older invitations without a recorded sender. Review all of these.
         </p>
         {member.role === "owner" && (
           <p>If they saved single sign-on last, it stops until an owner saves it again.</p>
@@ -129,7 +129,7 @@ export function Team(): JSX.Element {
   return (
     <Page
       title="Team"
-      lead={<>Sign-in asks for the account ID <code className="whole">{account.id}</code>.</>}
+      lead={<>Members sign in with the account ID <code className="whole">{account.id}</code>.</>}
       actions={actions}
     >
       <Card>

@@ -32,7 +32,7 @@ export type Customer = API.Customer & Partial<Pick<API.DeletedCustomer, "deleted
 
 /** The members that pages read of an event's object, whatever its kind. */
 type Subject = Partial<
-  Money & Record<"id" | "status", string>
+  Money & Record<"id" | "status", string> & Record<"payment_intent" | "customer", string | null>
     & Pick<API.PaymentIntent, "payment_method_types" | "next_action">
 >;
 export type MerchantEvent = Omit<API.Event, "data"> & { data: { object: Subject } };

@@ -33,7 +33,7 @@ interface Client extends App {
 const METHODS = [
   ["secret", "A secret"],
   ["key", "A private key (private_key_jwt)"],
-  ["none", "Nothing: it runs on users' devices"],
+  ["none", "None: a public client on users' devices"],
 ] as const;
 
 async function create(entries: Entries, key: string): Promise<string | JSX.Element> {
@@ -44,7 +44,7 @@ async function create(entries: Entries, key: string): Promise<string | JSX.Eleme
     { ...values, dpop: entries.isChecked("dpop") },
     { key },
   );
-  if (!secret) return "The client is in the list.";
+  if (!secret) return "The client is created.";
   return <Secret text={secret} what="secret">Keep it on your server, never in a page.</Secret>;
 }
 
@@ -57,7 +57,7 @@ function ClientFields(): JSX.Element {
       <Field
         label="Scope"
         name="scope"
-        hint="The most that it may do: read_only, read_write, or as in refunds:write charges:read."
+        hint="Its widest scope: read_only, read_write, or a list like refunds:write charges:read."
         required
         {...code}
       />
@@ -102,7 +102,7 @@ function GrantEntry({ of, onDone }: { of: Grant; onDone: () => void }): JSX.Elem
         <p className="app-name">
           The tokens of {of.name} are refused from now on. Its webhook endpoints are deleted. Its
           devices are revoked, and the sales in their queues will never be charged. Older ones
-          that name no maker stay.
+          without a recorded creator stay.
         </p>
       </Action>
     </li>
@@ -147,11 +147,11 @@ export function Apps(): JSX.Element {
     </Action>
   );
   return (
-    <Page title="Apps" lead="Programs with short OAuth tokens in place of a key." actions={add}>
+    <Page title="Apps" lead="Programs that use OAuth tokens instead of an API key." actions={add}>
       <Card title="Connected apps">
         <Loaded from={grants}>
           {({ data }) => data.length === 0
-            ? <Empty title="No connected apps">An app is here once you have allowed it.</Empty>
+            ? <Empty title="No connected apps">Apps appear here after you authorize them.</Empty>
             : (
               <ul className="items">
                 {data.map((one) => <GrantEntry key={one.id} of={one} onDone={reload} />)}

@@ -46,7 +46,7 @@ function Question({ review, request }: { review: Review; request: string }): JSX
   if (!review.scope) {
     return (
       <>
-        <Notice tone="bad">The app at {host} has made a mistake. {review.mistake}</Notice>
+        <Notice tone="bad">The app at {host} sent an invalid request. {review.mistake}</Notice>
         <Button onClick={refuse}>Back to the app</Button>
       </>
     );

@@ -61,7 +61,7 @@ export function Products(): JSX.Element {
   );
   const empty = text || !active
     ? <Empty title="No product matches" />
-    : <Empty title="No products yet">Customers buy a product in Checkout, or at a link.</Empty>;
+    : <Empty title="No products yet">Add one to sell it in Checkout or by a payment link.</Empty>;
   return (
     <Page title="Products" actions={actions}>
       <Card

@@ -6,7 +6,7 @@ import { useGet } from "../api/useGet";
 import { Action } from "../parts/Action";
 import { CopyableId } from "../parts/Copy";
 import { Detail } from "../parts/Detail";
-import { methodName } from "../parts/methods";
+import { MethodLabel, methodName } from "../parts/methods";
 import { Paged, usePaged } from "../parts/Paged";
 import { MetadataCard, addressText, cardExpiry, recipientText } from "../parts/values";
 import { PaymentRow, PaymentTable, WITH_CHARGES } from "../payments/PaymentTable";
@@ -25,7 +25,7 @@ function Actions({ customer, onDone }: { customer: Customer; onDone: () => void 
         onDone={onDone}
         run={() => remove(path).then(() => "The customer is deleted.")}
       >
-        <p>Their stored cards and bank accounts can never pay again. Their payments stay.</p>
+        <p>You can no longer charge their stored cards and bank accounts. Payments are kept.</p>
       </Action>
       <Action
         label="Edit"
@@ -41,6 +41,26 @@ function Actions({ customer, onDone }: { customer: Customer; onDone: () => void 
   );
 }
 
+function RemoveMethod({ of, onDone }: { of: PaymentMethod; onDone: () => void }): JSX.Element {
+  const name = methodName(of);
+  return (
+    <Action
+      small
+      kind="danger"
+      label="Remove"
+      title={`Remove ${name}`}
+      onDone={onDone}
+      run={(_, key) =>
+        post(`/v1/payment_methods/${of.id}/detach`, {}, { key }).then(() => `${name} is removed.`)}
+    >
+      <p>
+        You cannot charge this payment method again, and cannot undo this. You can still refund its
+        earlier payments.
+      </p>
+    </Action>
+  );
+}
+
 function StoredMethods({ customer }: { customer: Customer }): JSX.Element {
   const path = `/v1/customers/${customer.id}/payment_methods`;
   const methods = useGet<List<PaymentMethod>>(path, { limit: 100 });
@@ -48,11 +68,19 @@ function StoredMethods({ customer }: { customer: Customer }): JSX.Element {
   const columns: Column<PaymentMethod>[] = [
     {
       title: "Method",
-      cell: (it) => <>{methodName(it)} {it.id === preferred && <Badge>Default</Badge>}</>,
+      cell: (it) => <><MethodLabel of={it} /> {it.id === preferred && <Badge>Default</Badge>}</>,
     },
-    { title: "Expires", end: true, cell: ({ card }) => card && cardExpiry(card) },
+    { title: "Expires", end: true, from: "tablet", cell: ({ card }) => card && cardExpiry(card) },
   ];
-  const empty = <p className="soft">None. A setup intent stores one.</p>;
+  if (useCan("customers")) {
+    columns.push({
+      title: "Actions",
+      untitled: true,
+      end: true,
+      cell: (it) => <RemoveMethod of={it} onDone={methods.reload} />,
+    });
+  }
+  const empty = <p className="soft">No payment method is saved.</p>;
   return (
     <Card title="Stored methods" lead={methods.data?.has_more && "The newest 100."}>
       <Loaded from={methods}>

@@ -43,7 +43,7 @@ export function Customers(): JSX.Element {
   );
   const empty = text
     ? <Empty title="No customer matches">Try a part of a name, an email address or a phone.</Empty>
-    : <Empty title="No customers yet">A customer keeps a person's cards and payments.</Empty>;
+    : <Empty title="No customers yet">Add one to save cards for later payments.</Empty>;
   return (
     <Page title="Customers" actions={<><Export kind="customers" />{add}</>}>
       <Card>

@@ -103,7 +103,7 @@ function Steps({ job, onDone }: { job: RedactionJob; onDone: () => void }): JSX.
         </Action>
       )}
       {job.status === "failed" && (
-        <Action label="Check again" {...step("validate", "It is being checked.")}>
+        <Action label="Check again" {...step("validate", "The erasure is being checked.")}>
           <p>This erases nothing yet.</p>
         </Action>
       )}

@@ -6,6 +6,7 @@ import { at } from "../addresses";
 import { post } from "../api/client";
 import { Endpoint, List, MerchantEvent, byId } from "../api/objects";
 import { useGet } from "../api/useGet";
+import { CustomerName } from "../customers/CustomerName";
 import { Action } from "../parts/Action";
 import { CopyButton, CopyableId } from "../parts/Copy";
 import { Detail } from "../parts/Detail";
@@ -38,7 +39,9 @@ export function EventTable({ rows, empty, brief }: EventTableProps): JSX.Element
     {
       title: "Object",
       from: "desk",
-      cell: ({ data }) => <code className="soft">{data.object.id}</code>,
+      cell: ({ data: { object: { id } } }) => id?.startsWith("cus_")
+        ? <span className="cut"><CustomerName id={id} /></span>
+        : <code className="soft">{id}</code>,
     },
     { title: "Amount", end: true, from: "tablet", cell: amountOf },
   ];
@@ -92,14 +95,16 @@ export function EventPage({ id }: { id: string }): JSX.Element {
   const json = JSON.stringify(found.data, null, 2);
   return (
     <Detail noun="Event" from={found}>
-      {({ type, created, request, data }, back) => (
+      {({ type, created, request, data: { object } }, back) => (
         <Page title={type} back={back} actions={actions}>
           <Card title="Details">
             <Facts
               facts={[
                 ["ID", <CopyableId id={id} />],
                 ["Created", <Time at={created} />],
-                ["Object", data.object.id && <Reference id={data.object.id} />],
+                ["Object", object.id && <Reference id={object.id} />],
+                ["Payment", object.payment_intent && <Reference id={object.payment_intent} />],
+                ["Customer", object.customer && <Reference id={object.customer} />],
                 ["Request", request.id && <code>{request.id}</code>],
               ]}
             />

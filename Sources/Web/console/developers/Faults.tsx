@@ -5,7 +5,7 @@ import { useGet } from "../api/useGet";
 import { Fault, TestPayment } from "./TestPayment";
 
 const GROUPS = [
-  ["Answers to your shop", /^(answer|request)-/],
+  ["API responses", /^(answer|request)-/],
   ["Webhooks", /^webhook-/],
   ["The bank", /^(bank|refund)-/],
 ] as const;
@@ -26,7 +26,7 @@ function FaultList({ faults }: { faults: Fault[] }): JSX.Element {
 export function Faults(): JSX.Element {
   const faults = useGet<List<Fault>>("/faults");
   return (
-    <Page title="Faults" lead="Order a fault for a request, and see what your shop does with it.">
+    <Page title="Faults" lead="Simulate a failed request, and see how your shop handles it.">
       {currentMode() === "live" && (
         <Notice action={<Link to={at("faults", "test")}>Switch to test mode</Link>}>
           Faults work in test mode only.

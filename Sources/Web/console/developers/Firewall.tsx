@@ -23,7 +23,7 @@ const HINT = "Allow or Block; if; and a condition, as in: "
 
 async function add(entries: Entries): Promise<string> {
   await post("/firewall/rules", { rule: entries.text("rule") });
-  return "The rule counts its matches in the shadow.";
+  return "The rule is in shadow mode: it only counts matches.";
 }
 
 function Entry({ of, onDone }: { of: Rule; onDone: () => void }): JSX.Element {
@@ -72,7 +72,7 @@ export function Firewall(): JSX.Element {
       </ul>
     </Action>
   );
-  const lead = "Rules for your keys, tokens and payment pages. They never close this console.";
+  const lead = "Rules for your keys, tokens and payment pages. They never block this console.";
   return (
     <Page title="Firewall" lead={lead} actions={action}>
       {rules.data && rules.data.mode !== "block" && (
@@ -83,7 +83,7 @@ export function Firewall(): JSX.Element {
       <Card>
         <Loaded from={rules}>
           {({ data }) => data.length === 0
-            ? <Empty title="No rules">A rule can keep your keys to your servers' addresses.</Empty>
+            ? <Empty title="No rules">A rule can restrict your API keys to your servers' IPs.</Empty>
             : (
               <ul className="items">
                 {data.map((one) => <Entry key={one.id} of={one} onDone={rules.reload} />)}

@@ -31,7 +31,7 @@ async function create(entries: Entries, key: string): Promise<JSX.Element> {
 
 async function createPublishable(entries: Entries, key: string): Promise<string> {
   await post("/keys", { name: entries.text("name"), publishable: "true" }, { key });
-  return "The publishable key is in the list.";
+  return "The publishable key is created.";
 }
 
 function KeyText({ of: { access, shown, status } }: { of: Key }): JSX.Element {
@@ -102,7 +102,7 @@ export function Keys(): JSX.Element {
             <Field
               label="Name"
               name="name"
-              hint="Says where it is used. The key is for card fields in your pages, and no secret."
+              hint="Name the site that uses it. This key is public, for card fields in your pages."
               required
             />
           </Action>
@@ -110,7 +110,7 @@ export function Keys(): JSX.Element {
             <Field
               label="Name"
               name="name"
-              hint={`Says where it is used. The key can do everything in ${currentMode()} mode.`}
+              hint={`Name the program that uses it. It has full access in ${currentMode()} mode.`}
               required
             />
           </Action>

@@ -69,7 +69,7 @@ export function Requests(): JSX.Element {
   return (
     <Page
       title="Requests"
-      lead="The newest 100, without their bodies. A node forgets its own when it restarts."
+      lead="The newest 100, without their bodies. A node's restart clears its part of the log."
       actions={<Segments label="Show" options={FILTERS} value={failed} onChange={setFailed} />}
     >
       {log.data && <MissingNodes of={log.data} />}

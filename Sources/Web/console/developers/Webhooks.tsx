@@ -38,7 +38,7 @@ export function EndpointForm({ of }: { of?: Endpoint }): JSX.Element {
           label="API version"
           name="api_version"
           pattern="\d{4}-\d\d-\d\d(\.[a-z]+)?"
-          hint="That of your server's SDK, such as 2025-03-31.basil. Empty means the newest."
+          hint="Your SDK's API version, such as 2025-03-31.basil. Empty means the newest."
           spellCheck={false}
         />
       )}

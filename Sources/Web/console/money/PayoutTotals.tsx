@@ -8,7 +8,7 @@ const LINES = [
   ["refunds", "Refunds"],
   ["disputes", "Disputes"],
   ["fees", "Fees"],
-  ["other_payouts", "Payouts by hand, and returned ones"],
+  ["other_payouts", "Manual and returned payouts"],
   ["adjustments", "Adjustments"],
   ["carried", "Carried over"],
 ] as const;

@@ -43,7 +43,7 @@ export function Payouts(): JSX.Element {
   const list = usePaged<Payout>("/v1/payouts", { expand: ["data.destination"] });
   const interval = useGet<Plan>("/v1/account").data?.settings.payouts?.schedule.interval;
   const schedule = SCHEDULES.get(interval ?? "") ?? "";
-  const empty = <Empty title="No payouts yet">They begin once payments have settled.</Empty>;
+  const empty = <Empty title="No payouts yet">Payouts begin once payments have settled.</Empty>;
   return (
     <Page
       title="Payouts"
@@ -122,10 +122,10 @@ export function PayoutPage({ id }: { id: string }): JSX.Element {
           </Card>
           {payout.automatic && <PayoutTotals payout={payout} />}
           <MetadataCard of={payout.metadata} />
-          <Card title="Settled by this payout">
+          <Card title="Transactions in this payout">
             {payout.automatic
               ? <Settled id={id} />
-              : <p className="soft">A payout by hand takes an amount, not single transactions.</p>}
+              : <p className="soft">A manual payout is not linked to single transactions.</p>}
           </Card>
         </Page>
       )}

@@ -6,6 +6,7 @@ import { at } from "../addresses";
 import { get, post, send } from "../api/client";
 import { useGet } from "../api/useGet";
 import { Action } from "../parts/Action";
+import { Reference } from "../parts/values";
 
 interface Saved {
   name: string;
@@ -24,7 +25,8 @@ export function Charts(): JSX.Element {
       kind="primary"
       onDone={saved.reload}
       run={(entries) =>
-        post("/charts", { ...choices, name: entries.text("name") }).then(() => "It is saved.")}
+        post("/charts", { ...choices, name: entries.text("name") })
+          .then(() => "The chart is saved.")}
     >
       <Field
         label="Name"
@@ -44,7 +46,7 @@ export function Charts(): JSX.Element {
           kind="danger"
           label="Remove"
           onDone={saved.reload}
-          run={() => send("DELETE", "/charts", { name }).then(() => "It is removed.")}
+          run={() => send("DELETE", "/charts", { name }).then(() => "The chart is removed.")}
         >
           <p>Remove “{name}” for the whole team?</p>
         </Action>
@@ -54,8 +56,9 @@ export function Charts(): JSX.Element {
   const all = saved.data?.data ?? [];
   return (
     <Composer
-      lead="Your payments by time, country, method and link."
+      lead="Your payments by time, country, payment method and acquirer."
       load={(choices, signal) => get("/chart", choices, signal)}
+      customer={(id) => <Reference id={id} />}
       csv={mayExport ? csv : undefined}
       actions={maySave ? save : undefined}
     >

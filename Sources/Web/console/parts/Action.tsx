@@ -41,9 +41,9 @@ function explained(error: Error): Error {
   if (!(error instanceof APIError) || !error.mayHaveActed) return error;
   return new Error(
     error.body.type === "idempotency_error"
-      ? "This form was sent before with other values, and that may have been done. Close it and "
-        + "check before you begin again."
-      : `${error.message} It may have been done all the same.`,
+      ? "This form was already sent with other values, which may have taken effect. Close it and "
+        + "check before you try again."
+      : `${error.message} The change may still have been made.`,
   );
 }
 

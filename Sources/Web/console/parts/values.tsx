@@ -3,19 +3,20 @@ import { Badge, Card, Facts, Field, Link, Tone } from "../../design";
 import { amountText, formatAmount, formatName } from "../../design";
 import { Mode, addressOf } from "../addresses";
 import { Address, Card as PaymentCard, Contact, Metadata, Money } from "../api/objects";
+import { CustomerName } from "../customers/CustomerName";
 
 export const money = ({ amount, currency }: Money): string => formatAmount(amount, currency);
 
 const TONES: Record<Exclude<Tone, "neutral">, string[]> = {
-  good: ["succeeded", "paid", "won", "available", "enabled", "active", "done"],
+  good: ["succeeded", "paid", "won", "settled", "paid_out", "enabled", "active", "done"],
   warn: [
     "needs_response", "warning_needs_response", "disputed", "requires_action", "unknown",
     "needs_attention",
   ],
-  bad: ["failed", "lost"],
+  bad: ["failed", "lost", "payout_failed"],
   info: [
     "uncaptured", "processing", "pending", "in_transit", "under_review", "warning_under_review",
-    "invited",
+    "invited", "payout_pending", "payout_in_transit",
   ],
 };
 
@@ -35,10 +36,11 @@ export function Status({ of }: { of: string }): JSX.Element {
   return <Badge tone={toneOf(of)}>{STATUS_NAMES.get(of) ?? formatName(of)}</Badge>;
 }
 
-/** An id, as a link if its object has a page. */
+/** An id, as a link if its object has a page. A customer is shown by name. */
 export function Reference({ id, mode }: { id: string; mode?: Mode }): JSX.Element {
   const address = addressOf(id, mode);
-  return address ? <Link to={address}><code>{id}</code></Link> : <code>{id}</code>;
+  const shown = id.startsWith("cus_") ? <CustomerName id={id} mode={mode} /> : <code>{id}</code>;
+  return address ? <Link to={address}>{shown}</Link> : shown;
 }
 
 export function cardExpiry(card: PaymentCard): string {

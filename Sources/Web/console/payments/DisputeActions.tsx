@@ -50,7 +50,7 @@ export function Respond({ dispute, onDone }: Props): JSX.Element {
 
   return (
     <Action label="Respond" submit="Send" kind="primary" run={run} onDone={onDone}>
-      <p className="soft">{advice.text} The bank takes one response.</p>
+      <p className="soft">{advice.text} You can submit evidence only once.</p>
       <TextArea {...labelled("uncategorized_text")} defaultValue={saved("uncategorized_text")} />
       {lines.map((field) => <Field key={field} {...labelled(field)} defaultValue={saved(field)} />)}
       <Field

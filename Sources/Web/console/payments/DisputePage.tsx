@@ -9,7 +9,7 @@ import { CopyableId } from "../parts/Copy";
 import { Detail } from "../parts/Detail";
 import { download } from "../parts/download";
 import { useTask } from "../parts/forms";
-import { methodName } from "../parts/methods";
+import { MethodLabel } from "../parts/methods";
 import { Reference, Status, money } from "../parts/values";
 import { Accept, Respond } from "./DisputeActions";
 import { needsResponse } from "./Disputes";
@@ -88,9 +88,13 @@ export function DisputePage({ id }: { id: string }): JSX.Element {
                 facts={[
                   ["ID", <CopyableId id={id} />],
                   ["Reason", formatName(dispute.reason)],
-                  ["Method", methodName(dispute.charge.payment_method_details)],
+                  ["Method", <MethodLabel of={dispute.charge.payment_method_details} />],
                   ["Opened", <Time at={dispute.created} />],
                   ["Payment", <Reference id={dispute.payment_intent} />],
+                  [
+                    "Customer",
+                    dispute.charge.customer && <Reference id={dispute.charge.customer} />,
+                  ],
                 ]}
               />
             </Card>

@@ -30,7 +30,7 @@ function RefundAction({ payment, left, onDone }: Props & { left: number }): JSX.
     >
       <AmountField
         of={{ amount: left, currency }}
-        hint={`Up to ${formatAmount(left, currency)}. It goes back the way it was paid.`}
+        hint={`Up to ${formatAmount(left, currency)}. It goes to the original payment method.`}
       />
       <Select label="Reason" name="reason" options={choices("None given", REASONS)} />
     </Action>

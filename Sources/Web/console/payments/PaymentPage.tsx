@@ -1,14 +1,14 @@
-import { useEffect } from "react";
 import { Card, Column, Facts, Loaded, Notice, Page, Table, Time, Timeline } from "../../design";
-import { formatAmount, formatName, formatTime, navigate, usePolling } from "../../design";
-import { at } from "../addresses";
-import { Charge, Payment, byId } from "../api/objects";
-import { LIVE_MS, useGet } from "../api/useGet";
+import { formatAmount, formatName, formatTime, usePolling } from "../../design";
+import { get } from "../api/client";
+import { Charge, List, Payment, Transaction, byId } from "../api/objects";
+import { LIVE_MS } from "../api/useGet";
 import { EventTable } from "../developers/Events";
 import { isWorth, rateText } from "../money/conversion";
+import { FUNDS_MS, Funds, FundsStatuses, PayoutLinks, withPayouts } from "../money/funds";
 import { CopyableId } from "../parts/Copy";
 import { Detail } from "../parts/Detail";
-import { isRegional, methodName } from "../parts/methods";
+import { MethodLabel, isRegional } from "../parts/methods";
 import { MetadataCard, Reference, Status, addressText } from "../parts/values";
 import { cardExpiry, money, recipientText } from "../parts/values";
 import { ReviewActions } from "../risk/ReviewActions";
@@ -42,17 +42,6 @@ export function PaymentPage({ id }: { id: string }): JSX.Element {
       )}
     </Detail>
   );
-}
-
-/** Leads from a charge or a refund to the page of its payment. */
-export function PaymentOfPart({ id }: { id: string }): JSX.Element {
-  const path = id.startsWith("re_") ? "refunds" : "charges";
-  const part = useGet<{ payment_intent: string }>(`/v1/${path}/${id}`);
-  const payment = part.data?.payment_intent;
-  useEffect(() => {
-    if (payment) navigate(at(`payments/${payment}`), { replace: true });
-  }, [payment]);
-  return <Detail noun="Payment" from={part}>{() => <></>}</Detail>;
 }
 
 function NextStep({ payment }: { payment: Life["payment"] }): JSX.Element | null {
@@ -101,7 +90,7 @@ function OpenReview({ life, onDone }: { life: Life; onDone: () => void }): JSX.E
 }
 
 const chargeColumns = (payment: Payment): Column<Charge>[] => [
-  { title: "Method", cell: (charge) => methodName(charge.payment_method_details) },
+  { title: "Method", cell: (charge) => <MethodLabel of={charge.payment_method_details} /> },
   { title: "Status", cell: (charge) => <Status of={statusOfCharge(charge, payment)} /> },
   { title: "ID", fill: true, from: "tablet", cell: ({ id }) => <code className="soft">{id}</code> },
   { title: "Created", end: true, from: "tablet", cell: (charge) => <Time at={charge.created} /> },
@@ -149,6 +138,19 @@ function ReceiptLink({ url }: { url: string }): JSX.Element {
   return <a href={path} target="_blank" rel="noreferrer">View receipt</a>;
 }
 
+/** The transactions of the payment's captures, with their payouts. */
+function useFunds({ charges }: Life): Funds[] {
+  const charge = charges.find((one) => one.balance_transaction);
+  const last = charge?.balance_transaction;
+  const { data, error } = usePolling(`${last?.id} ${last?.status}`, async (signal) => {
+    if (!charge) return [];
+    const values = { source: charge.id, limit: 100 };
+    const all = await get<List<Transaction>>("/v1/balance_transactions", values, signal);
+    return withPayouts(all.data, signal);
+  }, FUNDS_MS);
+  return data ?? (error && last ? [last] : []);
+}
+
 function Details({ life }: { life: Life }): JSX.Element {
   const { payment, charges } = life;
   const { amount_received: received, customer } = payment;
@@ -159,6 +161,7 @@ function Details({ life }: { life: Life }): JSX.Element {
     .find((transaction) => transaction && isWorth(transaction, received));
   const fee = (amount?: number) => posted && !!amount && formatAmount(amount, posted.currency);
   const conversion = posted?.fee_details.find((it) => it.description?.includes("conversion"));
+  const funds = useFunds(life);
   const receipt = payment.latest_charge?.receipt_url;
   return (
     <Card title="Details">
@@ -172,7 +175,8 @@ function Details({ life }: { life: Life }): JSX.Element {
           ["Fee", posted && fee(posted.fee - (conversion?.amount ?? 0))],
           ["Conversion fee", fee(conversion?.amount)],
           ["Refunded", shown(amountRefunded(life))],
-          ["Funds", posted && <Status of={posted.status} />],
+          ["Funds", funds.length > 0 && <FundsStatuses of={funds} />],
+          ["Payout", funds.some((one) => one.inclusion) && <PayoutLinks of={funds} />],
           ["Customer", customer && <Reference id={customer} />],
           ["Receipt", receipt && <ReceiptLink url={receipt} />],
           ["Receipt email", payment.receipt_email],
@@ -196,7 +200,7 @@ function MethodDetails({ charge }: { charge: Charge }): JSX.Element {
     <Card title="Card">
       <Facts
         facts={[
-          ["Number", methodName(charge.payment_method_details)],
+          ["Number", <MethodLabel of={charge.payment_method_details} />],
           ["Expires", card && cardExpiry(card)],
           ["Type", card && card.funding !== "unknown" && formatName(card.funding)],
           ["Product", card?.description],

@@ -2,7 +2,8 @@ import { ReactNode } from "react";
 import { Column, Table, Time } from "../../design";
 import { at } from "../addresses";
 import { Charge, Payment } from "../api/objects";
-import { methodName } from "../parts/methods";
+import { CustomerName } from "../customers/CustomerName";
+import { MethodLabel } from "../parts/methods";
 import { Status, money } from "../parts/values";
 import { statusOfCharge, statusOfPayment } from "./status";
 
@@ -25,9 +26,9 @@ const statusOf = (row: PaymentRow): string =>
 
 function payer(row: PaymentRow): ReactNode {
   const billing = chargeOf(row)?.billing_details;
-  const known = row.receipt_email ?? billing?.email ?? billing?.name;
-  if (known) return <span className="cut">{known}</span>;
-  return <code className="soft">{row.customer}</code>;
+  const known = billing?.name ?? row.receipt_email ?? billing?.email;
+  const name = row.customer ? <CustomerName id={row.customer} otherwise={known} /> : known;
+  return <span className="cut">{name}</span>;
 }
 
 /** A phone has no columns for the payer and the order. */
@@ -39,7 +40,7 @@ function status(row: PaymentRow): ReactNode {
 
 function method(row: PaymentRow): ReactNode {
   const charge = chargeOf(row);
-  return charge && methodName(charge.payment_method_details);
+  return charge && <MethodLabel of={charge.payment_method_details} />;
 }
 
 const COLUMNS: Column<PaymentRow>[] = [

@@ -85,8 +85,8 @@ function Matches({ reading: { source, query } }: { reading: Reading }): JSX.Elem
   const list = usePaged<PaymentRow>(`/v1/${source}/search`, values);
   const empty = (
     <Empty title="No payment matches">
-      Try a name, an email address, an order's number, an amount (<code>10.99</code>,{" "}
-      <code>500 jpy</code>) or the last four digits of a card, or other dates.
+      Try a name, an email address, an order number, an amount (<code>10.99</code>,{" "}
+      <code>500 jpy</code>), a card's last four digits, an ID or a bank reference. Check the dates.
     </Empty>
   );
   return <Paged from={list}>{(rows) => <PaymentTable rows={rows} empty={empty} />}</Paged>;

@@ -5,6 +5,11 @@ import { Export } from "../parts/Export";
 import { Paged, usePaged } from "../parts/Paged";
 import { Status, money } from "../parts/values";
 
+/** The payer's bank finds the refund by it. Only ISO 8583 acquirers pass one on. */
+function bankReference({ destination_details: { card } }: Refund): JSX.Element {
+  return card?.reference ? <code>{card.reference}</code> : <span className="soft">None</span>;
+}
+
 /** `brief` is for the page of their payment. */
 export function RefundTable({ rows, brief }: { rows: Refund[]; brief?: boolean }): JSX.Element {
   const reason: Column<Refund> = {
@@ -21,6 +26,7 @@ export function RefundTable({ rows, brief }: { rows: Refund[]; brief?: boolean }
       from: "tablet",
       cell: ({ id }) => <code className="soft">{id}</code>,
     },
+    { title: "Bank reference", from: "tablet", cell: bankReference },
     ...(brief ? [] : [reason]),
     { title: "Created", end: true, cell: (refund) => <Time at={refund.created} /> },
   ];

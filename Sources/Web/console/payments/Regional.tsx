@@ -4,7 +4,7 @@ import { formatName, formatTime } from "../../design";
 import { Charge } from "../api/objects";
 import { Mandate } from "../api/openapi";
 import { useGet } from "../api/useGet";
-import { methodName } from "../parts/methods";
+import { MethodLabel, methodName } from "../parts/methods";
 import { Status, addressText, money } from "../parts/values";
 import { Life } from "./life";
 
@@ -42,16 +42,16 @@ const REASONS: Record<string, string> = {
 const COLUMNS: Column<Surplus>[] = [
   { title: "Amount", end: true, cell: money },
   { title: "Reason", cell: ({ reason }) => <span className="wrapped">{REASONS[reason]}</span> },
-  { title: "Way back", cell: ({ status }) => <Status of={status} /> },
+  { title: "Return", cell: ({ status }) => <Status of={status} /> },
   { title: "Received", end: true, from: "tablet", cell: ({ created }) => <Time at={created} /> },
 ];
 
 export function Surpluses({ rows }: { rows: Surplus[] }): JSX.Element {
   const lead = rows.some(({ status }) => status === "failed")
-    ? "The way back was refused: the operator of this gateway has to repay the payer."
-    : "It goes back to the payer by itself, and is never in your balance.";
+    ? "The return failed. Ask your operator to repay the payer."
+    : "Sunny returns this money to the payer. It never enters your balance.";
   return (
-    <Card title="Money that did not fit" lead={lead}>
+    <Card title="Unexpected payments" lead={lead}>
       <Table label="Surpluses" columns={COLUMNS} rows={rows} rowKey={(_, place) => place} />
     </Card>
   );
@@ -87,7 +87,7 @@ export function RegionalDetails({ charge }: { charge: Charge }): JSX.Element {
       <Card title="Payment method">
         <Facts
           facts={[
-            ["Method", methodName(details)],
+            ["Method", <MethodLabel of={details} />],
             ["Bank", debit?.bank_code ?? (ideal?.bank && formatName(ideal.bank))],
             ["Country", (debit ?? phone)?.country],
             ["Payer", name],

@@ -27,7 +27,7 @@ function ofCharge(charge: PostedCharge): Moment[] {
   const step = `${captured} ${isCard ? "captured" : "received"}`;
   moments.push({ at: posted.created, title: step, tone: "good" });
   if (posted.status === "available") {
-    const detail = "The money is in your available balance.";
+    const detail = "The money was added to your balance.";
     moments.push({ at: posted.available_on, title: "Settled", detail, tone: "good" });
   }
   return moments;

@@ -37,7 +37,8 @@ export function metadataCondition(word: string): string | undefined {
 const inBoth = (label: string, condition: string): Meaning =>
   ({ label, payment_intents: condition, charges: condition });
 
-const asText = (text: string): Meaning => inBoth("name, email or order", `text:${quoted(text)}`);
+const asText = (text: string): Meaning =>
+  inBoth("name, email or reference", `text:${quoted(text)}`);
 
 const WORDS = new Map<string, Meaning>([
   ["succeeded", inBoth("succeeded", 'status:"succeeded"')],

@@ -34,7 +34,7 @@ export function ReviewActions({ review, payment, charge, onDone }: Props): JSX.E
       {mayApprove && (
         <Action small label="Approve" title="Approve this payment" run={approve} onDone={onDone}>
           <p>
-            The payment of {money(charge)} leaves the queue.
+            The payment of {money(charge)} is removed from the review queue.
             {!charge.captured && " You still have to capture it."}
           </p>
         </Action>

@@ -1,7 +1,7 @@
 import { Card, Empty, Link, Page, Time } from "../../design";
 import { at } from "../addresses";
 import { Charge } from "../api/objects";
-import { methodName } from "../parts/methods";
+import { MethodLabel } from "../parts/methods";
 import { Paged, usePaged } from "../parts/Paged";
 import { money } from "../parts/values";
 import { ReviewActions } from "./ReviewActions";
@@ -21,8 +21,7 @@ function Entry({ review, onDone }: { review: Review; onDone: () => void }): JSX.
   const { id, charge, payment_intent: payment } = review;
   const { risk_level, risk_score, rule, seller_message } = charge.outcome;
   const { name, email } = charge.billing_details;
-  const card = methodName(charge.payment_method_details);
-  const facts = [name, charge.receipt_email ?? email, card, charge.description];
+  const facts = [name, charge.receipt_email ?? email, charge.description].filter(Boolean);
   return (
     <li className="with-actions">
       <div>
@@ -32,7 +31,9 @@ function Entry({ review, onDone }: { review: Review; onDone: () => void }): JSX.
           <span className="aside"><Time at={review.created} /></span>
         </p>
         <p>{rule ? <code className="rule">{ruleText(rule)}</code> : seller_message}</p>
-        <p className="aside">{facts.filter(Boolean).join(" · ")}</p>
+        <p className="aside">
+          <MethodLabel of={charge.payment_method_details} />{facts.map((fact) => ` · ${fact}`)}
+        </p>
       </div>
       <ReviewActions review={id} {...{ payment, charge, onDone }} />
     </li>
@@ -47,7 +48,7 @@ export function Reviews(): JSX.Element {
     </Empty>
   );
   return (
-    <Page title="Reviews" lead="These payments went through, and a person should look at them.">
+    <Page title="Reviews" lead="These payments succeeded, but need a manual fraud review.">
       <Card>
         <Paged from={list}>
           {(rows) => rows.length === 0 ? empty : (

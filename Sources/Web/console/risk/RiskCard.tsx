@@ -24,8 +24,8 @@ interface Decision {
 const ACTIONS = { allow: "Allowed", review: "Placed in review", block: "Blocked" };
 const TONES: Record<string, Tone> = { normal: "good", elevated: "warn", highest: "bad" };
 const WITHOUT_SCORE: Record<string, string> = {
-  not_assessed: "No model is installed, so rules and the check for card testing decide alone.",
-  unknown: "The payer's history could not be read in time, so rules decided alone.",
+  not_assessed: "No risk model is installed. Only rules and the card testing check apply.",
+  unknown: "The payer's history was not available in time. Only rules were applied.",
 };
 
 export function RiskLevel({ level, score }: { level: string; score?: number }): JSX.Element {

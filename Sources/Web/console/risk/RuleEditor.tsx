@@ -66,7 +66,7 @@ export function RuleEditor({ old, onClose }: { old?: Rule; onClose: () => void }
   };
   const runSave = (): void => task.run(async () => {
     await save(text, old);
-    announce("The rule holds from the next payment on.");
+    announce("The rule applies to new payments.");
     onClose();
   });
   return (
@@ -97,7 +97,7 @@ export function RuleEditor({ old, onClose }: { old?: Rule; onClose: () => void }
         {task.error && <Failure error={task.error} />}
         <div className="row">
           <Button type="submit" kind={test ? "plain" : "primary"} busy={task.isBusy}>
-            Test against the past
+            Test on past payments
           </Button>
           {test?.next && (
             <Button busy={task.isBusy} onClick={() => runTest(test)}>Test older payments</Button>

@@ -31,7 +31,7 @@ function Items({ list }: { list: ValueList }): JSX.Element {
   const add = async (entries: Entries, key: string): Promise<string> => {
     await post(ITEMS, { value_list: list.id, value: entries.text("value") }, { key });
     setAfter(undefined);
-    return "The value counts from the next payment on.";
+    return "The value applies to new payments.";
   };
   const entry = ({ id, value }: ValueListItem): JSX.Element => {
     const run = (): Promise<string> => remove(`${ITEMS}/${id}`).then(() => "The value is removed.");
@@ -116,7 +116,7 @@ export function ValueLists(): JSX.Element {
   );
   return (
     <>
-      <Card title="Lists" lead="A rule looks a value up with: in @alias" actions={actions}>
+      <Card title="Lists" lead="Use a list in a rule with: in @alias" actions={actions}>
         <Loaded from={lists}>
           {({ data }) =>
             data.length === 0 ? <p>No lists.</p> : <ul className="items">{data.map(entry)}</ul>}

@@ -1,5 +1,5 @@
-// The names of payment methods.
-import { formatName } from "../../design";
+// The names and icons of payment methods.
+import { MethodIcon, formatName } from "../../design";
 import { Card } from "../api/objects";
 
 /** By type: the name, and how and where it pays. */
@@ -35,4 +35,8 @@ export function methodName({ type, card, sepa_debit, mobile_money }: Method): st
   const name = brand ? BRANDS.get(brand) ?? formatName(brand) : METHODS[type as MethodType]?.[0];
   const last4 = (card ?? sepa_debit ?? mobile_money)?.last4;
   return last4 ? `${name} ···· ${last4}` : name ?? "Processor's page";
+}
+
+export function MethodLabel({ of }: { of: Method }): JSX.Element {
+  return <MethodIcon type={of.type} brand={of.card?.brand}>{methodName(of)}</MethodIcon>;
 }
