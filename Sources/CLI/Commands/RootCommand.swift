@@ -49,8 +49,7 @@ extension RootCommand {
                 "Cluster",
                 [
                     ClusterCommand.self, node, config, doctor, console, TopCommand.self,
-                    LogsCommand.self,
-                    BackupCommand.self, BatchCommand.journal, ReleaseCommand.self,
+                    LogsCommand.self, BackupCommand.self, BatchCommand.journal, ReleaseCommand.self,
                     EdgeCommand.self, FeaturesCommand.self, BatchCommand.packs,
                     VersionCommand.self,
                 ]

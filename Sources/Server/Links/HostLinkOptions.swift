@@ -48,5 +48,7 @@ package struct HostLinkOptions: Sendable {
 
 extension LinkOptions {
     /// Whether real card numbers cross its connection unencrypted.
-    package var exposesCards: Bool { isLive && web == nil && host.tls == nil }
+    package var exposesCards: Bool {
+        isLive && methods.contains(.card) && web == nil && host.tls == nil
+    }
 }

@@ -63,7 +63,9 @@ struct PayoutsCommand: ParsableCommand {
         }
         var table = TextTable("CURRENCY", "ACCOUNT", "HOLDER", "USED FROM")
         for one in plan.accounts {
-            table.add(one.currency ?? "any", "…\(one.endsIn)", one.holder, one.usableFrom)
+            // Test mode's first account is dated at the epoch.
+            let day = one.usableFrom == "1970-01-01" ? "the start" : one.usableFrom
+            table.add(one.currency ?? "any", "…\(one.endsIn)", one.holder, day)
         }
         var held = TextTable("AMOUNT", "CURRENCY", "IS HELD BACK")
         for one in plan.heldBack ?? [] { held.add("\(one.amount)", one.currency, one.words) }

@@ -121,10 +121,9 @@ struct HealthFindings {
 
     var vault: [Finding] {
         eachNode { checks in
-            let guide = "see docs/operate/vault.md"
-            let keys = Finding.from(checks.protectedKeys, guide)
+            let keys = Finding.from(checks.protectedKeys, "see docs/reference/cluster/vault.md")
             guard keys.verdict == .ok, checks.hsm.verdict != .passed else { return [keys] }
-            return [.warning(checks.hsm.text, guide)]
+            return [.warning(checks.hsm.text, "see docs/operate/vault.md")]
         }
     }
 

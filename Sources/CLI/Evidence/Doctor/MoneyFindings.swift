@@ -183,7 +183,7 @@ struct MoneyFindings {
             return .failed(
                 "\(name) cannot be used: \(trouble)",
                 "mount the shared volume, then: install -d -o sunny -g sunny -m 2770 "
-                    + "\(folder.path); the service writes only below /srv/sunny")
+                    + "\(folder.path){,/in,/out} (the service writes only below /srv/sunny)")
         }
         if !setup.folders.contains(where: \.isBank) {
             found.append(
