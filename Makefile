@@ -124,14 +124,15 @@ $(SUNNY_VENV)/shops/%/installed.txt: Tests/Clients/shops/%/requirements.txt | $(
 	  && "$(@D)/bin/python" $(PIP_INSTALL) -r "$<"; }
 	@cp "$<" "$@"
 
-# What `sunny version` prints. Only a change of it is compiled.
+# The release and the build, for `sunny version`. Only a change of it is compiled.
 BUILD_INFO := Sources/System/CProcess/build.h
 .PHONY: $(BUILD_INFO)
-$(BUILD_INFO):
+$(BUILD_INFO): VERSION
 	@commit=$$(git describe --always --dirty --abbrev=12 --exclude '*' 2>/dev/null || echo unknown); \
 	date=$$(git log -1 --format=%cs 2>/dev/null || echo unknown); \
 	swift=$$(swift --version 2>/dev/null | sed -n 's/.*Swift version \([^ ]*\).*/\1/p'); \
-	printf '#define SUNNY_%s "%s"\n' COMMIT "$$commit" DATE "$$date" SWIFT "$$swift" >$@.new
+	printf '#define SUNNY_%s "%s"\n' RELEASE "$$(cat $<)" COMMIT "$$commit" DATE "$$date" \
+	  SWIFT "$$swift" >$@.new
 	@if cmp -s $@.new $@; then rm $@.new; else mv $@.new $@; fi
 
 web: build-packages ## Bundle the scripts and styles of the pages, for the program to contain.

@@ -107,6 +107,25 @@ def test_a_missing_laboratory_is_named(alone: Path, command: str) -> None:
     assert (error["exit_code"], error["place"]) == (69, f"{alone}-lab")
 
 
+def test_a_laboratory_of_another_build_is_refused(alone: Path) -> None:
+    """Like a released one, this laboratory checks nothing itself."""
+    own, lab = run("--version").stdout, alone.with_name("sunny-lab")
+    try:
+        for told, cause in [
+            (re.sub("^sunny .*", "sunny 0.1.0", own), 'it reports "sunny 0.1.0", not "sunny '),
+            (re.sub(r"(commit +)\S+", r"\g<1>1c29f23a", own), 'it reports "commit 1c29f23a of '),
+            ("", "it does not report its version"),
+        ]:
+            lab.write_text(f"#!/bin/sh\nprintf %s '{told}'\n")
+            lab.chmod(0o755)
+            done = run("chaos", "list")
+            assert (done.returncode, done.stdout) == (69, "")
+            assert cause in done.stderr and "make build" in done.stderr
+        assert "--config" in run("--generate-completion-script", "bash").stdout
+    finally:
+        lab.unlink()
+
+
 @pytest.mark.usefixtures("alone")
 def test_a_demo_and_the_completions_need_no_laboratory(tmp_path: Path) -> None:
     assert "--config" in run("--generate-completion-script", "bash").stdout

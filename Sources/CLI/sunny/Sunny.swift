@@ -3,7 +3,6 @@ import CommandKit
 import Commands
 import ConfigText
 import Daemon
-import Glibc
 import OperatorConsole
 
 /// The program of production. For a command of the laboratory the process becomes `sunny-lab`, so
@@ -19,17 +18,12 @@ struct Sunny: RootCommand {
         let words = CommandLine.arguments.dropFirst()
         let name = words.first { $0 != "help" && !$0.hasPrefix("-") }
         if let command = name.flatMap(LabCommand.init) {
-            execv(Program.lab, CommandLine.unsafeArgv)
-            let reason = String(cString: strerror(errno))
-            CommandFailure(
-                .unavailable, "sunny \(command) needs the program sunny-lab: \(reason)",
-                at: Program.lab, remedy: "put it beside sunny; make build builds both"
-            ).end()
+            LabProgram.execute(for: command.rawValue).end()
         }
         // The completions and the manual have the laboratory's commands where it is installed.
         let describing = ["--generate-completion-script", "--experimental-dump-help"]
         if let word = words.first, describing.contains(where: { word.hasPrefix($0) }) {
-            execv(Program.lab, CommandLine.unsafeArgv)
+            _ = LabProgram.execute(for: word)
         }
         runCommand()
     }

@@ -8,7 +8,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-// Written by `make`; a build without it does not know its commit.
+// Written by `make`; a build without it knows neither its release nor its commit.
 #if __has_include("build.h")
 #include "build.h"
 #else
@@ -16,7 +16,12 @@
 #define SUNNY_DATE "unknown"
 #define SUNNY_SWIFT "unknown"
 #endif
+// Also for a build.h that an older checkout has left.
+#ifndef SUNNY_RELEASE
+#define SUNNY_RELEASE "unknown"
+#endif
 
+const char *sunny_build_release(void) { return SUNNY_RELEASE; }
 const char *sunny_build_commit(void) { return SUNNY_COMMIT; }
 const char *sunny_build_date(void) { return SUNNY_DATE; }
 const char *sunny_build_swift(void) { return SUNNY_SWIFT; }

@@ -7,8 +7,8 @@ import StateStore
 
 /// A program's version, its build, and the versions of its formats.
 package struct VersionReport: Encodable, CustomStringConvertible {
-    /// The name of the next release.
-    package let version = "0.1.0"
+    /// The number in the file `VERSION`; `unknown` for a build without `make`.
+    package let version: String
     /// The commit and its date; `unknown` for a build without them.
     package let commit = String(cString: sunny_build_commit())
     let date = String(cString: sunny_build_date())
@@ -19,7 +19,7 @@ package struct VersionReport: Encodable, CustomStringConvertible {
     let stateSchema = StateStoreSchema.versionSupported
     let peerFrame = Int(PeerFrame.version)
 
-    package init() {}
+    package init() { version = String(cString: sunny_build_release()) }
 
     package var description: String {
         """

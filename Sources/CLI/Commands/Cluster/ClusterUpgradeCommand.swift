@@ -10,7 +10,7 @@ struct ClusterUpgradeCommand: ParsableCommand {
         abstract: "Bring node after node to this release, and go back if it does harm.",
         discussion: """
             EXAMPLE:
-              sunny cluster upgrade --install './install 0.2.0' --revert './install 0.1.0'
+              sunny cluster upgrade --install './install 0.4.0' --revert './install 0.3.0'
               sunny cluster upgrade --confirm
 
             Run the new release's sunny. Your commands get the node in $SUNNY_NODE and \

@@ -31,8 +31,9 @@ int sunny_start_confined(char *const *arguments, const int *streams, unsigned lo
 /// The descriptor of a new file in memory, or -1.
 int sunny_open_memory_file(void);
 
-/// The commit that this program was built from, its date, and the compiler's version; `unknown`
+/// This program's release, its commit with the date, and the compiler's version; `unknown`
 /// where the build did not say so. Functions, so that a new commit compiles only one file anew.
+const char *sunny_build_release(void);
 const char *sunny_build_commit(void);
 const char *sunny_build_date(void);
 const char *sunny_build_swift(void);
