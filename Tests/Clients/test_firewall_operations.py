@@ -111,7 +111,7 @@ def test_the_console_shows_a_touched_decoy_and_lifts_the_ban(cluster: SiteCluste
     ):
         page.goto(console.invite())
         page.get_by_role("link", name="Firewall").click()
-        expect(page.get_by_text(f"last from {address}. Its place: {SCRIPT}")).to_be_visible()
+        expect(page.get_by_text(f"last from {address}. Planted in: {SCRIPT}")).to_be_visible()
         page.get_by_label("Address or refusal").fill(refusal)
         page.keyboard.press("Enter")
         expect(page.locator("dl.facts")).to_contain_text("banned for: decoy")

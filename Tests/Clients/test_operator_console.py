@@ -161,7 +161,7 @@ def test_every_page_shows_the_cluster(browser: Browser, cluster: Cluster, consol
             led = [group for group, leader in leaders(cluster).items() if leader == node]
             numbers = [group.split()[1] for group in led if group.startswith("shard")]
             expect(tile(page, node).locator(".cell.leader")).to_have_text(numbers)
-            expect(tile(page, node)).to_contain_text(re.compile("requests/s.*clock right"))
+            expect(tile(page, node)).to_contain_text(re.compile("requests/s.*clock in sync"))
         inspect(page, "operator-map")
 
         page.keyboard.type("gn")
@@ -452,7 +452,7 @@ def test_a_payment_is_found_and_its_link_has_an_approval_rate(
         inspect(page, "operator-payments")
         expect(find(held["latest_charge"])).to_have_text(held["id"])
         find("Maya")
-        expect(page.get_by_text("This is not something to search by")).to_be_visible()
+        expect(page.get_by_text("Payments cannot be searched by this text")).to_be_visible()
         find("7")
         expect(page.get_by_text("No such payment")).to_be_visible()
         expect(find(f"order={SCRIPT}")).to_have_text(paid["id"])
@@ -542,7 +542,9 @@ def test_a_drain_does_what_its_plan_says(page: Page, session: Session, cluster: 
 
     go(page, "Nodes")
     button(page, "Undrain us-1").click()
-    expect(dialog.get_by_role("row", name="Links of us")).to_contain_text("Goes home")
+    expect(dialog.get_by_role("row", name="Links of us")).to_contain_text(
+        "Returns to its home region"
+    )
     button(dialog, "Undrain").click()
     expect(dialog).to_contain_text("us-1 may lead again")
     assert requests_logged(cluster)[len(logged) :] == [

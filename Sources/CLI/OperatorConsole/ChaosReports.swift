@@ -62,7 +62,7 @@ final class ChaosReports: Sendable {
         guard list().files.contains(where: { $0.name == name }),
             let bytes = Files.read("\(folder)/\(name)")
         else {
-            throw ConsoleRefusal(404, "there is no such report", remedy: "choose one of the list")
+            throw ConsoleRefusal(404, "there is no such report", remedy: "choose one from the list")
         }
         return bytes
     }

@@ -91,7 +91,8 @@ final class ChaosRuns: Sendable {
     /// `ScenarioOption` also reads paths, which the page may not name.
     private func known(_ name: String) throws -> String {
         guard try option.names().contains(name), !name.hasSuffix(".yaml") else {
-            throw ConsoleRefusal(404, "there is no such scenario", remedy: "choose one of the list")
+            throw ConsoleRefusal(
+                404, "there is no such scenario", remedy: "choose one from the list")
         }
         return name
     }

@@ -157,8 +157,8 @@ final class ClusterWatch: Sendable {
         }
         guard let source = Self.best(of: there) else {
             throw CommandFailure(
-                .unavailable, "no named node of this jurisdiction answers",
-                remedy: "name one: sunny console --admin ADDRESS")
+                .unavailable, "none of the console's nodes in this jurisdiction answers",
+                remedy: "add a node of that jurisdiction: sunny console --admin ADDRESS")
         }
         return source
     }

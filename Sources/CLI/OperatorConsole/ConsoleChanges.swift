@@ -18,6 +18,8 @@ final class ConsoleChanges: Sendable {
         enum Kind: String, Decodable {
             case drain, undrain, transfer, split, lift, rollback, skip
             case endBreak = "end_break"
+            case setSchedule = "set_schedule"
+            case revokeKey = "revoke_key"
             case setFeature = "set_feature"
             case unsetFeature = "unset_feature"
             case drainLink = "drain_link"
@@ -33,6 +35,9 @@ final class ConsoleChanges: Sendable {
         let flag: String?
         let value: String?
         let merchant: String?
+        let mode: String?
+        /// The number of a merchant's key.
+        let key: Int?
         /// Of a break, or the account of a skip.
         let id: String?
         let action: String?
@@ -69,6 +74,15 @@ final class ConsoleChanges: Sendable {
             case .skip:
                 guard let id, let value else { return nil }
                 return AdminTarget(.skip, SkipInput(account: id, through: value))
+            case .setSchedule:
+                guard let merchant, let mode, let value else { return nil }
+                let input = PayoutPlanInput(
+                    merchant: merchant, mode: mode, schedule: value, account: nil, holder: nil,
+                    currency: nil)
+                return AdminTarget(.plan, input)
+            case .revokeKey:
+                guard let merchant, let key else { return nil }
+                return AdminTarget(.revoke, KeyRevocationInput(merchant: merchant, number: key))
             case .rollback: return AdminTarget(.rollback, ReleaseInput())
             case .lift: return address.map { AdminTarget(.lift, BanInput(address: $0)) }
             case .drainLink, .undrainLink:
@@ -183,11 +197,12 @@ final class ConsoleChanges: Sendable {
         let answer = try? AdminReader(as: signer).get(target.plan, from: address, seconds: 15)
         guard answer?.status != 404 else {
             throw ConsoleRefusal(
-                409, "the node runs an older release, which makes no plans",
-                remedy: "use sunny cluster or sunny links until it is upgraded")
+                409, "the node runs an older release, which cannot preview changes",
+                remedy: "make the change on the command line until the node is upgraded")
         }
         guard let plan = answer.flatMap({ JSON.decode(PlanPage.self, $0.body) }) else {
-            throw ConsoleRefusal(503, "the node gave no plan", remedy: "try again")
+            throw ConsoleRefusal(
+                503, "the node did not send a preview of the change", remedy: "try again")
         }
         return plan
     }

@@ -80,20 +80,21 @@ struct ConsoleLog: Sendable {
             let authorities = try? CredentialFiles.authorities(in: folder.files.authorities)
         else {
             throw ConsoleRefusal(
-                403, "the check needs the authority of operators", remedy: OperatorFolder.remedy)
+                403, "verifying the log needs the operators' CA certificate",
+                remedy: OperatorFolder.remedy)
         }
         let address = try watch.node().address
         let log = try AuditPage.whole { try read("after=\($0)", for: .operators, at: address) }
         guard log.hasChain else {
             throw ConsoleRefusal(
-                403, "the check needs a valid certificate", remedy: OperatorFolder.remedy)
+                403, "verifying the log needs a valid certificate", remedy: OperatorFolder.remedy)
         }
         let path = folder.path + "/audit-head.json"
         let head = Files.read(path).flatMap { JSON.decode(AuditHead.self, $0) }
         guard head != nil || !Files.exists(path) else {
             throw ConsoleRefusal(
-                409, "\(path) is not what an earlier check wrote",
-                remedy: "put back a copy of it, or remove it to begin anew")
+                409, "the checkpoint of the last verification is damaged: \(path)",
+                remedy: "restore the file from a copy, or delete it to verify without a checkpoint")
         }
         return Check(
             lineCount: log.lines.count,

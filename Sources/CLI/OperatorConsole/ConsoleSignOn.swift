@@ -146,7 +146,7 @@ struct ConsolePerson: Encodable, Sendable {
         guard Role.allCases.drop(while: { $0 != needed }).contains(role) else {
             throw ConsoleRefusal(
                 403, "the role \(role) may not do this",
-                remedy: "it needs \(needed), which a group at your provider gives")
+                remedy: "ask for a group with the role \(needed) at your identity provider")
         }
     }
 }

@@ -73,7 +73,8 @@ struct ConsoleSite: Sendable {
         return request.header("Origin").map { $0 == "http://\(host)" } ?? (request.method == "GET")
     }
 
-    private static let notFound = ConsoleRefusal(404, "no such page", remedy: "begin at /")
+    private static let upgradeRemedy = "check that the node runs this release"
+    private static let notFound = ConsoleRefusal(404, "no such page", remedy: "open the map at /")
 
     private static func file(_ request: LocalSite.Request) -> LocalSite.Answer {
         guard request.method == "GET" else { return .refusal(notFound) }
@@ -165,7 +166,10 @@ struct ConsoleSite: Sendable {
         case ("GET", "/api/firewall"): return .json(bytes: try firewall(request.parameters))
         case ("GET", "/api/compliance"): return .json(bytes: try compliance(request.parameters))
         case ("GET", "/api/features"): return .json(bytes: try features(request.parameters))
-        case ("GET", "/api/breaks"): return .json(bytes: try adminPage("settlement?breaks=open"))
+        case ("GET", let path) where Self.merchantPages.contains(path):
+            return .json(bytes: try merchantPage(request))
+        case ("GET", "/api/breaks"):
+            return .json(bytes: try adminPage("settlement", query: "breaks=open"))
         case ("GET", "/api/restore"): return .json(bytes: try adminPage("restore"))
         case ("GET", "/api/release"): return .json(bytes: try adminPage("release"))
         case ("GET", "/api/edges"): return .json(bytes: try adminPage("edges"))
@@ -192,6 +196,7 @@ struct ConsoleSite: Sendable {
     private static func role(for request: LocalSite.Request) -> ConsolePerson.Role {
         switch (request.method, request.path) {
         case (_, "/api/payments"), (_, "/api/chart"), (_, "/api/breaks"): .support
+        case (_, let path) where merchantPages.contains(path): .support
         // Pages that a node shows only to operators name people.
         case (_, "/api/compliance")
         where !AdminRoutes.isOpen(page: request.parameters["page"] ?? ""):
@@ -207,7 +212,7 @@ struct ConsoleSite: Sendable {
             "/admin/firewall?" + query, from: watch.node().address, seconds: 15)
         guard let answer, answer.status == 200 else {
             throw ConsoleRefusal(
-                503, "the node does not show its firewall", remedy: "does it run this release?")
+                503, "the node did not send the firewall's state", remedy: Self.upgradeRemedy)
         }
         return answer.body
     }
@@ -218,7 +223,7 @@ struct ConsoleSite: Sendable {
             "/admin/features?" + query, from: watch.node().address, seconds: 15)
         guard let answer, answer.status == 200 else {
             throw ConsoleRefusal(
-                503, "the node shows no feature flags", remedy: "does it run this release?")
+                503, "the node did not send the feature flags", remedy: Self.upgradeRemedy)
         }
         return answer.body
     }
@@ -232,12 +237,24 @@ struct ConsoleSite: Sendable {
         return try adminPage(page)
     }
 
-    private func adminPage(_ page: String) throws -> [UInt8] {
-        let answer = try reader.get("/admin/" + page, from: watch.node().address, seconds: 30)
+    /// Each is the node's admin page of the same name.
+    private static let merchantPages = [
+        "/api/merchant-list", "/api/payout-list", "/api/payout-overview", "/api/payout-plan",
+    ]
+
+    private func merchantPage(_ request: LocalSite.Request) throws -> [UInt8] {
+        let names = ["search", "after", "merchant", "mode", "only"]
+        let query = PercentCoding.query(names.map { ($0, request.parameters[$0]) })
+        return try adminPage("\(request.path.dropFirst("/api/".count))", query: query)
+    }
+
+    private func adminPage(_ page: String, query: String = "") throws -> [UInt8] {
+        let path = "/admin/" + page + (query.isEmpty ? "" : "?" + query)
+        let answer = try reader.get(path, from: watch.node().address, seconds: 30)
         guard let answer, answer.status == 200 else {
             throw ConsoleRefusal(
-                503, "the node does not show \(page) now",
-                remedy: "has every shard a leader, and does the node run this release?")
+                503, "the node did not send the page \(page)",
+                remedy: "check that every shard has a leader, and that the node runs this release")
         }
         return answer.body
     }
@@ -251,7 +268,7 @@ struct ConsoleSite: Sendable {
         let answer = try reader.get("/admin/chart?" + query, from: node.address, seconds: 90)
         guard let answer, answer.status == 200 else {
             throw ConsoleRefusal(
-                503, "the node draws no chart", remedy: "does it run this release?")
+                503, "the node did not send the chart", remedy: Self.upgradeRemedy)
         }
         if let message = JSON.decode([String: String].self, answer.body)?["error"] {
             throw ConsoleRefusal(400, "the chart was not drawn", remedy: message)
@@ -260,7 +277,7 @@ struct ConsoleSite: Sendable {
     }
 
     private static let readOnly = ConsoleRefusal(
-        403, "this console only shows", remedy: "start it without --read-only")
+        403, "this console is read-only", remedy: "start it without --read-only")
 
     private func signing() throws -> ConsoleChanges {
         guard !isReadOnly else { throw Self.readOnly }

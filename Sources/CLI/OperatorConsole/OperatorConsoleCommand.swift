@@ -65,7 +65,7 @@ package struct OperatorConsoleCommand: ParsableCommand {
             role: .site(LocalSite { await site.answer($0) }),
             logger: LineLog.logger("console", .text)
         ) { address in
-            let rights = site.operatorName.map { "as \($0)" } ?? "without the right to change it"
+            let rights = site.operatorName.map { "as \($0)" } ?? "read-only"
             Console.complain("The console of \(page.cluster), \(rights). Ctrl-C ends it.")
             site.access.listen(at: address)
             guard let signOn else { return Self.invite(site) }
@@ -98,7 +98,7 @@ package struct OperatorConsoleCommand: ParsableCommand {
 
     private static func invite(_ site: ConsoleSite) {
         guard site.signOn == nil, let address = site.access.invite() else { return }
-        Console.complain("Open this address, which works once. Enter prints another.")
+        Console.complain("Open this address to sign in. It works once: press Enter for another.")
         Console.print(address)
     }
 

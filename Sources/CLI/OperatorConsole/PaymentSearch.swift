@@ -20,7 +20,7 @@ struct PaymentSearch: Decodable {
     func find(by watch: ClusterWatch, _ reader: AdminReader) throws -> PaymentStories {
         guard let parameter, text.utf8.count <= Self.byteCountMax else {
             throw ConsoleRefusal(
-                400, "this is not something to search by",
+                400, "payments cannot be searched by this text",
                 remedy: "enter an id such as pi_…, an amount such as 1099, or metadata as order=17")
         }
         let path = "/admin/payment?" + PercentCoding.query([(parameter, text)])

@@ -40,9 +40,11 @@ package struct PayoutPlanPage: Codable, Sendable {
     package init?(_ node: Node, _ parameters: [String: String]) async {
         guard let merchant = MerchantID(parameters["merchant"] ?? "") else { return nil }
         let owner = MerchantMode(merchant: merchant, isLive: parameters["mode"] == "live")
-        guard
-            let plan = try? await MoneyOperations(node).plan(of: owner)
-        else { return nil }
+        await self.init(node, of: owner)
+    }
+
+    init?(_ node: Node, of owner: MerchantMode) async {
+        guard let plan = try? await MoneyOperations(node).plan(of: owner) else { return nil }
         self.init(plan)
         hasBank = MoneyOperations(node).sources.contains { $0.isBank && $0.isLive == owner.isLive }
         do throws(MoneyObstacle) {
@@ -116,5 +118,20 @@ package struct PayoutPlanInput: AdminInput {
         }
         let texts = plans.map { ChangeAnswer(json: PayoutPlanPage($0)).line }
         return ChangeAnswer(texts[1], logged: texts.joined(separator: " -> "))
+    }
+
+    /// Only a change of the schedule has a plan.
+    package func plan(_ action: Action, on node: Node) async -> PlanPage? {
+        guard account == nil, let wanted = PayoutPlan.Schedule(rawValue: schedule ?? "") else {
+            return nil
+        }
+        guard let now = await PayoutPlanPage(node, ["merchant": merchant, "mode": mode ?? "test"])
+        else { return PlanPage(refusal: "there is no such merchant, or its shard does not answer") }
+        guard now.schedule != wanted.rawValue else {
+            return PlanPage(refusal: "the schedule is \(now.schedule) already")
+        }
+        var plan = PlanPage()
+        plan.warnings = ["the schedule changes from \(now.schedule) to \(wanted.rawValue)"]
+        return plan
     }
 }

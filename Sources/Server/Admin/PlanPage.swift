@@ -46,7 +46,7 @@ package struct PlanPage: Codable, Hashable, Sendable {
     package init(_ node: Node, _ parameters: [String: String]) async {
         let change = AdminRoutes.changes.first { $0.path == parameters["change"] }
         do throws(AdminError) {
-            let others = "there are plans for drain, lift, resume, split, transfer and undrain"
+            let others = "this change has no plan"
             self = try await change?.plan(parameters, node) ?? PlanPage(refusal: others)
         } catch {
             self = PlanPage(refusal: error.text)

@@ -29,11 +29,11 @@ extension Node {
 
     /// A list from its beginning or from behind an object, newest first.
     package func records(
-        _ kind: RecordKind, of merchant: MerchantID, after start: IdentifierStem? = nil,
-        count: Int = .max
+        _ kind: RecordKind, of merchant: MerchantID, isLive: Bool = false,
+        after start: IdentifierStem? = nil, count: Int = .max
     ) async -> [MerchantRecord]? {
         var found: [MerchantRecord] = []
-        let asker = MerchantAsker(merchant: merchant, isLive: false)
+        let asker = MerchantAsker(merchant: merchant, isLive: isLive)
         while found.count < count {
             let page = ObjectPage(
                 kind: .all(kind), limit: min(100, count - found.count),

@@ -12,9 +12,11 @@ import { FirewallPage } from "./FirewallPage";
 import { LinksPage } from "./LinksPage";
 import { LogPage } from "./LogPage";
 import { MapPage } from "./MapPage";
+import { MerchantPage, MerchantsPage } from "./MerchantsPage";
 import { NodePage, NodesPage } from "./NodesPage";
 import { ConsoleContext } from "./parts";
 import { PaymentPage, PaymentsPage } from "./PaymentsPage";
+import { PayoutsPage } from "./PayoutsPage";
 import { ReleasesPage } from "./ReleasesPage";
 import { ReportPage, ReportsPage } from "./ReportsPage";
 import { ScenarioPage, ScenariosPage } from "./ScenariosPage";
@@ -29,7 +31,9 @@ const NAVIGATION: NavigationGroup[] = [
       { to: "/nodes", label: "Nodes", key: "n" },
       { to: "/shards", label: "Shards", key: "s" },
       { to: "/links", label: "Acquirer links", key: "a" },
+      { to: "/merchants", label: "Merchants", key: "t" },
       { to: "/payments", label: "Payments", key: "p" },
+      { to: "/payouts", label: "Payouts", key: "y" },
       { to: "/breaks", label: "Breaks", key: "b" },
       { to: "/charts", label: "Charts", key: "z" },
       { to: "/firewall", label: "Firewall", key: "f" },
@@ -48,6 +52,9 @@ const NAVIGATION: NavigationGroup[] = [
   },
 ];
 
+/** The role viewer may not read these. */
+const SUPPORT_PAGES = ["/merchants", "/payments", "/payouts", "/breaks", "/charts"];
+
 type LivePage = (props: { cluster: Cluster; history: History }) => JSX.Element;
 
 const LIVE_PAGES: Record<string, LivePage> = {
@@ -63,6 +70,9 @@ const LIVE_PAGES: Record<string, LivePage> = {
 const OTHER_PAGES: Record<string, () => JSX.Element> = {
   "/payments": PaymentsPage,
   "/payments/one": PaymentPage,
+  "/merchants": MerchantsPage,
+  "/merchants/one": MerchantPage,
+  "/payouts": PayoutsPage,
   "/breaks": BreaksPage,
   "/releases": ReleasesPage,
   "/firewall": FirewallPage,
@@ -91,7 +101,7 @@ function Live(props: { page: LivePage; view: Polled<View>; history: History }): 
       {!view.is_reached && (
         <Notice tone="bad">
           <strong>No node answers</strong> at {view.addresses.join(", ")}.{" "}
-          {view.map && `This is how it was ${age(view)} ago. `}
+          {view.map && `The state below is from ${age(view)} ago. `}
           Start one of them, or name more nodes: <code>sunny console --admin …</code>
         </Notice>
       )}
@@ -134,7 +144,7 @@ export function App({ identity }: { identity: Identity }): JSX.Element {
   const navigation = useMemo(() => NAVIGATION.map((group) => ({
     ...group,
     items: group.items.filter(({ to }) =>
-      !["/payments", "/breaks", "/charts"].includes(to) || identity.person?.role !== "viewer"),
+      !SUPPORT_PAGES.includes(to) || identity.person?.role !== "viewer"),
   })), [identity]);
   return (
     <ConsoleContext.Provider value={context}>

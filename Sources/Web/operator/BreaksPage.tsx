@@ -23,19 +23,19 @@ interface Break {
 }
 
 export const ACTIONS: Record<string, readonly [verb: string, effect: string]> = {
-  adopt: ["Give to a merchant", "A restore has lost it. It becomes that merchant’s payment."],
+  adopt: ["Give to a merchant", "Records a charge that a restore lost as the merchant’s payment."],
   refund: ["Refund the double", "Ask the merchant first: two equal charges may be two purchases."],
-  book: ["Book to a payment", "The line counts as if it had named the payment."],
-  charge: ["Charge the merchant", "Its balance bears the difference, or gains it."],
-  "write-off": ["Write off", "The gateway bears the difference, or keeps it."],
-  elsewhere: ["Settle elsewhere", "Another acquirer has paid it, and it becomes available."],
-  fail: ["Fail", "Ask the processor or the bank first: it counts as never made."],
-  resend: ["Send again", "Ask first whether they have it: it may otherwise be paid twice."],
-  return: ["Return", "The payer’s money is sent back again."],
-  repaid: ["Mark as repaid", "You have paid the payer by hand."],
-  correct: ["Correct", "The merchant bears its share of the dispute."],
-  skip: ["Skip", "Its lines are never read, and their payments stay pending."],
-  resolve: ["Resolve", "It is closed, and no money moves."],
+  book: ["Book to a payment", "Books the settlement line to the payment that you name."],
+  charge: ["Charge the merchant", "Debits or credits the difference to the merchant’s balance."],
+  "write-off": ["Write off", "Books the difference as the gateway’s own loss or gain."],
+  elsewhere: ["Settle elsewhere", "Makes the money available: another acquirer has paid it."],
+  fail: ["Fail", "Marks the operation as never made. Ask the processor or the bank first."],
+  resend: ["Send again", "Ask the bank or processor first: if it has the order, it may pay twice."],
+  return: ["Return", "Tries again to send the money back to the payer."],
+  repaid: ["Mark as repaid", "Records that you have repaid the payer outside Sunny."],
+  correct: ["Correct", "Books the merchant’s share of the dispute to its balance."],
+  skip: ["Skip", "Skips the file or batch for good. Its payments stay pending."],
+  resolve: ["Resolve", "Closes the break. No money moves."],
 };
 
 /** Asks every shard. */
@@ -81,19 +81,19 @@ function EndDialog({ found, onClose }: { found: Break; onClose: () => void }): J
           <Field label="Merchant" name="merchant" placeholder="acct_…" required />
         )}
         {action === "charge" && (
-          <Field label="Merchant" name="merchant" hint="Empty for that of the break’s payment." />
+          <Field label="Merchant" name="merchant" hint="Leave empty for the payment’s merchant." />
         )}
         {asksAmount && (
           <>
             <Field
               label="Amount" name="amount" type="number" required
-              hint="The minor units that came; negative if they left."
+              hint="In minor units: positive for money received, negative for money paid."
             />
             <Field label="Currency" name="currency" maxLength={3} required />
           </>
         )}
         {action === "skip"
-          ? <Field label="Last batch or file not to read" name="through" required />
+          ? <Field label="Skip through this batch or file" name="through" required />
           : <Field label="Note" name="note" hint="For the audit log." maxLength={100} required />}
         <DialogActions>
           <Button onClick={onClose}>Cancel</Button>
@@ -157,7 +157,7 @@ export function BreaksPage(): JSX.Element {
     { title: "Amount", end: true, cell: amountOf },
     { title: "Age", from: "desk", cell: ({ age_seconds }) => formatDuration(age_seconds * 1000) },
     {
-      title: "Ends by",
+      title: "Possible actions",
       from: "desk",
       cell: ({ actions = [] }) => <div className="break-text">{actions.join(", ")}</div>,
     },
@@ -173,7 +173,7 @@ export function BreaksPage(): JSX.Element {
   return (
     <Page
       title="Breaks"
-      lead="Disagreements with processors, acquirers and banks, the oldest first."
+      lead="Reconciliation differences with processors, acquirers and banks, the oldest first."
     >
       <WindowOfDoubt />
       <Card>

@@ -9,7 +9,7 @@ import { scopeOf } from "./FeaturesPage";
 import { ConsoleContext } from "./parts";
 import { PlanView } from "./PlanView";
 import { Change, ClusterMap, Offer, Outcome } from "./types";
-import { sentence } from "./words";
+import { SCHEDULES, sentence } from "./words";
 
 function describe(change: Change): { title: string; verb: string; lead: string; done: string } {
   switch (change.kind) {
@@ -17,14 +17,14 @@ function describe(change: Change): { title: string; verb: string; lead: string; 
       return {
         title: `Drain ${change.node}`,
         verb: "Drain",
-        lead: "It hands over what it leads, keeps its replicas, and still takes requests.",
+        lead: "Other nodes take over as leaders. The node keeps its replicas and serves requests.",
         done: `${change.node} is drained. Its leaders move within seconds.`,
       };
     case "undrain":
       return {
         title: `Undrain ${change.node}`,
         verb: "Undrain",
-        lead: "It may lead again.",
+        lead: "The node can become a leader again.",
         done: `${change.node} may lead again.`,
       };
     case "transfer":
@@ -52,7 +52,7 @@ function describe(change: Change): { title: string; verb: string; lead: string; 
       return {
         title: `Remove a rule of ${change.flag}`,
         verb: "Remove",
-        lead: `The next wider rule decides for ${scopeOf(change)}. Without one the feature is on.`,
+        lead: `The next broader rule applies to ${scopeOf(change)}. With none, the feature is on.`,
         done: `${change.flag} has no rule for ${scopeOf(change)}.`,
       };
     case "end_break":
@@ -60,32 +60,46 @@ function describe(change: Change): { title: string; verb: string; lead: string; 
       const [verb, lead] = ACTIONS[change.kind === "skip" ? "skip" : change.action] ?? ["End", ""];
       return { title: `${verb}: ${change.id}`, verb, lead, done: `${change.id} is decided.` };
     }
+    case "set_schedule":
+      return {
+        title: "Change the payout schedule",
+        verb: "Change",
+        lead: `For ${change.merchant}, in ${change.mode} mode. Existing payouts do not change.`,
+        done: `The merchant’s payouts in ${change.mode} mode are ${change.value}.`,
+      };
+    case "revoke_key":
+      return {
+        title: `Revoke key ${change.key}`,
+        verb: "Revoke",
+        lead: `This key of ${change.merchant} stops working at once. You cannot undo this.`,
+        done: `Key ${change.key} is revoked.`,
+      };
     case "rollback":
       return {
         title: "Roll back to blue",
         verb: "Roll back",
-        lead: "Blue takes all shards and links back, with every payment. Green stays.",
+        lead: "All shards and links move back to the blue nodes. No payment is lost.",
         done: "Blue is taking the shards back.",
       };
     case "lift":
       return {
         title: `Lift the ban of ${change.address}`,
         verb: "Lift",
-        lead: "All nodes forget its score. Rules still apply, and new offences count again.",
+        lead: "Resets the address’s score on all nodes. Rules still apply. It can be banned again.",
         done: `The ban of ${change.address} is lifted.`,
       };
     case "drain_link":
       return {
         title: `Drain ${change.link} in ${change.region}`,
         verb: "Drain",
-        lead: "It takes no new payments. Captures, refunds and reversals still go there.",
+        lead: "The link gets no new payments. Captures, refunds and reversals still use it.",
         done: `${change.link} takes no new payments in ${change.region}.`,
       };
     case "undrain_link":
       return {
         title: `Undrain ${change.link} in ${change.region}`,
         verb: "Undrain",
-        lead: "It may take new payments again.",
+        lead: "The link gets new payments again.",
         done: `${change.link} may take payments again in ${change.region}.`,
       };
   }
@@ -106,7 +120,7 @@ function Result({ outcome, done }: { outcome: Outcome; done: string }): JSX.Elem
     case "unknown":
       return (
         <Notice tone="warn">
-          <strong>The outcome is not known.</strong> {text} Look at the map before you try again.
+          <strong>The outcome is not known.</strong> {text} Check the audit log before you retry.
         </Notice>
       );
     case "outdated":
@@ -142,6 +156,11 @@ export function ChangeDialog({ change: first, map, onSent, onClose }: Props): JS
     onSent();
   };
 
+  const revise = (revised: Change): void => {
+    setOutcome(undefined);
+    setChange(revised);
+  };
+
   const targets = change.kind === "transfer" && map?.shards[change.shard]?.replicas
     .filter(({ node, state }) => state !== "leader" || node === change.node);
   return (
@@ -153,10 +172,16 @@ export function ChangeDialog({ change: first, map, onSent, onClose }: Props): JS
           options={targets.map(({ node }) => [node, node])}
           value={change.node}
           disabled={isSending}
-          onChange={({ target }) => {
-            setOutcome(undefined);
-            setChange({ ...change, node: target.value });
-          }}
+          onChange={({ target }) => revise({ ...change, node: target.value })}
+        />
+      )}
+      {!isOver && change.kind === "set_schedule" && (
+        <Select
+          label="New schedule"
+          options={Object.entries(SCHEDULES)}
+          value={change.value}
+          disabled={isSending}
+          onChange={({ target }) => revise({ ...change, value: target.value })}
         />
       )}
       {outcome && <Result outcome={outcome} done={done} />}

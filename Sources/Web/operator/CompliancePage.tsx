@@ -17,7 +17,7 @@ export function CompliancePage(): JSX.Element {
   const isViewer = useContext(ConsoleContext).identity.person?.role === "viewer";
   const shown = isViewer ? [AssessmentsSection] : SECTIONS;
   return (
-    <Page title="Compliance" lead="Changes and evidence are made with sunny compliance.">
+    <Page title="Compliance" lead="To make changes or collect evidence, run sunny compliance.">
       {shown.map((Section, place) => <Section key={place} />)}
     </Page>
   );

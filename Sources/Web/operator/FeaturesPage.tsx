@@ -118,7 +118,7 @@ function Verdicts({ merchant }: { merchant: string }): JSX.Element {
   const polled = useFlags(`features?merchant=${encodeURIComponent(merchant)}`);
   const show = (flags: Flag[]): JSX.Element => flags[0]?.verdict
     ? <Table label="Its flags" columns={VERDICTS} rows={flags} rowKey={({ name }) => name} />
-    : <Notice tone="warn">This is no merchant’s id.</Notice>;
+    : <Notice tone="warn">Enter a merchant’s id, such as acct_….</Notice>;
   return <Loaded from={polled}>{show}</Loaded>;
 }
 
@@ -149,7 +149,7 @@ export function FeaturesPage({ cluster }: { cluster: Cluster }): JSX.Element {
   return (
     <Page
       title="Feature flags"
-      lead="The narrowest rule decides. Raising a percentage only adds merchants."
+      lead="The most specific rule applies. Raising a percentage turns no merchant off."
     >
       <Loaded from={polled}>{show}</Loaded>
     </Page>

@@ -70,14 +70,14 @@ function Answer({ text }: { text: string }): JSX.Element {
   const found = usePolling(path, (signal) => get<Found>(path, signal), PAUSE_MS);
   const show = ({ address, refusal }: Found): JSX.Element => {
     if (address) return <List title="Found" columns={ADDRESSES} rows={[address]} />;
-    if (!refusal) return <Notice tone="warn">This is no address, and no id of a refusal.</Notice>;
+    if (!refusal) return <Notice tone="warn">Enter an IP address or a refusal’s id.</Notice>;
     return (
       <Card title="Found">
         <Facts
           facts={[
             ["Reason", capital(refusal.reason)],
             ["Action", refusal.at && capital(refusal.action)],
-            ["When", refusal.at ? <Time at={refusal.at} /> : "No node remembers the request"],
+            ["When", refusal.at ? <Time at={refusal.at} /> : "The request is no longer stored"],
             ["Node", refusal.node],
             ["Address", refusal.address],
             ["Request", refusal.request],
@@ -126,24 +126,25 @@ function Summary(wall: Firewall): JSX.Element {
     <>
       {wall.decoys.filter(({ touches }) => touches > 0).map(({ id, kind, place, last_address }) => (
         <Notice key={id} tone="bad">
-          <strong>A decoy {kind} was used</strong>, last from {last_address}. Its place: {place}
+          <strong>A decoy {kind} was used</strong>, last from {last_address}. Planted in: {place}
         </Notice>
       ))}
       {wall.mode !== "block" && (
         <Notice tone="warn">
-          Rules, bans and the Core Rule Set refuse nothing until{" "}
+          Rules, bans and the Core Rule Set block no requests. To enforce them, run{" "}
           <code>sunny firewall mode block</code>.
         </Notice>
       )}
       {wall.silent_nodes.length > 0 && (
         <Notice tone="warn">
-          Not counted, as down or of an older release: {wall.silent_nodes.join(", ")}.
+          The counts omit nodes that are down or run an older release:{" "}
+          {wall.silent_nodes.join(", ")}.
         </Notice>
       )}
       <Stats>
         <Stat label="Refused" value={sum("refused")} />
         <Stat label="Only reported" value={sum("reported")} />
-        <Stat label="Beyond a limit" value={sum("limited")} />
+        <Stat label="Rate limited" value={sum("limited")} />
         <Stat
           label="Banned addresses"
           value={formatCount(wall.banned_count)}
@@ -166,8 +167,8 @@ function Traffic({ addresses, refusals, unusual, heaviest }: Firewall): JSX.Elem
           { title: "Merchant", cell: ({ merchant, mode }) => `${merchant}, ${mode}` },
           { title: "Route", from: "tablet", cell: ({ route }) => code(route) },
           { title: "Node", from: "tablet", cell: ({ node }) => node },
-          figure("A minute", "requests"),
-          figure("Usually", "baseline"),
+          figure("Requests a minute", "requests"),
+          figure("Baseline", "baseline"),
         ]}
       />
       <List
@@ -248,7 +249,7 @@ export function FirewallPage(): JSX.Element {
     <Page
       title="Firewall"
       badge={polled.data && <StateBadge state={MODES[polled.data.mode]} />}
-      lead="Each node counts from its start. A valid secret key passes a ban of its address."
+      lead="Counts reset when a node restarts. Bans do not block requests with a valid secret key."
     >
       <Loaded from={polled}>{show}</Loaded>
     </Page>

@@ -57,12 +57,12 @@ export function LinksPage({ cluster }: { cluster: Cluster }): JSX.Element {
     <Page
       title="Acquirer links"
       lead={"A new payment takes the first link of its region and mode that is up. "
-        + "An open breaker keeps payments from a link that fails."}
+        + "A circuit breaker opens when a link fails, and stops new payments to it."}
     >
       {unknown.length > 0 && (
         <Notice tone="warn">
-          The links of {unknown.join(", ")} are not known: an owner does not answer. Links get an
-          owner when a majority of their nodes runs.
+          The links of {unknown.join(", ")} are unknown: the node that runs them does not answer.
+          Start a majority of that region’s nodes.
         </Notice>
       )}
       <Card>
@@ -73,15 +73,16 @@ export function LinksPage({ cluster }: { cluster: Cluster }): JSX.Element {
           rowKey={({ region, name }) => `${region} ${name}`}
           empty={
             <Empty title="No links are known">
-              They are in the nodes’ files, and show here once their owner answers.
+              Links are set in the configuration file. They show when the node that runs them
+              answers.
             </Empty>
           }
         />
       </Card>
       <Card
         title="Approvals"
-        lead={"Attempts to pay in all regions, in the last hour. The first reading counts all "
-          + "since each node’s start, and one after a pause all since the console last read."}
+        lead={"Payment attempts of the last hour, in all regions. For an hour after the console "
+          + "starts or resumes, the counts include older attempts."}
       >
         <Table
           label="Approvals"

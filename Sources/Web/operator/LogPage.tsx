@@ -47,15 +47,15 @@ function Check({ round }: { round: number }): JSX.Element {
   const check = usePolling(`${round}`, (signal) => get<LogCheck>("log/check", signal));
   const show = ({ fault, line_count, hidden_lines }: LogCheck): JSX.Element => (fault ? (
     <Notice tone="bad">
-      <strong>The log is not whole.</strong> {sentence(fault)} Keep a copy:{" "}
+      <strong>The log failed verification.</strong> {sentence(fault)} Keep a copy:{" "}
       <code>sunny audit --verify --output json</code>
     </Notice>
   ) : (
     <Notice tone="good">
-      The chain of {count(line_count, "line")} and the operators’ signatures were checked on this
-      machine.
-      {hidden_lines.length > 0 && ` Of lines with a card number only the place in the chain was
-        checked: ${hidden_lines.join(", ")}.`}
+      The hash chain of {count(line_count, "line")} and the operators’ signatures were checked on
+      this machine.
+      {hidden_lines.length > 0 && ` These lines hide a card number, so only their position in the
+        chain was checked: ${hidden_lines.join(", ")}.`}
     </Notice>
   ));
   return <Loaded from={check}>{show}</Loaded>;

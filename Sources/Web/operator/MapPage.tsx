@@ -55,8 +55,8 @@ function Figures({ cluster }: { cluster: Cluster }): JSX.Element {
         label="Shards led"
         part={shards.filter(({ leader }) => leader).length}
         of={shards.length}
-        note={spare < 0 ? "a majority is lost" : spare === 0 ? "no node to spare"
-          : `${count(spare, "node")} to spare`}
+        note={spare < 0 ? "a majority is lost" : spare === 0 ? "cannot lose another node"
+          : `can lose ${count(spare, "node")}`}
       />
       <Share
         label="Acquirer links up"

@@ -18,7 +18,7 @@ const p99 = ({ p99_milliseconds: bound }: Load): string =>
 
 function Clock({ node: { clock } }: { node: ClusterNode }): JSX.Element {
   if (!clock) return <>–</>;
-  return clock === "right" ? <>Right</> : <Badge tone="warn">{capital(clock)}</Badge>;
+  return clock === "right" ? <>In sync</> : <Badge tone="warn">{capital(clock)}</Badge>;
 }
 
 export function NodesPage({ cluster }: { cluster: Cluster }): JSX.Element {
@@ -51,7 +51,7 @@ export function NodesPage({ cluster }: { cluster: Cluster }): JSX.Element {
     { title: "Change", untitled: true, end: true, cell: (node) => <DrainButton node={node} /> },
   ];
   return (
-    <Page title="Nodes" lead="A clock is right within two seconds of the majority’s.">
+    <Page title="Nodes" lead="A clock is in sync if it is within two seconds of the majority’s.">
       <Card>
         <Table
           label="Nodes"
@@ -67,7 +67,7 @@ export function NodesPage({ cluster }: { cluster: Cluster }): JSX.Element {
             facts={[
               ["Version", map.version ?? 1],
               ["Held back by", map.held_back_by && <NodeLink name={map.held_back_by} />],
-              ["Upgrade", map.is_upgrading && "Waits for its confirmation"],
+              ["Upgrade", map.is_upgrading && "Waiting for sunny cluster upgrade --confirm"],
               ["Topology’s leader", <NodeLink name={map.topology_leader} />],
               ["Topology’s epoch", map.topology_epoch],
             ]}
@@ -122,7 +122,7 @@ export function NodePage({ cluster }: { cluster: Cluster }): JSX.Element {
           note={load && `${load.in_flight} in flight, p99 ${p99(load)}`}
         />
         <Stat
-          label="Processor"
+          label="CPU"
           value={load ? `${load.cpu_percent} %` : "–"}
           note={load && `${formatBytes(load.memory_bytes)} of memory`}
         />
@@ -141,7 +141,7 @@ export function NodePage({ cluster }: { cluster: Cluster }): JSX.Element {
             ["Clock", node.clock && <Clock node={node} />],
             ["Release", release && `${release}, commit ${commit}`],
             ["Cluster versions", node.versions],
-            ["Certificate ends", node.certificate_end],
+            ["Certificate expires", node.certificate_end],
             ["Vault’s mechanism", vault?.mechanism],
             ["Age of the HSM key", days(vault?.hsm_key_days)],
             ["Age of the key-encryption key", days(vault?.encryption_key_days)],
@@ -151,7 +151,7 @@ export function NodePage({ cluster }: { cluster: Cluster }): JSX.Element {
       <Card title="Shards">
         <ShardTable
           shards={shards}
-          empty={<Empty title="No replicas">Shards move here to be spread better.</Empty>}
+          empty={<Empty title="No replicas">Shards move here when the cluster rebalances.</Empty>}
         />
       </Card>
     </Page>

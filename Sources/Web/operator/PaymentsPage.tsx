@@ -4,6 +4,7 @@ import {
   Table, Time, Timeline, useParameter, usePolling,
 } from "../design";
 import { named, post } from "./api";
+import { merchantPath } from "./merchantParts";
 import { PaymentStory } from "./types";
 import { capital } from "./words";
 
@@ -20,7 +21,7 @@ const COLUMNS: Column<PaymentStory>[] = [
   { title: "Status", from: "tablet", cell: ({ status }) => formatName(status) },
   { title: "Merchant", from: "tablet", cell: ({ merchant }) => merchant },
   {
-    title: "Begun",
+    title: "Created",
     from: "tablet",
     cell: ({ steps: [first] }) => first && <Time at={seconds(first.at)} />,
   },
@@ -28,7 +29,7 @@ const COLUMNS: Column<PaymentStory>[] = [
 
 const NONE = (
   <Empty title="No such payment">
-    Amounts and metadata are searched in the shards of one node.
+    A search by amount or metadata covers only the jurisdiction of the node that answers.
   </Empty>
 );
 
@@ -50,7 +51,7 @@ export function PaymentsPage(): JSX.Element {
     setSearch({ text: text.trim(), round: search.round + 1 });
   };
   return (
-    <Page title="Payments" lead="Of all merchants. A search shows the 20 newest.">
+    <Page title="Payments" lead="Search all merchants’ payments. The 20 newest matches show.">
       <Card>
         <form className="stack" role="search" onSubmit={submit}>
           <Field
@@ -87,12 +88,12 @@ function Story({ payment }: { payment: PaymentStory }): JSX.Element {
             ["Payment", payment.id],
             ["Amount", formatAmount(payment.amount, payment.currency)],
             ["Status", formatName(payment.status)],
-            ["Merchant", payment.merchant],
+            ["Merchant", <Link to={merchantPath(payment.merchant)}>{payment.merchant}</Link>],
             ["Mode", payment.is_live ? "Live" : "Test"],
           ]}
         />
       </Card>
-      {payment.is_cut && <Notice tone="warn">Earlier steps are not known any more.</Notice>}
+      {payment.is_cut && <Notice tone="warn">Earlier steps are no longer stored.</Notice>}
       <Card title="What happened"><Timeline moments={moments} /></Card>
     </>
   );

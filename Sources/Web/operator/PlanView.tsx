@@ -5,12 +5,12 @@ import { capital, sentence } from "./words";
 const REASONS: Record<Move["reason"], string> = {
   transfer: "At once",
   hand_over: "Handed over",
-  home: "Goes home",
-  load: "Evens the load",
+  home: "Returns to its home region",
+  load: "Balances the load",
 };
 
 function Arrow({ from, to }: { from: string | number; to: string | number }): JSX.Element {
-  if (from === to) return <span className="soft">{to}, as now</span>;
+  if (from === to) return <span className="soft">{to}, unchanged</span>;
   return (
     <>
       {from} <span aria-hidden="true" className="soft">→</span>
@@ -44,7 +44,7 @@ function Leaders({ moves, loads }: Plan): JSX.Element {
       </ul>
       {moves.some(({ reason }) => reason === "load") && (
         <p className="field-hint">
-          Nodes even the load one shard at a time, by their own timers, and may pick other shards.
+          This is a forecast. Nodes balance the load one shard at a time, and may move other shards.
         </p>
       )}
     </>

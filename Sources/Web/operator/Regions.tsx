@@ -45,7 +45,7 @@ function Tile({ node, cluster }: { node: ClusterNode; cluster: Cluster }): JSX.E
     load && `${formatCount(load.requests_per_second)} requests/s`,
     load && `CPU ${load.cpu_percent} %`,
     node.state === "down" && "no node is connected to it",
-    node.clock && `clock ${node.clock}`,
+    node.clock && `clock ${node.clock === "right" ? "in sync" : node.clock}`,
   ];
   return (
     <li className={`tile ${node.state}`} aria-label={node.name}>

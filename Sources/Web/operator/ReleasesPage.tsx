@@ -110,12 +110,12 @@ function Sets(release: Release): JSX.Element {
   return (
     <>
       {verdict && (
-        <Notice tone="bad"><strong>The canary went back.</strong> {sentence(verdict.text)}</Notice>
+        <Notice tone="bad"><strong>Canary rolled back.</strong> {sentence(verdict.text)}</Notice>
       )}
       {pending > 0 && (
         <Notice tone="info">{pending} of {release.groups} groups have yet to move.</Notice>
       )}
-      {obstacle && <Notice tone="warn">To take all shards, {obstacle}.</Notice>}
+      {obstacle && <Notice tone="warn">The shards cannot switch sets yet: {obstacle}.</Notice>}
       {canary && canary.missing_payments > 0 && (
         <Notice tone="info">
           Approvals and latency are judged after {canary.missing_payments} more payments.

@@ -39,7 +39,7 @@ function List({ folder, files, skipped_count }: Reports): JSX.Element {
   const action = <Link className="button" to="/scenarios">Run a scenario</Link>;
   const empty = (
     <Empty title="No reports yet" action={action}>
-      Each run leaves one. So does <code>sunny chaos run --json FILE</code> in the folder below.
+      Run a scenario, or let <code>sunny chaos run --json FILE</code> write into the folder below.
     </Empty>
   );
   return (
@@ -127,7 +127,7 @@ function Report({ verdict }: { verdict: Verdict }): JSX.Element {
     <Page title={verdict.scenario} badge={<Result {...verdict} />} lead={verdict.about} back={BACK}>
       {verdict.abort_reason && <Notice tone="bad">Aborted: {verdict.abort_reason}.</Notice>}
       {faults.length > 0 && (
-        <Notice tone="bad"><strong>This did not hold:</strong> {faults.join(". ")}.</Notice>
+        <Notice tone="bad"><strong>Failed checks:</strong> {faults.join(". ")}.</Notice>
       )}
       <Stats>
         <Stat

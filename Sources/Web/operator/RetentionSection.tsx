@@ -24,7 +24,7 @@ interface Retention {
 type Row = Period & { name: string; is_behind: boolean };
 
 function state({ problem, is_behind }: Row): State {
-  if (problem) return ["bad", "To mend"];
+  if (problem) return ["bad", "Needs correction"];
   return is_behind ? ["warn", "Overdue"] : ["good", "Applied"];
 }
 
@@ -39,7 +39,7 @@ const PERIODS: Column<Row>[] = [
       </div>
     ),
   },
-  { title: "Kept for", cell: ({ days }) => (days ? `${days} days` : "ever") },
+  { title: "Kept for", cell: ({ days }) => (days ? `${days} days` : "No limit") },
   { title: "State", cell: (row) => <StateBadge state={state(row)} /> },
 ];
 
@@ -67,9 +67,9 @@ export function RetentionSection(): JSX.Element {
           .flatMap(({ periods, ...place }) => periods.map((period) => ({ ...place, ...period })))
           .filter(({ days, problem }) => days || problem)}
         columns={PERIODS}
-        none={<>All data is kept until <code>sunny compliance retention set</code>.</>}
+        none={<>No data expires. Set a period with <code>sunny compliance retention set</code>.</>}
       />
-      <List title="Legal holds" rows={holds} columns={HOLDS} none="Nothing is held." />
+      <List title="Legal holds" rows={holds} columns={HOLDS} none="There are no legal holds." />
     </>
   );
   return <Section page="retention" show={show} />;

@@ -26,7 +26,7 @@ interface RulePacks {
 }
 
 function state({ role, is_expired }: Pack): State {
-  if (role === "shadow") return ["warn", "In the shadow"];
+  if (role === "shadow") return ["warn", "Shadow mode"];
   return is_expired ? ["bad", "In force, expired"] : ["good", "In force"];
 }
 
@@ -71,7 +71,7 @@ export function RulePacksSection(): JSX.Element {
       {shadows.map(({ jurisdiction, compared, changed, differences }) => (
         <List
           key={jurisdiction}
-          title={`The shadow in ${jurisdiction} changes ${changed} of ${compared} rulings`}
+          title={`The shadow pack in ${jurisdiction} changes ${changed} of ${compared} rulings`}
           rows={differences}
           columns={DIFFERENCES}
           none="No difference so far."

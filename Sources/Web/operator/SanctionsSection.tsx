@@ -19,7 +19,7 @@ interface Sanctions {
 }
 
 function closest({ matches: [match] }: Hit): string {
-  if (!match) return "Its script cannot be compared.";
+  if (!match) return "The name’s writing system cannot be compared with the list.";
   return `${match.name} (entry ${match.entry}, ${match.programs}, score ${match.score})`;
 }
 

@@ -47,7 +47,7 @@ export function ScenariosPage(): JSX.Element {
   return (
     <Page
       title="Scenarios"
-      lead="A run breaks a cluster of its own, and checks every payment. It never touches this one."
+      lead="A run injects faults into a separate test cluster, and checks every payment."
       actions={field}
     >
       <RunCard status={useRun()} />
@@ -92,7 +92,7 @@ function Start({ scenario, isBusy, onStarted }: StartProps): JSX.Element {
     onStarted();
   };
   const hint = backend === "simulated"
-    ? "Whole nodes in virtual time."
+    ? "Simulated nodes, in virtual time."
     : "Nodes and an acquirer on this machine, in real time.";
   return (
     <form className="stack" onSubmit={submit}>
@@ -134,7 +134,7 @@ export function ScenarioPage(): JSX.Element {
         <Explanation text={scenario.explanation ?? ""} />
       </Card>
       <Card title="Run it">
-        {identity.is_read_only ? <Notice>This console only shows.</Notice>
+        {identity.is_read_only ? <Notice>This console is read-only.</Notice>
           : scenario.backends.length === 0
             ? <Notice>The console cannot play it. <code>sunny chaos run</code> says why.</Notice>
             : <Start key={name} scenario={scenario} isBusy={isBusy} onStarted={status.reload} />}

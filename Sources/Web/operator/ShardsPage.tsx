@@ -101,19 +101,19 @@ export function ShardsPage({ cluster: { map } }: { cluster: Cluster }): JSX.Elem
   return (
     <Page
       title="Shards"
-      lead="Each merchant lives in one shard. Its leader decides, and a majority stores it."
+      lead="Each merchant belongs to one shard. A majority of its replicas commits each change."
       actions={
         <Segments<string> label="Show" options={FILTERS} value={filter} onChange={setFilter} />
       }
     >
       <Card><ShardTable shards={shards} empty={empty} /></Card>
-      <Card title="Link shards" lead="The leader of each owns its region’s links to acquirers.">
+      <Card title="Link shards" lead="Each leader runs its region’s links to acquirers.">
         <Table
           label="Link shards"
           columns={LINK_COLUMNS}
           rows={map.link_shards}
           rowKey={({ region }) => region}
-          empty={<Empty title="None yet">They begin when a majority of the nodes runs.</Empty>}
+          empty={<Empty title="None yet">Start a majority of the nodes.</Empty>}
         />
       </Card>
     </Page>

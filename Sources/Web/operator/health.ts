@@ -48,14 +48,15 @@ function ofNode(node: ClusterNode): Finding[] {
     add("warn", "does not report", "Peers are connected to it. It may be paused or overloaded.");
   }
   if (node.unfit) add("warn", "cannot lead", UNFIT[node.unfit] ?? node.unfit);
-  if (node.clock === "disputed") add("warn", "has a disputed clock", "Check the time services.");
+  if (node.clock === "disputed") add("warn", "disagrees on the time", "Check NTP on all nodes.");
   if (node.cut_off_from.length > 0) {
     add("warn", `does not reach ${some(node.cut_off_from)}`, "Check the network between them.");
   }
   if (node.differences.length > 0) {
-    add("warn", `has other ${some(node.differences)} than a peer`, "Compare their files.");
+    add("warn", `differs from a peer in ${some(node.differences)}`,
+      "Compare their configuration files.");
   }
-  if (node.standing === "draining") add("info", "is drained", "Undrain it when its work is done.");
+  if (node.standing === "draining") add("info", "is drained", "Undrain it after the maintenance.");
   if (node.standing === "leaving") add("info", "is leaving", "Its replicas move to other nodes.");
   return found;
 }
@@ -71,9 +72,9 @@ function ofNodes({ nodes }: ClusterMap): Finding[] {
   };
   const reason = sentence(nodes.flatMap(({ reasons }) => reasons)[0] ?? "");
   return [
-    ...find("down", "bad", "down", "Start again, or if lost for good: sunny cluster remove."),
-    ...find("dead", "bad", "down", "Replicas are rebuilt as far as there are other nodes."),
-    ...find("replaced", "info", "replaced", "If lost for good: sunny cluster remove."),
+    ...find("down", "bad", "down", "Restart the node. If it is lost, run sunny cluster remove."),
+    ...find("dead", "bad", "down", "Its replicas are rebuilt on other nodes, if there are enough."),
+    ...find("replaced", "info", "replaced", "If the node is lost, run sunny cluster remove."),
     ...find("unready", "warn", "not ready", reason),
     ...nodes.flatMap(ofNode),
   ];
@@ -116,7 +117,7 @@ function ofLinks(cluster: Cluster): Finding[] {
       ? { tone: isDrained ? "info" : "warn", what, remedy: "New payments take another link." }
       : { tone: "bad", what, remedy: "No other link is up. Check the acquirers, or undrain one." };
   });
-  const remedy = "They get one when a majority of their nodes runs.";
+  const remedy = "Start a majority of the nodes in these regions.";
   return ownerless.length === 0
     ? found
     : [...found, { tone: "bad", what: `Links of ${some(ownerless)}: no owner`, remedy }];
@@ -137,12 +138,12 @@ function ofDeclines(cluster: Cluster): Finding[] {
 
 function ofVersions({ held_back_by, is_upgrading, nodes }: ClusterMap): Finding[] {
   if (is_upgrading) {
-    const remedy = "When all is well: sunny cluster upgrade --confirm.";
+    const remedy = "If the new release works, run sunny cluster upgrade --confirm.";
     return [{ tone: "info", what: "An upgrade waits for its confirmation", remedy }];
   }
   if (!nodes.some(({ name, state }) => name === held_back_by && state !== "down")) return [];
   const what = `${held_back_by} runs an older release`;
-  return [{ tone: "info", what, remedy: "What is new waits until it is upgraded." }];
+  return [{ tone: "info", what, remedy: "New features stay off until it is upgraded." }];
 }
 
 const ORDER: Tone[] = ["bad", "warn", "info"];

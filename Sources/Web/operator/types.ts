@@ -152,6 +152,8 @@ export type Change =
     kind: "end_break"; id: string; action: string; note: string;
     payment?: string; merchant?: string; amount?: number; currency?: string;
   }
+  | { kind: "set_schedule"; merchant: string; mode: string; value: string }
+  | { kind: "revoke_key"; merchant: string; key: number }
   | { kind: "lift"; address: string }
   | { kind: "set_feature"; flag: string; value: string; region?: string; merchant?: string }
   | { kind: "unset_feature"; flag: string; region?: string; merchant?: string }

@@ -69,3 +69,10 @@ export const BACKENDS: Record<string, string> = {
   proxy: "Real processes",
   host: "Network namespaces",
 };
+
+export const SCHEDULES: Record<string, string> = {
+  daily: "Daily",
+  weekly: "Weekly, on Mondays",
+  monthly: "Monthly, on the first",
+  manual: "Manual",
+};

@@ -1,5 +1,5 @@
 import ConfigText
-import Node
+package import Node
 import Payments
 import Primitives
 import Vault
@@ -84,6 +84,24 @@ package struct KeyRevocationInput: AdminInput {
     {
         let command = AccountCommand.revokeKey(number: try checked(number))
         return try await AccountChange(of: merchant, call).commit(command, by: call.maker)
+    }
+
+    package func plan(_ action: Action, on node: Node) async -> PlanPage? {
+        guard let id = MerchantID(merchant),
+            case .success(let account?) = await MerchantAccounts(node).account(id)
+        else { return PlanPage(refusal: "there is no such merchant, or its shard does not answer") }
+        let now = await node.now
+        let valid = account.keys.filter { $0.isValid(at: now) }
+        guard let key = valid.first(where: { $0.number == number }) else {
+            return PlanPage(refusal: "the merchant has no valid key with this number")
+        }
+        var plan = PlanPage()
+        let secret = valid.filter { $0.isLive == key.isLive && $0.access == .all }
+        if secret.map(\.number) == [number] {
+            let mode = key.isLive ? "live" : "test"
+            plan.warnings = ["this is the merchant's last secret key in \(mode) mode"]
+        }
+        return plan
     }
 }
 

@@ -43,10 +43,13 @@ package enum AdminRoutes {
         .page("firewall", .open) { await FirewallPage.json($0.node, $1) },
         .page("link-check", .open) { JSON.line(await LinkCheckPage($0.node, $1)) },
         .page("links", .open) { host, _ in JSON.page(await LinksPage(host.node)) },
+        .page("merchant-list", .closed) { await MerchantListPage($0.node, $1).map(JSON.line) },
         .page("merchants", .open) { host, _ in await MerchantsPage(host.node).map(JSON.page) },
         .page("oauth", .open) { await OAuthPage($0.node, $1).map(JSON.line) },
         .page("packs", .open) { host, _ in await PacksPage(host.node).map(JSON.line) },
         .page("payment", .closed) { await PaymentStories($1, $0.node).map(JSON.page) },
+        .page("payout-list", .closed) { await PayoutListPage($0.node, $1).map(JSON.line) },
+        .page("payout-overview", .closed) { await PayoutOverviewPage($0.node, $1).map(JSON.line) },
         .page("payout-plan", .open) { await PayoutPlanPage($0.node, $1).map(JSON.page) },
         .page("peer", peerAccess) {
             await $0.node.pages.page($1["page"] ?? "", of: $1["node"] ?? "")

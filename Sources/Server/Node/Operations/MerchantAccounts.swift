@@ -100,11 +100,7 @@ package actor MerchantAccounts: NodePart {
         var (found, seen) = ([Account](), Set<MerchantID>())
         // A child comes after its parent, so an account that moves meanwhile is in one of the two.
         for host in node.hosts {
-            let range =
-                node.hosts.slots.range(of: host.group)
-                ?? node.hosts.slots.origin(of: host.group)?.range
-            if let slot = range?.first {
-                let asked = MerchantID(stem: IdentifierStem(slot: slot, random: node.random))
+            if let asked = anyID(in: host.group) {
                 var listed = await node.records(.account, of: asked)
                 // The account that a page continues from may have moved.
                 if listed == nil, node.hosts.count > host.shardCount {
@@ -118,6 +114,49 @@ package actor MerchantAccounts: NodePart {
             if host === node.hosts.last { await node.keeper.learnOfSplits(in: cluster) }
         }
         return found
+    }
+
+    /// The newest accounts of all shards that match and are older than `last`; nil when a shard
+    /// does not answer. Each shard is read only as far as it can add to the result.
+    package func newest(
+        _ count: Int, after last: Account?, where matches: @Sendable (Account) -> Bool
+    ) async -> [Account]? {
+        // The order of a shard's list.
+        func place(_ account: Account) -> (Int64, String) {
+            (account.created.milliseconds, account.id.stem.text)
+        }
+        var found: [Account] = []
+        for host in node.hosts {
+            var cursor: IdentifierStem?
+            while let asked = anyID(in: host.group) {
+                let page = ObjectPage(
+                    kind: .all(.account), limit: 100, cursor: cursor.map { .after($0) },
+                    createdThrough: last?.created.seconds)
+                let asker = MerchantAsker(merchant: asked, isLive: false)
+                let reply = await router.answer(.objects(page), by: asker, deadline: deadline)
+                guard case .objects(let records, let hasMore) = reply else { return nil }
+                let read = records.compactMap { Account(record: $0) }
+                let new = read.filter { account in
+                    last.map { place(account) < place($0) } != false && matches(account)
+                        && !found.contains { $0.id == account.id }
+                }
+                if !new.isEmpty {
+                    found = Array((found + new).sorted { place($0) > place($1) }.prefix(count))
+                }
+                guard hasMore, let oldest = read.last else { break }
+                if found.count == count, let end = found.last, place(oldest) <= place(end) { break }
+                cursor = oldest.id.stem
+            }
+            if host === node.hosts.last { await node.keeper.learnOfSplits(in: cluster) }
+        }
+        return found
+    }
+
+    /// An id by which a query reaches this shard.
+    private func anyID(in group: GroupID) -> MerchantID? {
+        let range = node.hosts.slots.range(of: group) ?? node.hosts.slots.origin(of: group)?.range
+        guard let slot = range?.first else { return nil }
+        return MerchantID(stem: IdentifierStem(slot: slot, random: node.random))
     }
 
     /// Of the accounts that have one; none while a shard does not answer.

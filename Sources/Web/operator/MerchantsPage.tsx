@@ -1,0 +1,200 @@
+import { FormEvent } from "react";
+import {
+  Badge, Button, Card, Column, Empty, Facts, Field, formatAmount, formatCount, Loaded, Page, Table,
+  useParameter, usePolling,
+} from "../design";
+import { Key, Merchant, MerchantName, merchantPath, Pager, read, select } from "./merchantParts";
+import { MerchantPayouts } from "./MerchantPayouts";
+import { ChangeButton, List } from "./parts";
+import { capital } from "./words";
+
+/** Shows the effect of a change soon after its dialog. */
+const PAUSE_MS = 3000;
+
+function useMerchants(search: string, after: string, everyMs: number | null) {
+  const load = (signal: AbortSignal) =>
+    read<{ merchants: Merchant[] }>("merchant-list", { search, after }, signal);
+  return usePolling(`${after} ${search}`, load, everyMs);
+}
+
+const StateOf = ({ closed }: Merchant): JSX.Element =>
+  (closed ? <Badge>Closed</Badge> : <Badge tone="good">Open</Badge>);
+
+const fixedFee = (minor: number, { fee_currency }: Merchant): string =>
+  (fee_currency ? formatAmount(minor, fee_currency) : `${formatCount(minor)} minor units`);
+
+const paymentFee = (merchant: Merchant): string =>
+  `${merchant.basis_points / 100}% + ${fixedFee(merchant.fixed_minor_units, merchant)}`;
+
+const COLUMNS: Column<Merchant>[] = [
+  { title: "Merchant", fill: true, cell: MerchantName },
+  { title: "State", cell: StateOf },
+  { title: "Country", from: "tablet", cell: ({ country }) => country ?? "–" },
+  { title: "Fee per payment", from: "desk", cell: paymentFee },
+  { title: "Created", from: "tablet", cell: ({ created }) => created.slice(0, 10) },
+];
+
+export function MerchantsPage(): JSX.Element {
+  const [[search], [after]] = [useParameter("search"), useParameter("after")];
+  const found = useMerchants(search, after, null);
+  const submit = (event: FormEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    select("search", `${new FormData(event.currentTarget).get("search")}`.trim());
+    found.reload();
+  };
+  const empty = search || after ? <Empty title="No merchant matches" /> : (
+    <Empty title="No merchants yet">Create one with <code>sunny merchants create</code>.</Empty>
+  );
+  return (
+    <Page title="Merchants" lead="All merchants of the cluster, the newest first.">
+      <Card>
+        <form className="stack" role="search" onSubmit={submit}>
+          <Field
+            key={search}
+            label="Find a merchant"
+            hint="A part of its name, or its id."
+            type="search"
+            name="search"
+            defaultValue={search}
+            maxLength={100}
+            autoComplete="off"
+            spellCheck={false}
+          />
+          <div className="row"><Button type="submit">Find</Button></div>
+        </form>
+      </Card>
+      <Loaded from={found}>
+        {({ merchants, next }) => (
+          <>
+            <Card>
+              <Table
+                label="Merchants"
+                columns={COLUMNS}
+                rows={merchants}
+                rowKey={({ id }) => id}
+                href={({ id }) => merchantPath(id)}
+                empty={empty}
+              />
+            </Card>
+            <Pager next={next} />
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+function Details({ merchant }: { merchant: Merchant }): JSX.Element {
+  const { line1, line2, postal_code, city, state } = merchant.address ?? {};
+  const points = merchant.conversion_basis_points;
+  const limit = (count?: number): string => (count === undefined ? "Default" : formatCount(count));
+  const overdraft = (text: string): string => (text === "none" ? "No limit" : text.toUpperCase());
+  return (
+    <div className="columns">
+      <Card title="Account">
+        <Facts
+          facts={[
+            ["Id", merchant.id],
+            ["Created", merchant.created],
+            ["Closed", merchant.closed],
+            ["Country", merchant.country],
+            ["Address", [line1, line2, postal_code, city, state].filter(Boolean).join(", ")],
+            ["Tax id", merchant.tax_id],
+            ["Settings", merchant.follows_files && "From the configuration file"],
+          ]}
+        />
+      </Card>
+      <Card title="Fees" lead={<>To change them, run <code>sunny merchants update</code>.</>}>
+        <Facts
+          facts={[
+            ["Per payment", paymentFee(merchant)],
+            ["Per dispute", fixedFee(merchant.dispute_minor_units, merchant)],
+            ["Currency conversion", points !== undefined && `${points / 100}%`],
+            ["Settles in", merchant.settlement_currencies?.join(", ").toUpperCase()
+              ?? "Each payment’s currency"],
+          ]}
+        />
+      </Card>
+      <Card title="Limits" lead="Refunds may take a balance this many minor units below zero.">
+        <Facts
+          facts={[
+            ["Live balance", overdraft(merchant.live_balance_limit)],
+            ["Test balance", overdraft(merchant.test_balance_limit)],
+          ]}
+        />
+      </Card>
+      <Card title="Rate limits">
+        <Facts
+          facts={[
+            ["Requests per key and second", limit(merchant.key_requests)],
+            ["Declines per card and hour", limit(merchant.card_declines)],
+            ["Declines per IP and hour", limit(merchant.address_declines)],
+          ]}
+        />
+      </Card>
+    </div>
+  );
+}
+
+function KeyState({ is_valid, ends }: Key): JSX.Element {
+  if (!is_valid) return <Badge>Ended</Badge>;
+  return <Badge tone={ends ? "warn" : "good"}>{ends ? `Ends ${ends}` : "Valid"}</Badge>;
+}
+
+function Keys({ merchant: { id, keys } }: { merchant: Merchant }): JSX.Element {
+  const kind = ({ access: [first], access }: Key): string =>
+    (first === "all" ? "Secret" : first === "publishable" ? "Publishable"
+      : `Restricted: ${access.join(", ")}`);
+  const columns: Column<Key>[] = [
+    {
+      title: "Key",
+      fill: true,
+      cell: (key) => (
+        <div className="break-text">
+          Key {key.number}{key.name && `: ${key.name}`}
+          <p className="log-result">
+            {kind(key)}, {key.hint ? `…${key.hint.slice(-4)}` : "from the configuration file"}
+          </p>
+        </div>
+      ),
+    },
+    { title: "Mode", cell: ({ mode }) => capital(mode) },
+    { title: "Created", from: "desk", cell: ({ created }) => created.slice(0, 10) },
+    { title: "State", cell: KeyState },
+    {
+      title: "Change",
+      untitled: true,
+      end: true,
+      cell: ({ number, is_valid }) => is_valid && (
+        <ChangeButton
+          change={{ kind: "revoke_key", merchant: id, key: number }}
+          verb="Revoke"
+          object={`key ${number}`}
+        />
+      ),
+    },
+  ];
+  const none = <>Create one with <code>sunny keys create</code>.</>;
+  return <List title="API keys" rows={keys} columns={columns} none={none} />;
+}
+
+const BACK = { to: "/merchants", label: "Merchants" };
+
+export function MerchantPage(): JSX.Element {
+  const [id] = useParameter("name");
+  const found = useMerchants(id, "", PAUSE_MS);
+  const merchant = found.data?.merchants.find((one) => one.id === id);
+  return (
+    <Page title={merchant?.name ?? "Merchant"} back={BACK} badge={merchant && StateOf(merchant)}>
+      <Loaded from={found}>
+        {() => (merchant ? (
+          <>
+            <Details merchant={merchant} />
+            <MerchantPayouts merchant={id} />
+            <Keys merchant={merchant} />
+          </>
+        ) : <Card><Empty title="No such merchant" /></Card>)}
+      </Loaded>
+    </Page>
+  );
+}
