@@ -185,7 +185,7 @@ func refusesWebLink(keys: String, words: String) throws {
     #expect((found.what + found.remedy).contains(words), "\(found)")
 }
 
-@Test("The example that explains every key is right")
+@Test("The example of a single node is right")
 func readsExample() throws {
     let folder = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
     let path = "/\(folder)/ClusterConfigs/single.yaml"

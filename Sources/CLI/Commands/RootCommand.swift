@@ -70,6 +70,10 @@ extension RootCommand {
                 EXAMPLE:
                   sunny demo
 
+                MANUAL:
+                  /usr/share/doc/sunny/docs/README.md; after make install, below /usr/local/share.
+                  Messages name its pages as docs/…. Each node serves the API reference at /docs.
+
                 EXIT CODES:
                   0   done
                   1   done, and the result is bad: breaks, a damaged journal, a node that failed

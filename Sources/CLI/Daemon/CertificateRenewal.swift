@@ -41,10 +41,10 @@ private final class RenewalLog: Sendable {
         self.loop = loop
         self.files = files
         renewals = metrics.counter(
-            "sunny_certificate_renewals_total", "Certificates that the signer gave to this node.")
+            "sunny_certificate_renewals_total", "Certificates that the signer gave this node.")
         failures = metrics.counter(
             "sunny_certificate_renewal_failures_total",
-            "Tries to renew this node's certificate that failed.", labels: "reason")
+            "Failed renewals of this node's certificate.", labels: "reason")
         renewals.add(0)
     }
 

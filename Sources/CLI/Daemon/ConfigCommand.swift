@@ -154,8 +154,10 @@ struct ConfigShowCommand: ParsableCommand {
 struct ConfigExampleCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "example",
-        abstract: "Print the configuration of a single node, with every key explained.",
+        abstract: "Print the configuration of a single node, with comments.",
         discussion: """
+            docs/reference/configuration.md explains every key.
+
             EXAMPLE:
               sunny config example >node.yaml
               sunny config example | sunny config check -

@@ -48,8 +48,10 @@ struct CrowdSecPoller: Sendable {
         clock: any NodeLoop, metrics: MetricRegistry, logger: Logger,
         onChange: @escaping @Sendable (Bans) -> Void
     ) {
-        let up = metrics.gauge("sunny_crowdsec_up", "Whether CrowdSec answered the last poll.")
-        let count = metrics.gauge("sunny_crowdsec_bans", "Addresses and ranges that it bans.")
+        let up = metrics.gauge(
+            "sunny_crowdsec_up", "1 while the node can read CrowdSec's decisions.")
+        let count = metrics.gauge(
+            "sunny_crowdsec_bans", "CrowdSec's decisions that the node has read.")
         startThread {
             var (bans, pollCount, failureCount) = (Bans(), 0, 0)
             while true {

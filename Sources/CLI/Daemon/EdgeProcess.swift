@@ -92,10 +92,10 @@ final class EdgeProcess: RoleService {
     private static func presentMetrics(_ service: EdgeService) async -> String {
         let (found, status) = (MetricRegistry(), await service.status)
         found.report(
-            "sunny_edge_members", "The members that this edge dials.", by: "state",
+            "sunny_edge_members", "Members that are connected or missing.", by: "state",
             ["connected": status.connected.count, "missing": status.missingCount])
         found.report(
-            "sunny_edge_requests_in_flight", "Requests that wait for a member's answer.",
+            "sunny_edge_requests_in_flight", "Requests that wait for a member.",
             await service.requestsInFlight)
         return found.exposition()
     }

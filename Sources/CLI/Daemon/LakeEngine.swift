@@ -30,7 +30,7 @@ final class LakeEngine: QueryEngine {
         throws(CommandFailure)
     {
         outcomes = metrics.counter(
-            "sunny_lake_queries_total", "Queries over the lake, by outcome.", labels: "outcome")
+            "sunny_lake_queries_total", "Queries of charts.", labels: "outcome")
         guard let part = file.lake else { return nil }
         let engine = DuckDB(
             try LakeSite(part, jurisdiction: file.configuration.jurisdiction), part.engine,

@@ -19,9 +19,9 @@ extension NodeFile {
         let objects = try backup.open(dataFolder: configuration.dataDirectory, isNode: true)
         let kept = KeptKeyring(objects, cluster: backup.options.cluster, vault: vault)
         let isUp = metrics.gauge(
-            "sunny_backup_destination_up", "Whether backup.destination can be read.")
+            "sunny_backup_destination_up", "1 while the node can read its destination.")
         let isCurrent = metrics.gauge(
-            "sunny_keyring_copy_current", "Whether the kept keyring has the present keys.")
+            "sunny_keyring_copy_current", "1 while the keyring in the safe has the current keys.")
         // The alert on it does not wait, and the first answer may take a while.
         isUp.set(1)
         let pause = UInt32(clamping: min(backup.options.interval.wholeMilliseconds, 60_000) * 1000)

@@ -20,22 +20,24 @@ extension NodeProcess {
         var disk = statvfs()
         if statvfs(file.configuration.dataDirectory, &disk) == 0 {
             found.report(
-                "sunny_disk_free_bytes", "Room on the data folder's disk.",
+                "sunny_disk_free_bytes", "Free space on the data folder's disk.",
                 disk.f_bavail &* disk.f_frsize)
             found.report(
-                "sunny_disk_size_bytes", "The size of that disk.", disk.f_blocks &* disk.f_frsize)
+                "sunny_disk_size_bytes", "The size of the data folder's disk.",
+                disk.f_blocks &* disk.f_frsize)
         }
         if file.lake != nil {
             found.report(
-                "sunny_lake_lag_seconds", "How long ago the lake had all of the shards led here.",
+                "sunny_lake_lag_seconds",
+                "Time since the lake last had all changes of the shards led here.",
                 await node.router.lakeLag().components.seconds)
         }
         let lives = certificates.lives(revoked: await node.revokedOperators, at: CivilClock.now)
         found.report(
-            "sunny_first_start_offered", "Whether a lost disk would get the mark first-start.",
+            "sunny_first_start_offered", "1 while the ConfigMap first-start exists.",
             FirstStartMark.isStillOffered)
         found.report(
-            "sunny_assessment_due_seconds", "When an assessment becomes overdue, since 1970.",
+            "sunny_assessment_due_seconds", "When each assessment becomes overdue, in Unix time.",
             by: "assessment", assessments.deadlines)
         return await NodeMetricsText.text(served) + found.exposition()
             + ProcessMetrics.text(started: started, certificates: lives)
@@ -62,7 +64,7 @@ extension NodeProcess {
     func startExport() {
         guard let tracer, let exporter = files.exporter else { return }
         let counts = metrics.counter(
-            "sunny_traces_total", "Kept traces, by whether the collector got them.",
+            "sunny_traces_total", "Kept traces.",
             labels: "outcome")
         startThread { [logger] in
             var (next, isFailing) = (0, false)

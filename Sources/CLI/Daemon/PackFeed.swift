@@ -47,9 +47,10 @@ struct PackFeed: Sendable {
     static func startAll(_ process: NodeProcess) {
         guard !process.file.packFeeds.isEmpty else { return }
         let up = process.metrics.gauge(
-            "sunny_pack_feed_up", "Whether the last poll gave an acceptable pack.", labels: "pack")
+            "sunny_pack_feed_up", "1 if the last poll of the feed gave an acceptable pack.",
+            labels: "pack")
         let stale = process.metrics.gauge(
-            "sunny_pack_feed_stale", "Whether no such pack is of the last stale_days.",
+            "sunny_pack_feed_stale", "1 if the feed has no pack from the last stale_days.",
             labels: "pack")
         for source in process.files.feeds {
             let (feed, part) = (PackFeed(source, PackInstaller(process.adminHost)), source.part)

@@ -13,26 +13,31 @@ enum ProcessMetrics {
         getrlimit(numericCast(RLIMIT_NOFILE.rawValue), &limit)
         clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
         found.report(
-            "process_resident_memory_bytes", "Resident memory size in bytes.",
+            "process_resident_memory_bytes", "Resident memory.",
             Self.residentPageCount * Int(getpagesize()))
         found.report(
-            "process_open_fds", "Number of open file descriptors.",
+            "process_open_fds", "Open file descriptors.",
             Files.names(in: "/proc/self/fd").count)
-        found.report("process_max_fds", "Maximum number of open file descriptors.", limit.rlim_cur)
-        found.gauge("sunny_build_info", "The program's build.", labels: "version", "commit").set(
+        found.report("process_max_fds", "The limit of open file descriptors.", limit.rlim_cur)
+        found.gauge(
+            "sunny_build_info", "The release and commit of the program.", labels: "version",
+            "commit"
+        ).set(
             1, build.version, build.commit)
         found.report(
-            "sunny_certificate_not_before_seconds", "When a certificate begins, since 1970.",
+            "sunny_certificate_not_before_seconds",
+            "When each certificate in use became valid, in Unix time.",
             by: "certificate", lives.mapValues { Int($0.begin.seconds) })
         found.report(
-            "sunny_certificate_not_after_seconds", "When a certificate ends, since 1970.",
+            "sunny_certificate_not_after_seconds",
+            "When each certificate in use expires, in Unix time.",
             by: "certificate", lives.mapValues { Int($0.end.seconds) })
         return found.exposition()
             + NodeMetricsText.seconds(
-                "process_cpu_seconds_total", "User and system CPU time in seconds.",
+                "process_cpu_seconds_total", "User and system CPU time.",
                 nanoseconds: Int64(time.tv_sec * 1_000_000_000 + time.tv_nsec))
             + NodeMetricsText.seconds(
-                "process_start_time_seconds", "Start time of the process since 1970.",
+                "process_start_time_seconds", "The start of the process.",
                 nanoseconds: started.milliseconds * 1_000_000)
     }
 

@@ -13,10 +13,11 @@ package enum NodeMetricsText {
         let found = MetricRegistry()
         if let life = served.channels?.life {
             found.report(
-                "sunny_certificate_end_seconds", "When this node's certificate ends, since 1970.",
+                "sunny_certificate_end_seconds",
+                "When this node's certificate expires, in Unix time.",
                 life.end.seconds)
             found.report(
-                "sunny_certificate_info", "This node's certificate, by its serial number.",
+                "sunny_certificate_info", "The serial number of this node's certificate.",
                 by: "serial", ["\(life.serial)": 1])
         }
         if let connections = served.connections {
@@ -28,18 +29,18 @@ package enum NodeMetricsText {
                 "sunny_peer_frames_sent_total", "Frames sent to a peer.", by: "peer",
                 byPeer.mapValues { Int($0.frames) })
             found.report(
-                "sunny_peer_bytes_sent_total", "Bytes of frames sent to a peer.", by: "peer",
+                "sunny_peer_bytes_sent_total", "Bytes sent to a peer.", by: "peer",
                 byPeer.mapValues { Int($0.bytes) })
             found.report(
-                "sunny_peer_messages_refused_total", "Invalid messages of peers.",
+                "sunny_peer_messages_refused_total", "Invalid messages from peers.",
                 status.refusedMessageCount)
             found.report(
-                "sunny_peer_link_troubles_total", "Failed and ended connections to peers.",
+                "sunny_peer_link_troubles_total", "Failed and ended peer connections.",
                 by: "reason", await connections.failureCounts)
         }
         return await NodeMetrics(served.node).presentMetrics() + found.exposition()
             + seconds(
-                "sunny_loop_lag_seconds", "How long the loop let something ready wait, lately.",
+                "sunny_loop_lag_seconds", "The recent delay of the node's event loop.",
                 nanoseconds: served.loopLagNanoseconds())
     }
 

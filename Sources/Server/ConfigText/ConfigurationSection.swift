@@ -16,7 +16,8 @@ package struct ConfigurationSection {
 
     /// Reads a file's text, whose top must be a mapping.
     package init(
-        file: String, text: String, keys: [String], guide: String = "ClusterConfigs/single.yaml"
+        file: String, text: String, keys: [String],
+        guide: String = "docs/reference/configuration.md"
     ) throws(CommandFailure) {
         let root: Yams.Node?
         do {
@@ -27,7 +28,7 @@ package struct ConfigurationSection {
         guard let root else {
             throw CommandFailure(
                 .badConfiguration, "the file is empty", at: file,
-                remedy: "begin with \(guide), which explains every key")
+                remedy: "write the settings into it; \(guide) explains every key")
         }
         try self.init(root, file: file, path: "", keys: keys, guide)
     }

@@ -51,10 +51,10 @@ package actor EdgeService: LoopActor {
             seeds: seeds, hello: .hello(instance: instance, release: release), door: door,
             in: environment)
         outcomes = metrics.counter(
-            "sunny_edge_answers_total", "Answers of this edge, by their source or failure.",
+            "sunny_edge_answers_total", "Answers of this edge.",
             labels: "outcome")
         calls = metrics.counter(
-            "sunny_edge_calls_total", "Requests and heads that this edge sent to each member.",
+            "sunny_edge_calls_total", "Requests and header checks sent to each member.",
             labels: "member")
     }
 

@@ -31,37 +31,38 @@ public struct GatewayMetrics: Sendable {
         events = registry.counter(
             "sunny_payment_events_total", "Committed events of payments.", labels: "event")
         attempts = registry.counter(
-            "sunny_link_attempts_total", "Attempts to pay, by their link and their end.",
+            "sunny_link_attempts_total", "Payment attempts, for approval rates.",
             labels: "link", "outcome")
         rulings = registry.counter(
-            "sunny_rulings_total", "Requests that a rule of a pack has matched.",
+            "sunny_rulings_total", "Requests that a pack's rule matched.",
             labels: "pack", "rule")
         unmetRules = registry.counter(
-            "sunny_rulings_blocked_total", "Those that it has blocked.", labels: "pack", "rule")
-        proposals = registry.counter("sunny_proposals_total", "Committed entries.")
+            "sunny_rulings_blocked_total", "Requests that a pack's rule blocked.", labels: "pack",
+            "rule")
+        proposals = registry.counter("sunny_proposals_total", "Committed log entries.")
         webhooks = registry.counter(
-            "sunny_webhook_deliveries_total", "Messages to merchants' endpoints, by their answer.",
+            "sunny_webhook_deliveries_total", "Webhook requests to merchants.",
             labels: "answer")
         reports = registry.counter(
             "sunny_report_runs_total", "Report runs that have ended.", labels: "status")
         privacyJobs = registry.counter(
-            "sunny_privacy_jobs_total", "Redaction jobs and exports that have succeeded or failed.",
+            "sunny_privacy_jobs_total", "Privacy jobs that have ended.",
             labels: "kind", "status")
         deviceSales = registry.counter(
-            "sunny_device_sales_total", "Sales that devices have uploaded, without repetitions.",
+            "sunny_device_sales_total", "Uploaded sales, without repeats.",
             labels: "outcome")
         retention = registry.counter(
-            "sunny_retention_objects_total", "Objects that have outlived their period.",
+            "sunny_retention_objects_total", "Objects that retention has removed or erased.",
             labels: "outcome")
         refusedDeferrals = registry.counter(
-            "sunny_deferrals_refused_total", "Payments that a bound has kept from being deferred.",
+            "sunny_deferrals_refused_total", "Payments not deferred because of a limit.",
             labels: "bound")
         breaks = registry.gauge(
-            "sunny_settlement_breaks", "Open breaks of a shard that this node leads.",
+            "sunny_settlement_breaks", "Open breaks, at the leader.",
             labels: "shard")
         obstacles = registry.gauge(
             "sunny_settlement_files_refused",
-            "Missing or refused files that such a shard waits for.", labels: "shard")
+            "Missing or refused settlement files.", labels: "shard")
     }
 
     package func clearing(of group: GroupID, breakCount: Int, obstacleCount: Int) {

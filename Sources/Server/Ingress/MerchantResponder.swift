@@ -26,14 +26,14 @@ public struct MerchantBackend: Sendable {
         self.now = now
         entrance = LoopEntrance(destination)
         duration = metrics.histogram(
-            "sunny_http_request_seconds", "From a request's head to its answer.",
+            "sunny_http_request_seconds", "The time from a request's headers to its answer.",
             labels: "status_class")
         refusals = metrics.counter(
-            "sunny_http_refused_total", "Requests that were refused before the API saw them.",
+            "sunny_http_refused_total", "Requests rejected before they reach the API.",
             labels: "status")
         drops = metrics.counter(
             "sunny_http_connections_dropped_total",
-            "Connections that were closed to protect other clients.", labels: "reason")
+            "API connections that the node closed.", labels: "reason")
     }
 
     func refused(_ refusal: RequestRefusal) {

@@ -21,30 +21,30 @@ package struct LinkMetrics: Sendable {
 
     package init(_ registry: MetricRegistry) {
         answers = registry.counter(
-            "sunny_link_outcomes_total", "Messages about payments, by their outcome.",
+            "sunny_link_outcomes_total", "Outcomes of messages.",
             labels: "link", "outcome")
         answerTime = registry.histogram(
-            "sunny_link_answer_seconds", "From such a message to its answer or its timeout.",
+            "sunny_link_answer_seconds", "The time from a message to its answer or its timeout.",
             labels: "link")
         messages = registry.counter(
             "sunny_link_messages_sent_total", "Messages written to an acquirer.", labels: "link")
         lateAnswers = registry.counter(
-            "sunny_link_late_answers_total", "Answers that came after the link's time.",
+            "sunny_link_late_answers_total", "Answers after the timeout.",
             labels: "link")
         unmatchedAnswers = registry.counter(
-            "sunny_link_unmatched_answers_total", "Answers to nothing that was asked.",
+            "sunny_link_unmatched_answers_total", "Answers without a request.",
             labels: "link")
         violations = registry.counter(
-            "sunny_link_protocol_violations_total", "Sessions ended for bytes that are no message.",
+            "sunny_link_protocol_violations_total", "Connections closed because of invalid bytes.",
             labels: "link")
         wrongMACs = registry.counter(
-            "sunny_link_wrong_macs_total", "Messages of a host with a wrong MAC, or without one.",
+            "sunny_link_wrong_macs_total", "A host's messages dropped for a wrong or missing MAC.",
             labels: "link")
         connections = registry.counter(
-            "sunny_link_connections_total", "Connections made to a processor over HTTPS.",
+            "sunny_link_connections_total", "HTTPS connections opened to a processor.",
             labels: "link")
         troubles = registry.counter(
-            "sunny_link_troubles_total", "Calls and connections that failed for a named trouble.",
+            "sunny_link_troubles_total", "Calls that failed because of the account.",
             labels: "link", "trouble")
         linkUp = registry.gauge(
             "sunny_link_up", "1 while this node has the link signed on.", labels: "link", "region")
@@ -52,10 +52,10 @@ package struct LinkMetrics: Sendable {
             "sunny_link_owner", "1 while this node owns the region's links.", labels: "region")
         linkAsks = registry.counter(
             "sunny_link_asks_total",
-            "Messages that a link's owner on another node was asked to write.",
+            "Messages forwarded to a link's owner on another node.",
             labels: "region", "outcome")
         breaker = registry.counter(
-            "sunny_breaker_transitions_total", "Changes of a circuit breaker's state.",
+            "sunny_breaker_transitions_total", "State changes of a circuit breaker.",
             labels: "link", "to")
     }
 

@@ -59,10 +59,10 @@ package struct ClusterHealth: Sendable {
 
     func report(to found: MetricRegistry) {
         found.report(
-            "sunny_groups_under_replicated", "Groups with a replica on a node that is down.",
+            "sunny_groups_under_replicated", "Raft groups with a replica on a node that is down.",
             weakenedCount)
         found.report(
-            "sunny_groups_moving", "Groups whose members are changing.", topology.movingCount)
+            "sunny_groups_moving", "Raft groups whose members are changing.", topology.movingCount)
         found.report(
             "sunny_cluster_nodes", "Nodes that are up, down, dead or replaced.", by: "state",
             NodeState.allCases.reduce(into: [String: Int]()) { counts, state in
@@ -72,11 +72,12 @@ package struct ClusterHealth: Sendable {
             "sunny_cluster_shards", "Shards that serve slots.", topology.slots.groups.count)
         found.report("sunny_cluster_splits", "Splits under way.", topology.splits.count)
         let release = topology.release
-        found.report("sunny_release_under_way", "Whether a release is under way.", release != nil)
+        found.report("sunny_release_under_way", "1 during a blue-green release.", release != nil)
         found.report(
-            "sunny_canary_shards", "Shards of the canary.", release?.canary?.leaders.count ?? 0)
+            "sunny_canary_shards", "Shards in the release's canary.",
+            release?.canary?.leaders.count ?? 0)
         found.report(
-            "sunny_canary_rolled_back", "Whether the release's last canary went back by itself.",
+            "sunny_canary_rolled_back", "1 if the last canary was rolled back automatically.",
             release?.verdict != nil)
     }
 }

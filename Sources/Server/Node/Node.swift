@@ -211,7 +211,7 @@ public actor Node: LoopActor {
         cluster.onLoop { [closedBy] in $0.isClosed = closedBy != nil }
         await startGate.start { [hosts] in hosts.replicas.first { $0.host.servingTerm != nil } }
         let syncs = metrics.histogram(
-            "sunny_journal_sync_seconds", "From the write of a batch to the end of its sync.")
+            "sunny_journal_sync_seconds", "The time from a write to the end of its sync.")
         journal.onLoop {
             $0.syncObserver = { syncs.observe(microseconds: $0.wholeNanoseconds / 1000) }
         }

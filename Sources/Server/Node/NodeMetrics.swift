@@ -27,31 +27,35 @@ package actor NodeMetrics: NodePart {
         await PackStore(node).reportPacks(found)
         await node.edges.reportMetrics(found)
         await node.reputation.reportMetrics(found)
-        let name = "sunny_api_requests_total"
         let requests = await node.service.requestCounts.map {
-            "\(name){route=\"\($0.route)\",status_class=\"\($0.statusClass)xx\"} \($0.count)\n"
+            "sunny_api_requests_total{route=\"\($0.route)\",status_class=\"\($0.statusClass)xx\"}"
+                + " \($0.count)\n"
         }
-        return found.exposition() + "# HELP \(name) Requests that the API answered.\n"
-            + "# TYPE \(name) counter\n" + requests.joined()
+        return found.exposition() + "# HELP sunny_api_requests_total Answers of the API.\n"
+            + "# TYPE sunny_api_requests_total counter\n" + requests.joined()
     }
 
     private func reportWork(_ found: MetricRegistry) async {
         let work = await node.workCounts
-        found.report("sunny_ready", "Whether /readyz answers 200.", await node.isReady())
+        found.report("sunny_ready", "1 while /readyz answers 200.", await node.isReady())
         found.report(
             "sunny_api_requests_in_flight", "Requests without an answer yet.",
             await node.service.requestsInFlight)
         found.report("sunny_journal_syncs_total", "Syncs of the journal.", work.journalSyncs)
         found.report(
             "sunny_journal_bytes_total", "Bytes written to the journal.", work.journalBytes)
-        found.report("sunny_journal_entries_total", "Entries of the journal.", work.journalEntries)
-        found.report("sunny_state_statements_total", "SQL statements.", work.statements)
-        found.report("sunny_state_transactions_total", "SQL transactions.", work.transactions)
         found.report(
-            "sunny_state_compact", "Whether all rows have the form of cluster version 13.",
+            "sunny_journal_entries_total", "Entries written to the journal.", work.journalEntries)
+        found.report(
+            "sunny_state_statements_total", "SQL statements of the state store.", work.statements)
+        found.report(
+            "sunny_state_transactions_total", "SQL transactions of the state store.",
+            work.transactions)
+        found.report(
+            "sunny_state_compact", "1 once all rows are compact rows.",
             node.store.layout == .compact)
         found.report(
-            "sunny_state_rows_moved_total", "Rows that were moved into that form.",
+            "sunny_state_rows_moved_total", "Rows converted to compact rows.",
             node.store.counts.rowsMoved)
     }
 
@@ -66,32 +70,36 @@ package actor NodeMetrics: NodePart {
         ClusterHealth(status).report(to: found)
         let unfitness = status.unfit[cluster.seat.member]
         found.report(
-            "sunny_cluster_version", "The version that the cluster works in.",
+            "sunny_cluster_version", "The cluster version.",
             cluster.version.rawValue)
-        found.report("sunny_disk_full", "Whether writes find no room.", unfitness == .diskIsFull)
         found.report(
-            "sunny_clock_off", "Whether the clock differs from the peers'.",
+            "sunny_disk_full", "1 while the data folder's disk is full.", unfitness == .diskIsFull)
+        found.report(
+            "sunny_clock_off", "1 while this node's clock differs from its peers'.",
             unfitness == .clockIsOff)
         found.report(
-            "sunny_shards_led", "Shards that this node leads and serves.",
+            "sunny_shards_led", "Shards that this node leads.",
             status.shards.count { $0.isServing })
         found.report(
-            "sunny_shards_without_leader", "Shards of which no leader answers this node.",
+            "sunny_shards_without_leader",
+            "Shards whose leader, if any, does not answer this node.",
             await router.serviceGaps().count { $0.gap == .noLeader })
         found.report(
-            "sunny_leader_changes_total", "New leaders of the shard that had the most.",
+            "sunny_leader_changes_total", "Leader changes of the shard that had the most.",
             status.shards.map(\.leaderChangeCount).max() ?? 0)
         found.report(
-            "sunny_state_windows_compared_total", "Checksums of the state compared with a peer's.",
+            "sunny_state_windows_compared_total",
+            "Checksums of the state that were compared with a peer's.",
             sum(\.comparedWindowCount))
         found.report(
-            "sunny_state_differences_total", "Windows in which a peer's state differs.",
+            "sunny_state_differences_total", "Checksums of the state that differed from a peer's.",
             sum(\.differenceCount))
         found.report(
-            "sunny_peer_link_up", "Whether the connection to a peer is up.", by: "peer",
+            "sunny_peer_link_up", "1 while a peer is connected, or runs and needs no connection.",
+            by: "peer",
             byPeer { status.connected.contains($0) ? 1 : 0 })
         found.report(
-            "sunny_replication_lag_entries", "Entries that a peer lacks, of shards led here.",
+            "sunny_replication_lag_entries", "Entries that a peer lacks, at the leader.",
             by: "peer", byPeer { peer in sum { Int($0.lags[peer] ?? 0) } })
         let snapshots = status.groups.flatMap(\.snapshots)
         func bySide(_ value: (SnapshotProgress) -> UInt64) -> [String: Int] {
@@ -101,58 +109,65 @@ package actor NodeMetrics: NodePart {
             }
         }
         found.report(
-            "sunny_snapshot_remaining_bytes", "Bytes of snapshots that are still to be sent.",
+            "sunny_snapshot_remaining_bytes",
+            "Bytes of snapshots left to transfer, as sender or receiver.",
             by: "side", bySide { $0.remainingByteCount })
         found.report(
-            "sunny_snapshot_missing_room_bytes", "Room that this disk lacks for snapshots.",
+            "sunny_snapshot_missing_room_bytes", "Disk space that this node lacks for snapshots.",
             by: "side", bySide { UInt64($0.missingByteCount) })
         found.report(
-            "sunny_queue_size", "Work that waits.", by: "queue",
+            "sunny_queue_size", "Work that waits in each queue.", by: "queue",
             [
                 "payments": backlog.paymentCount, "proposals": sum(\.proposalCount),
                 "unapplied": sum { Int($0.commitIndex) - Int($0.appliedIndex) },
                 "unwritten": sum(\.unwrittenCount),
             ])
         found.report(
-            "sunny_reversals_open", "Reversals that no acquirer has acknowledged.",
+            "sunny_reversals_open", "Waiting reversals, at the leader.",
             backlog.reversalCount)
         var retried = backlog
         retried.add(.books, failingFor: await node.clearing.longestFailure())
         found.report(
-            "sunny_retry_seconds", "The longest time for which work has been repeated in vain.",
+            "sunny_retry_seconds",
+            "The longest time for which work has been retried without success.",
             by: "work", retried.retrySeconds)
         found.report(
-            "sunny_deferred_payments", "Offline payments without an outcome, of shards led here.",
+            "sunny_deferred_payments", "Offline payments without an outcome, at the leader.",
             backlog.deferredCount)
         found.report(
-            "sunny_webhook_backlog", "Events that endpoints wait for.", backlog.webhookCount)
+            "sunny_webhook_backlog", "Events that await delivery, at the leader.",
+            backlog.webhookCount)
         found.report(
-            "sunny_sanctions_hits", "Undecided sanctions hits of shards led here.",
+            "sunny_sanctions_hits", "Undecided sanctions hits, at the leader.",
             backlog.sanctionsHitCount)
         found.report(
-            "sunny_restore_doubts", "Sources whose window of doubt is open, of shards led here.",
+            "sunny_restore_doubts", "Links, accounts and banks with an open window of doubt.",
             backlog.doubtCount)
         found.report(
-            "sunny_retention_overdue", "Shards led here without a pass of retention for two days.",
+            "sunny_retention_overdue",
+            "Shards led here that have had no retention pass for two days.",
             backlog.overdueRetentionCount)
         found.report(
             "sunny_terminals_used_percent",
-            "The fullest pool of terminals of shards led here; at 100 it takes no new payments.",
+            "Use of the fullest terminal pool among the shards led here.",
             by: "link", backlog.terminalPercents)
         let searches = await router.searchFigures()
-        found.report("sunny_search_index_bytes", "Memory of searches' indexes.", searches.byteCount)
         found.report(
-            "sunny_search_indexes_warming", "Indexes that lack older objects so far.",
+            "sunny_search_index_bytes", "Memory of the search indexes, at the leader.",
+            searches.byteCount)
+        found.report(
+            "sunny_search_indexes_warming",
+            "Search indexes that still lack older objects, at the leader.",
             searches.warmingCount)
         guard node.backups.options != nil else { return }
         let last =
             await router.recordedBackups().map { $0.last?.stamp.seconds ?? 0 }.min() ?? now.seconds
-        found.report("sunny_backup_age_seconds", "The age of the last backup.", now.seconds - last)
+        found.report("sunny_backup_age_seconds", "Time since the last backup.", now.seconds - last)
         found.report(
-            "sunny_archive_awaited", "Whether work from before the start waits for the archive.",
+            "sunny_archive_awaited", "1 while work from before a restart waits for the archive.",
             await node.startGate.obstacle != nil)
         found.report(
-            "sunny_archive_lag_seconds", "How long archiving has not succeeded.",
+            "sunny_archive_lag_seconds", "How long archiving has been failing.",
             backlog.archiveLag.components.seconds)
     }
 
@@ -160,22 +175,27 @@ package actor NodeMetrics: NodePart {
         let status = await VaultOperations(node).knownVaultStatus()
         let key = status.keyring.sealing
         found.report(
-            "sunny_vault_up", "Whether cards can be sealed and opened.", status.failure == nil)
-        found.report("sunny_vault_key_version", "The version of the sealing key.", key.number)
+            "sunny_vault_up", "1 while the node can encrypt and decrypt cards.",
+            status.failure == nil)
+        found.report("sunny_vault_key_version", "The version of the active data key.", key.number)
         found.report(
-            "sunny_vault_key_created_seconds", "Its creation, since 1970.", key.created.seconds)
+            "sunny_vault_key_created_seconds", "When the active data key was created.",
+            key.created.seconds)
         let isReplacing = status.custody.hasOldKeys || status.custody.trouble != nil
         found.report(
-            "sunny_vault_rotating", "Whether a rotation runs.",
+            "sunny_vault_rotating", "1 during a key rotation.",
             status.keyring.isRotating || isReplacing)
         found.report(
-            "sunny_vault_info", "What protects the key-encryption key.", by: "mechanism",
+            "sunny_vault_info", "The mechanism that protects the key-encryption key.",
+            by: "mechanism",
             [status.custody.place.mechanism: 1])
         found.report(
-            "sunny_vault_hsm_key_created_seconds", "The HSM key's creation; 0 without one.",
+            "sunny_vault_hsm_key_created_seconds",
+            "When the node's HSM key was created; 0 without one.",
             status.custody.place.hsmKey?.created.seconds ?? 0)
         found.report(
-            "sunny_vault_encryption_key_created_seconds", "The key-encryption key's first use.",
+            "sunny_vault_encryption_key_created_seconds",
+            "When the key-encryption key was first used.",
             status.keyring.wrappingCreated.seconds)
     }
 }

@@ -12,8 +12,8 @@ import Routing
 import Topology
 public import Vault
 
-/// The configuration file of a node, read and checked. `ClusterConfigs/single.yaml` explains it,
-/// `ClusterConfigs/demo.yaml` the keys of a cluster.
+/// The configuration file of a node, read and checked. `docs/reference/configuration.md` explains
+/// every key, and `ClusterConfigs` has examples.
 public struct NodeFile: Sendable {
     /// A merchant as the file describes it; its keys are in `configuration`.
     public struct Merchant: Hashable, Sendable {

@@ -48,8 +48,9 @@ public final class CoreRuleSet: RequestInspector {
         self.onFailure = onFailure
         load = Mutex(Load(paidAt: loop.now))
         outcomes = metrics.counter(
-            "sunny_inspections_total", "Requests for the Core Rule Set.", labels: "outcome")
-        times = metrics.histogram("sunny_inspection_seconds", "Processor time of an inspection.")
+            "sunny_inspections_total", "Requests given to the Core Rule Set.", labels: "outcome")
+        times = metrics.histogram(
+            "sunny_inspection_seconds", "The CPU time of an inspection by the Core Rule Set.")
         do { _ = try files() } catch { load.withLock { $0.state = "unavailable: \(error)" } }
     }
 

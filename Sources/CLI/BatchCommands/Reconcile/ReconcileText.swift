@@ -37,14 +37,19 @@ enum ReconcileText {
 
     static func metrics(_ report: ReconciliationReport, at now: Timestamp) -> String {
         let gauges = [
-            ("breaks", "Contradictions of ledger, acquirers and bank.", report.breakCount),
-            ("in_flight", "Movements whose outcome is open.", report.inFlightCount),
-            ("payments", "Payments that were compared.", report.paymentCount),
-            ("completed_seconds", "The end of the comparison, since 1970.", Int(now.seconds)),
+            ("sunny_reconcile_breaks", "Breaks that the reconciliation found.", report.breakCount),
+            (
+                "sunny_reconcile_in_flight", "Movements of money with an open outcome.",
+                report.inFlightCount
+            ),
+            ("sunny_reconcile_payments", "Payments compared.", report.paymentCount),
+            (
+                "sunny_reconcile_completed_seconds", "When the reconciliation completed.",
+                Int(now.seconds)
+            ),
         ]
-        return gauges.map { part, help, value in
-            let name = "sunny_reconcile_\(part)"
-            return "# HELP \(name) \(help)\n# TYPE \(name) gauge\n\(name) \(value)\n"
+        return gauges.map { name, help, value in
+            "# HELP \(name) \(help)\n# TYPE \(name) gauge\n\(name) \(value)\n"
         }.joined()
     }
 

@@ -23,10 +23,10 @@ final class SignerLog: Sendable {
         self.logger = logger
         self.loop = loop
         issued = metrics.counter(
-            "sunny_signer_certificates_total", "Certificates that the signer made.",
+            "sunny_signer_certificates_total", "Certificates that the signer issued.",
             labels: "node")
         refused = metrics.counter(
-            "sunny_signer_refusals_total", "Requests of nodes that the signer refused.",
+            "sunny_signer_refusals_total", "Requests that the signer refused.",
             labels: "reason")
         dropped = metrics.counter(
             "sunny_signer_unheard_total", "Connections that brought no request.",

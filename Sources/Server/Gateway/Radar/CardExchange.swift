@@ -60,9 +60,9 @@ actor CardExchange: LoopActor, AskHandler {
     init(_ node: ClusterNode, shards: ShardDirectory, countMax: Int, metrics: MetricRegistry) {
         cards = SharedCards(countMax: countMax)
         historyCount = metrics.gauge(
-            "sunny_card_histories", "Cards of the jurisdiction whose history this node has.")
+            "sunny_card_histories", "Cards whose history the node has.")
         messages = metrics.counter(
-            "sunny_card_history_messages_total", "Messages that tell peers of cards' histories.",
+            "sunny_card_history_messages_total", "Messages that send card histories to peers.",
             labels: "outcome")
         self.node = node
         self.shards = shards

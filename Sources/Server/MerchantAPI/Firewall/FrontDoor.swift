@@ -97,7 +97,7 @@ package actor FrontDoor: LoopActor {
         self.atlas = atlas
         self.random = random
         counter = metrics.counter(
-            "sunny_firewall_requests_total", "Requests that the firewall refused, or would have.",
+            "sunny_firewall_requests_total", "Findings of the firewall.",
             labels: "cause", "action")
     }
 

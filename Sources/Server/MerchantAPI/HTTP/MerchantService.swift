@@ -66,7 +66,7 @@ public actor MerchantService {
         self.notices = notices
         self.activity = activity
         duration = metrics.histogram(
-            "sunny_api_request_seconds", "From a request's head to the API's answer.",
+            "sunny_api_request_seconds", "The latency of the API's answers.",
             labels: "route")
         self.tracer = tracer
         self.guide = guide

@@ -268,7 +268,8 @@ package actor Reputation: LoopActor {
         let scores = table.scores(at: now)
         let bannedCount = scores.count { $0.banEnd(at: now) != nil }
         found.report(
-            "sunny_reputation_addresses", "Addresses with a score, with a ban, or from CrowdSec.",
+            "sunny_reputation_addresses",
+            "IP addresses that are scored, banned, or listed by CrowdSec.",
             by: "state", ["scored": scores.count, "banned": bannedCount, "listed": listed.count])
         found.report(
             "sunny_reputation_offences_total", "Offences of public addresses at this node.",
@@ -277,10 +278,10 @@ package actor Reputation: LoopActor {
             "sunny_decoy_touches_total", "Uses of planted decoys.", by: "place",
             Dictionary(decoys.all.map { ($0.place, touches[$0.id]?.count ?? 0) }) { $0 + $1 })
         found.report(
-            "sunny_traffic_surges", "Routes of merchants with unusual traffic.",
+            "sunny_traffic_surges", "Merchants' routes with unusual traffic.",
             baselines.surges(at: loop.now).count)
         found.report(
-            "sunny_cluster_limit_refusals_total", "Requests beyond a limit for the whole cluster.",
+            "sunny_cluster_limit_refusals_total", "Requests over a cluster-wide rate limit.",
             by: "limit", refusalCounts)
     }
 }

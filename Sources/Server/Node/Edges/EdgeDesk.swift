@@ -179,9 +179,10 @@ package actor EdgeDesk: LoopActor, EdgeAcceptor {
 
     func reportMetrics(_ found: MetricRegistry) {
         found.report("sunny_edges_connected", "Edges connected to this member.", sessions.count)
-        found.report("sunny_edges_requests_total", "Requests that edges forwarded.", requestCount)
         found.report(
-            "sunny_edges_refused_total", "Connections and calls of edges that were refused.",
+            "sunny_edges_requests_total", "Requests from edges to this member.", requestCount)
+        found.report(
+            "sunny_edges_refused_total", "Refused connections and requests of edges.",
             by: "reason", refusalCounts)
     }
 }

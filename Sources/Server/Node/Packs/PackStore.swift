@@ -88,7 +88,7 @@ package actor PackStore: NodePart {
             await node.packs.lagCount)
         let dates = await node.packs.dates.map { ($0.key.name, Int($0.value.start.seconds)) }
         found.report(
-            "sunny_pack_date_seconds", "The date of an installed pack.", by: "kind",
+            "sunny_pack_date_seconds", "The date of each pack.", by: "kind",
             Dictionary(uniqueKeysWithValues: dates))
         await RuleBookStore(node).reportRulePacks(found)
     }

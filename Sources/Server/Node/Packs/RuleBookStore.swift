@@ -108,7 +108,7 @@ package actor RuleBookStore: NodePart {
             if entry.shadow != nil { shadowCount += 1 }
         }
         found.report(
-            "sunny_rule_pack_until_seconds", "When a rule pack in force expires, since 1970.",
+            "sunny_rule_pack_until_seconds", "The expiry of each rule pack in force.",
             by: "pack", ends)
         found.report("sunny_rule_packs_in_shadow", "Rule packs that await promotion.", shadowCount)
     }

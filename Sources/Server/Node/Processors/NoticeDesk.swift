@@ -92,7 +92,7 @@ actor NoticeDesk: LoopActor, NoticeReceiver, AskHandler {
         self.onNotice = onNotice
         loop = cluster.loop
         notifications = metrics.counter(
-            "sunny_link_notifications_total", "Notifications of processors, by their outcome.",
+            "sunny_link_notifications_total", "Processors' notifications.",
             labels: "link", "outcome")
         strays = metrics.counter(
             "sunny_link_notices_ignored_total",

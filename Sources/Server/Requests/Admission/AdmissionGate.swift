@@ -38,7 +38,7 @@ public actor AdmissionGate: LoopActor {
         self.isBehind = isBehind
         self.loop = loop
         refusals = metrics.counter(
-            "sunny_requests_shed_total", "Requests that were refused under overload.",
+            "sunny_requests_shed_total", "Requests refused under overload.",
             labels: "mode", "kind", "overloaded")
         waits = metrics.histogram(
             "sunny_admission_wait_seconds", "The wait of requests that could not begin at once.")
