@@ -6,7 +6,7 @@ extension Page {
         case .notice, .processor, .challenge: .exempt
         case .asset, .script: .file
         case .oauth, .device: .guarded
-        case .description, .logo, .receipt: .open
+        case .description, .reference, .logo, .receipt: .open
         case .payment: .payer(of: PaymentPageAddress(path)?.owner)
         }
     }

@@ -16,6 +16,7 @@ enum Page {
     case logo(LogoAddress)
     /// `openapi.yaml`, which describes the API.
     case description
+    case reference
     case asset(WebAsset)
     case script(ScriptPage)
     case oauth(OAuthEndpoint)
@@ -34,6 +35,10 @@ enum Page {
         }
         if path == "/openapi.yaml", request.method != "POST" {
             self = .description
+            return
+        }
+        if ReferencePage.serves(request) {
+            self = .reference
             return
         }
         if path.hasPrefix(WebAsset.pathPrefix), request.method != "POST",
@@ -117,6 +122,9 @@ extension MerchantService {
                 ?? APIResponse(status: 404, headers: [], body: [])
             count("POST \(NoticeAddress.template)", status: response.status)
             return response
+        case .reference:
+            count("GET \(ReferencePage.root)", status: 200)
+            return ReferencePage.response
         case .description:
             count("GET /openapi.yaml", status: 200)
             return APIResponse(
