@@ -181,7 +181,7 @@ struct ChaosVerdictTests {
 func randomScenarios() throws {
     let drawn = try (1...300).map { try scenario(RandomScenario.text(seed: $0)) }
     let possible = ChaosFault.allCases.filter {
-        !$0.needsProcessor && $0.obstacle(on: .simulated) == nil
+        !$0.needsProcessor && $0 != .restore && $0.obstacle(on: .simulated) == nil
     }
     #expect(Set(drawn.flatMap(\.steps).map(\.fault)) == Set(possible))
     #expect(Set(drawn.map(\.cluster.places.count)) == [1, 3, 5, 7])

@@ -135,7 +135,7 @@ struct ScenarioFileTests {
             ),
             (
                 "cluster: {nodes: [eu], acquirers: [adyen, adyen]}",
-                "one acquirer, or stripe and adyen", "[stripe, adyen]"
+                "one acquirer for cards, or stripe or adyen", "[stripe, adyen]"
             ),
             ("steps:\n  - {fault: reset, target: leader, when: noon}", "no leader or", ""),
             ("load: {mix: {replays: 100%}}\nsteps: []", "0% to 50%", ""),

@@ -112,6 +112,7 @@ extension ChaosFault {
         case .acquirerSlow: .duration(example: "3s")
         case .acquirerLate, .acquirerStalling, .noticesLate: .duration(example: "15s")
         case .spike, .retryStorm: .factor(example: "5x")
+        case .restore: .duration(example: "5s")
         case .partition, .reset, .kill, .stop, .pause, .restart, .powerLoss, .diskFull, .diskStall,
             .syncFailure, .bitFlip, .lostDisk, .newAddresses, .acquirerSilent, .acquirerTwice,
             .acquirerDeclining, .acquirerRefusing, .acquirerHangingUp, .acquirerKilled,
@@ -119,7 +120,7 @@ extension ChaosFault {
             .acquirerDark, .acquirer429, .acquirer500, .acquirer502, .acquirer503, .noticesEarly,
             .noticesTwice,
             .noticesNever, .split, .backup, .keyRotation, .dayEnd, .edgeKilled, .edgeCutOff,
-            .devicesOffline, .devicesTwice, .restore:
+            .devicesOffline, .devicesTwice:
             .nothing
         }
     }
@@ -156,7 +157,6 @@ extension ChaosFault {
             "this back-end carries streams, from which TCP has removed all copies"
         case (.upgrade, .proxy), (.upgrade, .host):
             "it needs the program of the first release, which make upgrade builds and plays"
-        case (.restore, .simulated): "it needs real processes; see sunny simulate restore"
         default: nil
         }
     }
@@ -216,7 +216,7 @@ extension ChaosFault {
         case .spike: "has more customers come"
         case .split: "splits the shop's shard, and moves the shop to the new one"
         case .backup: "makes a full backup"
-        case .restore: "destroys all nodes, and opens a copy from their backups"
+        case .restore: "destroys all nodes, and opens a copy from an archive that may lag"
         case .keyRotation: "replaces the data key, and reseals everything"
         case .dayEnd: "moves the test clock by a day, so that a settlement file is read"
         case .edgeKilled: "ends the first edge as kill -9 does, and starts it again afterwards"

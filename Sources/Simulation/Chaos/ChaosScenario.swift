@@ -1,3 +1,5 @@
+import Primitives
+
 /// A scenario: a cluster, its load, what breaks, and what has to hold.
 public struct ChaosScenario: Sendable {
     /// The file's name without its end.
@@ -45,7 +47,9 @@ public struct ChaosCluster: Sendable {
 
     /// The `kind` of a link.
     public enum AcquirerKind: String, Sendable {
-        case iso8583, stripe, adyen
+        case iso8583, stripe, adyen, pix, paystack, sepa
+
+        public var takesCards: Bool { [.iso8583, .stripe, .adyen].contains(self) }
     }
 
     /// One for each node.
@@ -233,6 +237,8 @@ public struct ChaosAbort: Sendable {
 extension ChaosScenario {
     /// Simulated disks are in memory, with every replica's journal and state.
     private static let simulatedMegabytesMax = 50
+    /// Each sale of a simulated restore has a higher amount, and must fit the offline limit.
+    private static let restoredSaleCountMax = 240
 
     /// Why a back-end cannot play it, with the line of the file; nil where it can.
     public func obstacle(on backend: ChaosBackend) -> (reason: String, line: Int?)? {
@@ -240,6 +246,7 @@ extension ChaosScenario {
             guard let reason = step.fault.obstacle(on: backend) else { continue }
             return ("\(step.fault.rawValue) is not possible here: \(reason)", step.line)
         }
+        if let reason = restoreObstacle(on: backend) { return reason }
         if backend != .simulated, cluster.acquirers.count > 1 {
             return ("a second acquirer is not possible here: this back-end starts one", nil)
         }
@@ -250,5 +257,33 @@ extension ChaosScenario {
             return nil
         }
         return ("load.stored is at most \(Self.simulatedMegabytesMax)MB in virtual time", nil)
+    }
+
+    private func restoreObstacle(on backend: ChaosBackend) -> (reason: String, line: Int?)? {
+        let restores = steps.filter { $0.fault == .restore }
+        guard backend == .simulated else {
+            return restores.first { $0.amount != nil || cluster.hasProcessors }.map {
+                ("a restore with a lag or a processor runs only in virtual time", $0.line)
+            }
+        }
+        guard let line = restores.first?.line else { return nil }
+        let known: [ChaosFault] = [.restore, .acquirerKilled, .devicesOffline, .devicesTwice]
+        if let other = steps.first(where: { !known.contains($0.fault) }) {
+            return ("\(other.fault.rawValue) cannot join a restore in virtual time", other.line)
+        }
+        let keys = [
+            ("cluster.round_trips", !cluster.roundTrips.isEmpty),
+            ("cluster.replace_after", cluster.replaceAfter != nil),
+            ("cluster.edges", cluster.edgeCount > 0), ("load.mix", load.mix != ChaosMix()),
+            ("load.merchants", load.merchantCount > 1), ("load.retries", load.retryCount != nil),
+            ("load.stored", load.storedMegabytes > 0),
+        ]
+        if let (key, _) = keys.first(where: \.1) {
+            return ("a restore in virtual time does not support \(key)", line)
+        }
+        let rate = load.paymentsInTenSeconds + 10 * load.deviceCount
+        let most = Self.restoredSaleCountMax
+        guard rate * Int(load.duration.wholeMilliseconds) > most * 10_000 else { return nil }
+        return ("a restore in virtual time takes up to \(most) sales, with those of devices", line)
     }
 }

@@ -105,8 +105,11 @@ extension ChaosScenario {
                 + "canceled later.",
         ]
         if cluster.hasProcessors {
-            let names = cluster.acquirers.map(\.rawValue)
+            let names = cluster.acquirers.filter(\.takesCards).map(\.rawValue)
             lines.append("Payments go to \(names.joined(separator: ", and fall back to ")).")
+        }
+        for kind in cluster.acquirers where !kind.takesCards {
+            lines.append("A third of the customers pay by \(kind.rawValue).")
         }
         if cluster.edgeCount > 0 {
             lines.append("Every request passes an edge; the cluster has \(cluster.edgeCount).")

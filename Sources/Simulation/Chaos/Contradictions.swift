@@ -82,6 +82,9 @@ extension ChaosFault {
         if self == .restore, cluster.places.count == 1 {
             return ("restore needs a cluster with an id", "name three nodes or more")
         }
+        if self == .restore, load.deviceCount > 0, !cluster.acquirers.allSatisfy(\.takesCards) {
+            return ("devices sell only by card, in dollars", "remove load.devices")
+        }
         if subject == .edges, cluster.edgeCount == 0 {
             return ("the cluster has no edges", "write cluster.edges: 2")
         }
@@ -99,7 +102,7 @@ extension ChaosFault {
         if needsProcessor, !cluster.hasProcessors {
             return ("an ISO 8583 host has no \(rawValue)", "write cluster.acquirers: [adyen]")
         }
-        if [.acquirerTwice, .acquirerRefusing, .upgrade, .dayEnd, .restore].contains(self),
+        if [.acquirerTwice, .acquirerRefusing, .upgrade, .dayEnd].contains(self),
             cluster.hasProcessors
         {
             return ("\(rawValue) needs an ISO 8583 host", "remove cluster.acquirers")

@@ -107,6 +107,7 @@ public struct RandomScenario {
         return switch fault {
         case .newAddresses: nodeCount > 1
         case .upgrade: spent.isEmpty
+        case .restore: false
         case .webhooksFailing, .webhooksHanging: hasWebhooks
         default: !fault.needsProcessor && fault.obstacle(on: .simulated) == nil
         }

@@ -28,6 +28,13 @@ public enum ScenarioFile {
         let cluster = running ?? described
         let load = try readLoad(root)
         let steps = try readSteps(root, cluster, load)
+        if running == nil, let other = cluster.acquirers.first(where: { !$0.takesCards }),
+            !steps.contains(where: { $0.fault == .restore })
+        {
+            throw root.failure(
+                "cluster", "only the shops of a restore pay by \(other.rawValue)",
+                remedy: "remove it from acquirers, or add a step with fault: restore")
+        }
         return ChaosScenario(
             name: name, about: try root.sentence("about"), expect: try root.sentence("expect"),
             cluster: cluster, load: load, steps: steps, hypothesis: try readHypothesis(root),
@@ -105,12 +112,14 @@ public enum ScenarioFile {
         _ cluster: ConfigurationSection
     ) throws(CommandFailure) -> [ChaosCluster.AcquirerKind] {
         guard cluster.has("acquirers") else { return [.iso8583] }
-        let kinds = try cluster.list("acquirers", expecting: "iso8583, stripe or adyen") {
-            ChaosCluster.AcquirerKind(rawValue: $0)
-        }
-        guard kinds.count == 1 || kinds == [.stripe, .adyen] || kinds == [.adyen, .stripe] else {
+        let kinds = try cluster.list(
+            "acquirers", expecting: "iso8583, stripe, adyen, pix, paystack or sepa"
+        ) { ChaosCluster.AcquirerKind(rawValue: $0) }
+        let isPair = kinds.count == 2 && kinds[0] != kinds[1] && !kinds.contains(.iso8583)
+        guard kinds.count == 1 || isPair, kinds[0].takesCards else {
             throw cluster.failure(
-                "acquirers", "a scenario has one acquirer, or stripe and adyen",
+                "acquirers",
+                "a scenario has one acquirer for cards, or stripe or adyen and then another link",
                 remedy: "such as acquirers: [stripe, adyen]")
         }
         return kinds
@@ -354,6 +363,7 @@ public enum ScenarioFile {
                     "by", "\(fault.rawValue) has no measure", remedy: "leave it out")
             }
             return nil
+        case .duration where fault == .restore && !section.has("by"): return nil
         case .duration(let example):
             return try section.value("by", expecting: "a time, such as \(example)") { text in
                 ConfigurationSection.time(text).map { .time($0) }

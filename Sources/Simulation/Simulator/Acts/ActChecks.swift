@@ -50,8 +50,10 @@ struct ActChecks {
     }
 
     private var imbalance: String? {
+        // A bank books debits to the gateway's account, without a payout.
+        let collected = journaled.reduce(0) { $1.kind == .sepa ? $0 + $1.batched : $0 }
         let payouts = processors.filter { $0.link.payee == .gateway }.flatMap(\.lines)
-            .reduce(fromHost) { $1.kind == .payout ? $0 + $1.amount : $0 }
+            .reduce(fromHost + collected) { $1.kind == .payout ? $0 + $1.amount : $0 }
         let theirFees = journaled.reduce(0) { $1.isPaidToMerchant ? $0 : $0 + $1.fees }
         let share = payments.reduce(0) { $0 + $1.gatewayShare }
         let held = payments.reduce(held) { $0 + $1.unconfirmed }

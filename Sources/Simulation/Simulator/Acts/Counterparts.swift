@@ -40,12 +40,13 @@ final class Counterparts {
         for processor in processors { try processor.start(seed: world.random.next()) }
     }
 
-    /// Pays each request once.
+    /// Pays each request once. Every other debit stays under way until its bank settles.
     func playPayers() {
         for processor in processors where !processor.link.takesCardNumbers {
             processor.peek()
             for line in processor.lines
             where line.kind == .request && requests.insert(line.reference).inserted {
+                if processor.kind == .sepa, line.amount % 800 == 0 { continue }
                 let path = PayerPage.url(of: line.reference, at: "")
                 processor.take(WebRequest("POST", path, body: Array("act=pay".utf8)))
             }
@@ -102,6 +103,8 @@ final class Counterparts {
             }
             return isQuiet
                 && processors.allSatisfy { processor in
+                    // Statements come as files, and are no batches.
+                    if processor.kind == .sepa { return true }
                     let payout = processor.lines.last { $0.kind == .payout }?.payment
                     let last = processor.kind == .pix ? "\(yesterday)" : payout
                     return last != nil && names.contains(last)

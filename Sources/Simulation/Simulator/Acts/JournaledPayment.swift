@@ -69,7 +69,7 @@ struct JournaledPayment {
 
     /// The fees that the processor has kept from its payouts.
     var fees: Int64 {
-        guard kind != nil, kind != .pix else { return 0 }
+        guard kind != nil, kind != .pix, kind != .sepa else { return 0 }
         return ProcessorTerms.fee(ofCharge: isElsewhere ? 0 : sum(.capture) + sum(.credit))
             + ProcessorTerms.disputeFee * Int64(count(.dispute))
     }

@@ -3,8 +3,17 @@ import Linearizability
 import MerchantAPI
 import Primitives
 
+/// The customers that `ChaosRun` starts, measures and stops.
+protocol ChaosTraffic: AnyObject {
+    var traffic: TrafficLog { get }
+    var paymentCount: Int { get }
+    var isDone: Bool { get }
+    func start()
+    func stop()
+}
+
 /// The load of a scenario. Customers come at its rate, whether others are served or not.
-final class ChaosCustomers {
+final class ChaosCustomers: ChaosTraffic {
     private let load: ChaosLoad
     private let hasProcessors: Bool
     private let front: any GatewayFront
@@ -32,6 +41,8 @@ final class ChaosCustomers {
         recorders = ([front.secretKey] + otherKeys).map { ClientRecorder(front, secretKey: $0) }
         random = SeededRandom(seed: derivedSeed(scenario.seed, "customers"))
     }
+
+    var paymentCount: Int { clients.count }
 
     var isDone: Bool {
         hasPaidAgain && clients.allSatisfy(\.isDone) && auditors.allSatisfy(\.isDone)

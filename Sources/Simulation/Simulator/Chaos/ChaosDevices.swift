@@ -4,7 +4,7 @@ import Primitives
 /// The shop's devices in a scenario, and their faults. Each sells once a second.
 final class ChaosDevices {
     private let front: any GatewayFront
-    private let devices: [SimulatedDevice]
+    let devices: [SimulatedDevice]
     /// Whether a sale may end as a failed payment, or be refused for its time.
     private let mayLoseSales: Bool
     private var isClosed = false
@@ -34,14 +34,17 @@ final class ChaosDevices {
         for device in devices { device.start() }
     }
 
-    func keepSelling() {
+    /// - Parameter price: of the next sale; nil to draw it.
+    func keepSelling(at price: @escaping () -> Int64? = { nil }) {
         guard !isClosed, !devices.isEmpty else { return }
-        for device in devices { device.sell() }
-        front.schedule(after: .seconds(1)) { [self] in keepSelling() }
+        for device in devices { device.sell(price()) }
+        front.schedule(after: .seconds(1)) { [self] in keepSelling(at: price) }
     }
 
+    func stopSelling() { isClosed = true }
+
     func close() {
-        isClosed = true
+        stopSelling()
         for device in devices { device.close() }
     }
 

@@ -15,6 +15,8 @@ package final class ChaosRun {
     private let front: any GatewayFront
     private let injector: any FaultInjector
     let customers: ChaosCustomers
+    /// Set before the start, where others than `customers` make the load.
+    lazy var load: any ChaosTraffic = customers
     private var state = State.waiting
     private var conductor: ChaosConductor
     package private(set) var view: ClusterView
@@ -55,13 +57,13 @@ package final class ChaosRun {
 
     package var isOver: Bool { state == .over }
     /// Whether every request has its answer, payments succeed again, and every process is back.
-    package var isAtRest: Bool { customers.isDone && injector.isAtRest }
+    package var isAtRest: Bool { load.isDone && injector.isAtRest }
 
     package func start() {
         origin = front.elapsed
         state = .playing
         noteLeader()
-        customers.start()
+        load.start()
         tick()
     }
 
@@ -71,8 +73,8 @@ package final class ChaosRun {
     /// The record of the run, with the promises that the back-end has found broken.
     package func observation(violations: [String]) -> ChaosObservation {
         var seen = seen
-        seen.traffic = customers.traffic
-        seen.paymentCount = customers.clients.count
+        seen.traffic = load.traffic
+        seen.paymentCount = load.paymentCount
         seen.violations = violations + customers.violations
         seen.duration = front.elapsed
         return seen
@@ -103,7 +105,7 @@ package final class ChaosRun {
     private func tick() {
         guard state == .playing else { return }
         collectProofs()
-        for directive in conductor.advance(to: now, view, customers.traffic)
+        for directive in conductor.advance(to: now, view, load.traffic)
         where state == .playing {
             switch directive {
             case .begin(let number, let disturbance): begin(number, disturbance)
@@ -176,7 +178,7 @@ package final class ChaosRun {
     private func endAll() {
         for (number, _) in active { end(number) }
         enforce()
-        customers.stop()
+        load.stop()
     }
 
     /// Derives connections, clocks and load from the steps in force, which may overlap.
@@ -209,10 +211,10 @@ package final class ChaosRun {
         let second = now.wholeMilliseconds / 1000
         guard let onProgress, second > reportedSecond else { return }
         reportedSecond = second
-        let served = customers.traffic.recent(.served, at: now) ?? 100
+        let served = load.traffic.recent(.served, at: now) ?? 100
         let broken = active.map(\.record.disturbance).filter { !$0.fault.isMomentary }
         let parts = [
-            "\(customers.traffic.count) requests", "\(ChaosText.figure(served, .served)) served",
+            "\(load.traffic.count) requests", "\(ChaosText.figure(served, .served)) served",
             "leader \(leaderName ?? "none")",
         ]
         onProgress(

@@ -19,7 +19,9 @@ public enum SimulatedChaos {
         let box = ObservationBox()
         do {
             return try World.simulate(seed: scenario.seed, parameters: parameters) { world in
-                let stage = try SimulatedStage(world, scenario)
+                let stage: any ChaosStage =
+                    try scenario.has(.restore)
+                    ? RestoreStage(world, scenario) : SimulatedStage(world, scenario)
                 stage.run.onProgress = onProgress
                 let seen = try stage.play(scrapes)
                 box.seen = seen
@@ -40,7 +42,12 @@ public enum SimulatedChaos {
 }
 
 /// The simulated cluster of a scenario, and the checks of its books.
-private final class SimulatedStage {
+protocol ChaosStage {
+    var run: ChaosRun { get }
+    func play(_ scrapes: SimulatedScrapes?) throws -> ChaosObservation
+}
+
+private final class SimulatedStage: ChaosStage {
     let run: ChaosRun
     private let world: World
     private let load: ChaosLoad

@@ -28,6 +28,9 @@ final class SimulatedInjector: FaultInjector, @unchecked Sendable {
     private var restarting: [Int] = []
     private var acquirerStatus: [String] = []
     private var nextPort: UInt16 = 7100
+    /// The archive's lag in each restore that is due. The stage performs and removes them, as a
+    /// restore runs the world, and a step runs within it.
+    var restoreLags: [Duration] = []
 
     /// A service manager kills a node that has not ended by then.
     private static let stopPatience = Duration.seconds(3)
@@ -44,7 +47,7 @@ final class SimulatedInjector: FaultInjector, @unchecked Sendable {
     }
 
     var isAtRest: Bool {
-        orders.isAtRest && membership.isAtRest && restarting.isEmpty
+        orders.isAtRest && membership.isAtRest && restarting.isEmpty && restoreLags.isEmpty
             && gateway.nodes.allSatisfy(\.hasJoined) && gateway.edges.allSatisfy(\.isReady)
     }
 
@@ -93,6 +96,9 @@ final class SimulatedInjector: FaultInjector, @unchecked Sendable {
         case .acquirer: return breakAcquirer(disturbance)
         case .edges: return breakEdge(disturbance)
         case .devices: return devices.begin(disturbance.fault)
+        case .operators where disturbance.fault == .restore:
+            restoreLags.append(disturbance.time)
+            return { [self] in restoreLags.isEmpty ? "a copy is open" : nil }
         case .operators: return disturbance.probe(isDone: order(disturbance.fault))
         case .clients:
             let hooks = gateway.hooks

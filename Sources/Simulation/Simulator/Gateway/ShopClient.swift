@@ -11,6 +11,8 @@ final class ShopClient {
     var refusals = [400, 402]
     private var keyCount = 0
     private(set) var openCount = 0
+    /// Called for each new request. Its result gets the status of each try: nil if it is repeated.
+    var watch: () -> (Int?) -> Void = { { _ in } }
 
     /// - Parameters:
     ///   - origin: the address under which browsers reach the gateway.
@@ -60,7 +62,7 @@ final class ShopClient {
         send(
             ClientMessage(
                 method: method, path: path, query: isQuery ? parameters : "", headers: headers,
-                body: isQuery ? "" : parameters, origin: origin), answered)
+                body: isQuery ? "" : parameters, origin: origin), watch(), answered)
     }
 
     private func asksForRetry(_ response: APIResponse) -> Bool {
@@ -69,11 +71,18 @@ final class ShopClient {
     }
 
     /// To any node, until the answer is definite.
-    private func send(_ message: ClientMessage, _ answered: @escaping (JSONText) -> Void) {
+    private func send(
+        _ message: ClientMessage, _ tried: @escaping (Int?) -> Void,
+        _ answered: @escaping (JSONText) -> Void
+    ) {
         gateway.ask(gateway.pickNode(&random), message) { [self] response, _ in
             guard let response, !asksForRetry(response) else {
-                return gateway.schedule(after: .milliseconds(700)) { self.send(message, answered) }
+                tried(nil)
+                return gateway.schedule(after: .milliseconds(700)) {
+                    self.send(message, tried, answered)
+                }
             }
+            tried(response.status)
             if response.status != 200, !refusals.contains(response.status) {
                 gateway.fail("P1 \(message.path) was answered \(response.status)")
             }

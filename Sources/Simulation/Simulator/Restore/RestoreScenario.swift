@@ -1,6 +1,8 @@
 import Acquirer
 import Bank
+import Chaos
 import Clearing
+import Cluster
 import Gateway
 import Lifecycle
 import Links
@@ -29,17 +31,18 @@ public enum RestoreScenario {
     }
 }
 
+/// The world of a restore. Its seed decides the faults in `play`, or `RestoreStage` orders them.
 // Proof: a world and all its loops run on one thread.
-private final class RestoreRun: @unchecked Sendable {
+final class RestoreRun: @unchecked Sendable {
     private let world: World
-    private let gateway: GatewayWorld
-    private let archive: SimulatedArchive
-    private let others: Counterparts
-    private let book = OrderBook()
-    private let shops: [RetryingShop]
+    let gateway: GatewayWorld
+    let archive: SimulatedArchive
+    let others: Counterparts
+    let book = OrderBook()
+    let shops: [RetryingShop]
     private let poller: EventPoller
-    /// Nil in a world without dollars.
-    private let device: SimulatedDevice?
+    /// Empty in a world without dollars.
+    var devices: [SimulatedDevice]
     private let staff: RestoreOperator
     private var desk: SimulatedOperator {
         SimulatedOperator(gateway: gateway, pauseMax: .milliseconds(500))
@@ -48,34 +51,49 @@ private final class RestoreRun: @unchecked Sendable {
     private let kinds: [ProcessorKind?]
     private let style: MessageStyle?
     private let archivesFirst: Bool
+    /// Whether a scenario's file names all faults.
+    private let isScripted: Bool
     private var isDark = false
     private var copyCount = 0
-    private var archived: [String] = []
+    /// The ids of payments that every copy must have.
+    var archived: [String] = []
     private var cases: Set<String> = []
 
     private static let worlds: [[ProcessorKind?]] = [
         [nil], [.stripe], [.adyen], [nil, .stripe], [nil], [.stripe, .adyen], [.adyen, nil],
-        [.stripe, .pix], [.stripe], [.adyen], [.adyen, .paystack],
+        [.stripe, .pix], [.stripe], [.adyen, .sepa], [.adyen, .paystack],
     ]
+    private static let methods: [ProcessorKind: (Instrument.Kind?, String)] = [
+        .pix: (.pix, "brl"), .paystack: (.mobileMoney, "kes"), .sepa: (.sepaDebit, "eur"),
+    ]
+    /// An entry is in the archive after this time, unless that fails.
+    static let archiving = Duration.milliseconds(2500)
+    /// The time for which an original returns.
+    static let revival = Duration.seconds(6)
     /// Three rounds of the archive, after which a cluster counts as silent.
     private static let silence = Duration.milliseconds(6500)
     /// A resend needs a closed window. A double's refund needs a file, and its payout another.
     private static let roundCountMax = 8
 
-    init(_ world: World) throws {
-        self.world = world
-        func chance(_ count: UInt64) -> Bool { world.random.chance(1, in: count) }
+    init(_ world: World, for scenario: ChaosScenario? = nil) throws {
+        (self.world, isScripted) = (world, scenario != nil)
+        func chance(_ count: UInt64) -> Bool {
+            scenario == nil && world.random.chance(1, in: count)
+        }
+        let cluster = scenario?.cluster
         let gateway = try GatewayWorld(
-            world, nodeCount: 3, shardCount: chance(4) ? 2 : 1, grows: false, hostForgets: false)
-        let kinds = Self.worlds[Int(world.seed % UInt64(Self.worlds.count))]
+            world, nodeCount: cluster?.places.count ?? 3, shardCount: chance(4) ? 2 : 1,
+            grows: false, places: cluster?.places, hostForgets: false,
+            replicaCount: cluster?.replicaCount ?? ClusterPlan.replicaCountDefault)
+        let kinds: [ProcessorKind?] =
+            cluster?.acquirers.map { ProcessorKind(rawValue: $0.rawValue) }
+            ?? Self.worlds[Int(world.seed % UInt64(Self.worlds.count))]
         (self.gateway, self.kinds, archive) = (gateway, kinds, SimulatedArchive(world))
         gateway.addMerchants(1)
         (gateway.archive, gateway.holdSeconds, archive.isFaulty) = (
             archive, Hold.lifetimeSeconds, false
         )
-        let (method, currency): (Instrument.Kind?, String) =
-            kinds.contains(.pix)
-            ? (.pix, "brl") : kinds.contains(.paystack) ? (.mobileMoney, "kes") : (nil, "usd")
+        let (method, currency) = kinds[kinds.count - 1].flatMap { Self.methods[$0] } ?? (nil, "usd")
         // The second shop has no account of its own, so another link has to take its cards.
         let own = kinds.count > 1 && method == nil && chance(4) ? kinds.compactMap { $0 }[0] : nil
         let processors = try kinds.compactMap { $0 }.map { kind in
@@ -94,21 +112,23 @@ private final class RestoreRun: @unchecked Sendable {
         archivesFirst = chance(8)
         for place in links.indices { links[place].archivesFirst = archivesFirst }
         var routing = RoutingSettings()
-        routing.policy.strategy = .weighted
+        routing.policy.strategy = scenario == nil ? .weighted : .ordered
         (gateway.otherLinks, gateway.routing) = (links, routing)
         style = hasHost && chance(3) ? MessageStyle(isOld: false, batches: chance(2)) : nil
         gateway.folders = try SimulatedFolders(
             world, isMapped: hasHost && chance(4), speaksISO20022: style != nil)
-        if !hasHost { gateway.folders?.otherSources = [] }
+        if !hasHost { gateway.folders?.otherSources = processors.compactMap(\.source) }
         gateway.folders?.isFaulty = false
         others = try Counterparts(gateway, processors, currency: currency)
         shops = gateway.merchants.map { [book] in
             RetryingShop(gateway, $0, book, currency: currency, regional: method)
         }
         poller = EventPoller(gateway)
-        device =
-            method == nil ? SimulatedDevice(gateway, name: "till", seed: world.random.next()) : nil
+        devices =
+            method == nil && scenario == nil
+            ? [SimulatedDevice(gateway, name: "till", seed: world.random.next())] : []
         staff = RestoreOperator(gateway, others, book)
+        if scenario?.has(.acquirerKilled) == true { cases.insert("counterparts_dark") }
     }
 
     func play() throws -> MoneyScenario.Verdict {
@@ -117,10 +137,10 @@ private final class RestoreRun: @unchecked Sendable {
         let moment = world.parameters.wallStart.advanced(
             byMilliseconds: world.elapsed.wholeMilliseconds)
         archived = book.orders.flatMap(\.payments)
-        try world.run(for: .milliseconds(2500))
+        try world.run(for: Self.archiving)
         let (original, isTwice) = (gateway.nodes, happens("second_restore", 4))
         // By the seed's number, so that the other seeds draw as they would without it.
-        if world.seed % 14 == 1, device != nil { try loseCancels() }
+        if world.seed % 14 == 1, !devices.isEmpty { try loseCancels() }
         try live(stepCount: 16, isDoomed: true)
         if !isTwice, happens("archive_cut", 10) {
             archive.cutNewestLog()
@@ -134,8 +154,12 @@ private final class RestoreRun: @unchecked Sendable {
             try recover(to: pick([.latest, .backup(id: backup)]))
         }
         if happens("original_returned", 3) { revive(original, isCutOff: happens("unread_mark", 2)) }
-        if happens("device_replayed_in_window", 2) { device?.close() }
+        if happens("device_replayed_in_window", 2) { devices.first?.close() }
         try live(stepCount: 12, repeats: true)
+        return try verdict()
+    }
+
+    func verdict() throws -> MoneyScenario.Verdict {
         let violations = try settle()
         let names = cases.sorted() + staff.cases + kinds.map { "link_\($0?.rawValue ?? "iso8583")" }
         return MoneyScenario.Verdict(
@@ -147,12 +171,12 @@ private final class RestoreRun: @unchecked Sendable {
     }
 
     /// Returns the id of the only backup. The first shop takes its payouts by hand.
-    private func prepare() throws -> String {
+    func prepare() throws -> String {
         gateway.start()
         try others.start(style: style)
         try awaitVersion()
-        device?.start()
-        try desk.wait("the device") { device?.isReady != false }
+        for device in devices { device.start() }
+        try desk.wait("the devices") { devices.allSatisfy(\.isReady) }
         shops[0].client.send(
             "POST", "/v1/offline_settings",
             "enabled=true&accept_liability=true&defer_payments=true&max_age_seconds=259200"
@@ -190,7 +214,7 @@ private final class RestoreRun: @unchecked Sendable {
             if !isCalm, number == dark || number == light { setDark(number == dark) }
             others.playPayers()
             if repeats { pick(shops).repeatAnswered() }
-            if let device, world.random.chance(1, in: 4) {
+            if let device = devices.first, world.random.chance(1, in: 4) {
                 let place = book.add(for: gateway.merchant)
                 device.sell(book.orders[place].amount)
             }
@@ -226,13 +250,17 @@ private final class RestoreRun: @unchecked Sendable {
         self.isDark = isDark
         cases.insert("counterparts_dark")
         world.note("fault: the counterparts are \(isDark ? "dark" : "back")")
-        for one in others.processors { if isDark { one.takeDown() } else { one.bringUp() } }
+        // A bank for debits is reached by its folder.
+        for one in others.processors where one.kind != .sepa {
+            if isDark { one.takeDown() } else { one.bringUp() }
+        }
         if isDark { gateway.crashAcquirer(.kill) } else { gateway.restartAcquirer() }
     }
 
-    private func recover(to point: RestorePoint) throws {
+    func recover(to point: RestorePoint) throws {
         let original = gateway.nodes
-        var (killsLeader, returns) = (happens("leader_killed", 3), world.random.chance(1, in: 8))
+        var killsLeader = happens("leader_killed", 3)
+        var returns = !isScripted && world.random.chance(1, in: 8)
         if happens("dark_at_opening", 6) { setDark(true) }
         (archive.isDown, archive.isFaulty) = (false, false)
         cases.insert(point == .latest ? "restored_latest" : "restored_earlier")
@@ -268,11 +296,11 @@ private final class RestoreRun: @unchecked Sendable {
     }
 
     /// Starts dead nodes for some seconds. No shop reaches them, but their old work is due.
-    private func revive(_ nodes: [SimulatedNode], isCutOff: Bool) {
+    func revive(_ nodes: [SimulatedNode], isCutOff: Bool) {
         world.note("fault: \(nodes[0].process) and its peers return")
         archive.isDown = isCutOff
         for node in nodes { node.restart() }
-        world.schedule(after: .seconds(6)) { [self] in
+        world.schedule(after: Self.revival) { [self] in
             for node in nodes { node.crash(.kill) }
             archive.isDown = false
         }
@@ -285,7 +313,7 @@ private final class RestoreRun: @unchecked Sendable {
         try readRecords(afterDays: 1)
         if happens("file_resent", 3) { gateway.tellAcquirer(.resend(file: pick([1, 2, 3]))) }
         for shop in shops + shops { shop.repeatAnswered() }
-        device?.close()
+        for device in devices { device.close() }
         var found: [String] = []
         for round in 0..<Self.roundCountMax {
             try awaitShops()
@@ -348,8 +376,8 @@ private final class RestoreRun: @unchecked Sendable {
     private func awaitShops() throws {
         try desk.wait("the shops' requests") {
             others.playPayers()
-            return shops.allSatisfy { $0.client.openCount == 0 } && device?.queuedCount ?? 0 == 0
-                && others.isQuiet
+            return shops.allSatisfy { $0.client.openCount == 0 }
+                && devices.allSatisfy { $0.queuedCount == 0 } && others.isQuiet
         }
     }
 
@@ -378,11 +406,11 @@ private final class RestoreRun: @unchecked Sendable {
             money: money, book: book, bank: try others.bankLines(), doubles: staff.doubles,
             archived: archived,
             chargesOnce: hasOneKey || archivesFirst && !cases.contains("archive_cut")
-        ).violations + (device?.isDone == false ? ["P7 the device did not come to its end"] : [])
+        ).violations + (devices.allSatisfy(\.isDone) ? [] : ["P7 a device did not come to its end"])
     }
 
     private func happens(_ name: String, _ oneIn: UInt64) -> Bool {
-        let does = world.random.chance(1, in: oneIn)
+        let does = !isScripted && world.random.chance(1, in: oneIn)
         if does { cases.insert(name) }
         return does
     }

@@ -70,8 +70,10 @@ final class RetryingShop {
         }
     }
 
-    /// One of the last requests, which a restore is most likely to have lost.
-    func repeatAnswered() { client.pick(Array(answered.suffix(8)))?() }
+    /// Each repeats one of the last requests, which a restore is most likely to have lost.
+    var lastAnswered: [() -> Void] { Array(answered.suffix(8)) }
+
+    func repeatAnswered() { client.pick(lastAnswered)?() }
 
     /// - Parameter kind: nil for a card.
     func pay(by kind: Instrument.Kind?, atLeast base: Int64 = 2000) {

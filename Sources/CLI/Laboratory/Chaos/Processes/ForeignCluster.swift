@@ -40,6 +40,7 @@ struct ForeignCluster: Sendable {
         self.permitted = permitted
         let running = try ProcessCluster(attachingTo: folder)
         let kind = running.demo.acquirers.first?.kind.flatMap(ChaosCluster.AcquirerKind.init)
+            .flatMap { $0.takesCards ? $0 : nil }
         cluster = ChaosCluster(
             places: running.demo.nodes.map { .init(region: $0.region) },
             acquirers: [kind ?? .iso8583])
