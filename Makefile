@@ -444,6 +444,11 @@ bench-operator-console: build setup browser ## Measure the cost of a live view o
 	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
 	  bench_operator_console.py $(ARGS)
 
+.PHONY: screenshots
+screenshots: build setup browser ## Take the pictures of the README from a demo.
+	@cd Tests/Clients && SUNNY_BIN="$(BINARY)" "$(abspath $(SUNNY_VENV))/bin/python" \
+	  screenshots.py ../../docs/images
+
 clean: ## Remove what was built.
 	swift package --scratch-path "$(SUNNY_SCRATCH)" clean
 	rm -rf "$(SUNNY_SCRATCH)/quick"

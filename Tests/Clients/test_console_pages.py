@@ -12,6 +12,7 @@ import stripe
 from playwright.sync_api import Browser, Route, expect
 from support import cards
 from support.browser import running_browser, visitor
+from support.checkout import new_session, send_form
 from support.console import PASSWORD, invite, join, totp
 from support.console_pages import DESK, PHONE, Stock, Tab, pages_of, stock
 from support.demo import Demo
@@ -284,7 +285,7 @@ def test_a_refund_sent_twice_acts_once_in_the_units_of_its_currency(
     tab.page.route("**/api/v1/refunds", lose_the_answer, times=1)
     tab.begin("Refund", {f"Amount in {currency.upper()}": typed})
     tab.send()
-    expect(tab.dialog).to_contain_text("may have been done")
+    expect(tab.dialog).to_contain_text("may still have been made")
     tab.dialog.locator("form").evaluate("form => { form.requestSubmit(); form.requestSubmit() }")
     expect(tab.dialog).to_have_count(0)
     assert [refund.amount for refund in shop.v1.refunds.list()] == [refunded]
@@ -347,6 +348,85 @@ def test_a_search_understands_what_people_type(stocked, open_tab):
     tab.search("4242 4242 4242 4242")
     expect(tab.main).to_contain_text("last four digits of a card, not by its number")
     assert "4242" not in tab.page.url
+
+
+def test_every_id_of_a_payment_leads_to_it(shop: Merchant, open_tab: OpenTab) -> None:
+    session = new_session(shop.v1, 4200, payment_intent_data={"metadata": {"order": "po_1042"}})
+    send_form(session.url)
+    id = eventually(lambda: shop.v1.checkout.sessions.retrieve(session.id).payment_intent)
+    charge = eventually(lambda: shop.v1.charges.list({"payment_intent": id}).data)[0]
+    refund = shop.v1.refunds.create({"payment_intent": id, "amount": 100})
+    reference = refund.destination_details.card.reference
+    transaction = eventually(lambda: shop.transactions(type="charge"))[0]
+    tab = open_tab(shop, "support")
+    for text in [id, charge.id, refund.id, session.id, transaction.id]:
+        tab.open("refunds")
+        tab.search(text)
+        expect(tab.heading).to_have_text("$42.00")
+    expect(tab.main.get_by_role("table", name="Refunds")).to_contain_text(reference)
+    for text in [charge.payment_method, reference, "po_1042"]:
+        tab.open("refunds")
+        tab.search(text)
+        expect(tab.row("$42.00")).to_be_visible()
+    tab.search(shop.v1.events.list({"type": "refund.created"}).data[0].id)
+    tab.main.get_by_role("link", name=id).click()
+    expect(tab.heading).to_have_text("$42.00")
+    tab.search(new_session(shop.v1, 900).id)
+    expect(tab.main).to_contain_text("has no payment")
+
+
+def test_a_paid_out_payment_names_its_customer_and_its_payout(
+    stocked: tuple[Merchant, Stock], open_tab: OpenTab
+) -> None:
+    shop, objects = stocked
+    tab = open_tab(shop, "support")
+    tab.open(f"payments/{objects.payment}")
+    expect(tab.main.get_by_role("link", name="Ada Lindqvist")).to_be_visible()
+    payout = tab.main.locator(f"a[href$='{objects.payout}']")
+    expect(payout).to_be_visible()
+    expect(tab.main).not_to_contain_text(re.compile("available", re.IGNORECASE))
+    payout.click()
+    expect(tab.row("Order 1043")).to_contain_text(re.compile("Paid out|Payout"))
+
+
+def test_support_reads_names_in_one_request_and_removes_a_card(
+    shop: Merchant, open_tab: OpenTab
+) -> None:
+    for name in ["Ada", "Ben", SCRIPT]:
+        customer = shop.v1.customers.create({"name": name, "payment_method": "pm_card_visa"}).id
+        shop.pay(500, customer=customer)
+    tab, viewer, owner = open_tab(shop, "support"), open_tab(shop, "viewer"), open_tab(shop)
+    requests: list[str] = []
+    tab.page.on("request", lambda request: requests.append(request.url))
+    tab.open("payments")
+    expect(tab.main.locator("tbody bdi")).to_have_text([SCRIPT, "Ben", "Ada"])
+    assert sum("/customer" in url for url in requests) == 1
+
+    viewer.open(f"customers/{customer}")
+    expect(viewer.main.get_by_role("table", name="Stored methods")).to_contain_text("4242")
+    expect(viewer.button("Remove")).to_have_count(0)
+    tab.open(f"customers/{customer}")
+    [card] = shop.v1.customers.payment_methods.list(customer)
+    tab.act("Remove")
+    expect(tab.main).to_contain_text("No payment method is saved")
+    assert not shop.v1.customers.payment_methods.list(customer).data
+    owner.open("audit")
+    expect(owner.main.get_by_role("listitem").filter(has_text=card.id)).to_contain_text(tab.email)
+
+
+def test_the_sidebar_fits_a_laptop_with_any_group_open(
+    stocked: tuple[Merchant, Stock], open_tab: OpenTab
+) -> None:
+    tab = open_tab(stocked[0])
+    # A screen of 1280 by 720, less the browser's own bars.
+    tab.page.set_viewport_size({"width": 1280, "height": 610})
+    side = tab.page.get_by_role("banner")
+    tab.open("keys")
+    expect(side.get_by_role("link", name="API keys")).to_be_visible()
+    for group, page in [("Money", "Payouts"), ("Account", "Team"), ("Developers", "Faults")]:
+        tab.button(group, side).click()
+        expect(side.get_by_role("link", name=page)).to_be_visible()
+        assert side.evaluate("side => side.scrollHeight <= side.clientHeight"), group
 
 
 def test_lists_are_live_turn_pages_and_keep_to_their_mode(shop, open_tab):
@@ -601,6 +681,7 @@ def test_every_page_is_accessible_in_light_and_dark_and_fits_a_phone(stocked, op
         tab.review(name)
     tab.page.set_viewport_size(PHONE)
     tab.page.get_by_role("button", name="Menu").click()
+    tab.page.get_by_role("button", name="Money").click()
     tab.page.get_by_role("link", name="Payouts").click()
     tab.row("Paid").click()
     expect(tab.row("Order 1043")).to_contain_text("$41.70")

@@ -150,6 +150,39 @@ def test_a_search_from_a_date_finds_the_new_charge_of_an_old_payment(shop: Merch
         eventually(lambda: shop.demo.metric("sunny_search_indexes_warming") == 0)
 
 
+def test_a_payment_is_found_by_a_whole_reference(shop: Merchant) -> None:
+    shop.pay(101)
+    payment = shop.pay(202)
+    refund = shop.v1.refunds.create({"payment_intent": payment.id})
+    reference = refund.destination_details.card.reference
+    expected = {payment.payment_method: [202], reference: [202], "pm": [], reference[:-1]: []}
+    for _ in ["while the index is made", "with it"]:
+        for text, found in expected.items():
+            assert amounts(shop.v1.payment_intents, f"text:'{text}'") == found, text
+        eventually(lambda: shop.demo.metric("sunny_search_indexes_warming") == 0)
+
+
+def test_names_and_payouts_of_rows_are_only_the_merchants_own(own_demo: Demo) -> None:
+    shop = Merchant(own_demo)
+    ada, gone = (shop.v1.customers.create({"name": name}).id for name in ["Ada", "Gone"])
+    shop.v1.customers.delete(gone)
+    shop.pay(5000)
+    advance(own_demo, 2)
+    payout = eventually(shop.payouts)[0].id
+    shop.pay(700)
+    unpaid, paid = (it.id for it in shop.transactions(type="charge"))
+    names = f"/customer_names?ids[]={ada}&ids[]={gone}&ids[]=cus_"
+    payouts = f"/transaction_payouts?ids[]=txn_&ids[]={unpaid}&ids[]={paid}"
+    viewer, stranger = join(own_demo, shop.id, "viewer"), join(own_demo, Merchant(own_demo).id)
+    assert viewer.must("GET", names)["data"] == [{"id": ada, "name": "Ada", "email": None}]
+    found = viewer.must("GET", payouts)["data"]
+    assert [(it["id"], it["payout"]) for it in found] == [(paid, payout)]
+    viewer.mode = "live"
+    for target in [names, payouts]:
+        assert viewer.must("GET", target)["data"] == stranger.must("GET", target)["data"] == []
+        assert viewer.get(target + "&ids[]=x" * 98).status == 400
+
+
 @pytest.mark.long
 def test_support_finds_an_order_on_a_phone(shop: Merchant, tab: Tab) -> None:
     sell_to_one_buyer(shop)

@@ -83,7 +83,7 @@ export function Firewall(): JSX.Element {
       <Card>
         <Loaded from={rules}>
           {({ data }) => data.length === 0
-            ? <Empty title="No rules">A rule can restrict your API keys to your servers' IPs.</Empty>
+            ? <Empty title="No rules">A rule can limit API keys to your servers' IPs.</Empty>
             : (
               <ul className="items">
                 {data.map((one) => <Entry key={one.id} of={one} onDone={rules.reload} />)}
