@@ -241,7 +241,7 @@ def test_an_owner_exports_and_erases_in_the_console(shop: Merchant, browser: Bro
             tab.act("Export data")
         assert json.loads(Path(file.value.path()).read_text())[0]["name"] == "Ada"
         tab.act("Erase data")
-        expect(tab.row(customer)).to_contain_text("uncaptured amount", timeout=30_000)
+        expect(tab.row("Ada")).to_contain_text("uncaptured amount", timeout=30_000)
         tab.review("privacy")
         tab.act("Cancel")
         tab.act("Erase data", {"ID": customer, "Uncaptured payments": ("Are canceled",)})

@@ -411,7 +411,8 @@ components:
       description: >-
         Fields: `amount`, `created`, `currency`, `customer`, `metadata` and `status`. Beyond Stripe:
         `description`, `receipt_email`, and `text`, which finds words in the e-mail addresses, names
-        and order references of a payment, its customer and its checkout session.
+        and order references of a payment, its customer and its checkout session, and also a whole
+        payment method id or reference of a processor or a bank.
       type: string
       minLength: 1
       maxLength: 5000

@@ -123,7 +123,8 @@ export function Privacy(): JSX.Element {
       cell: (job) => (
         <div className="stack">
           {Object.values(job.objects).flatMap((ids) => ids ?? []).map((id) => (
-            <div key={id} className="lines"><Reference id={id} /></div>
+            // The name is read again with each status, as an erasure removes it.
+            <div key={id + job.status} className="lines"><Reference id={id} /></div>
           ))}
           {job.validation_errors.data.map(({ id, message }) => (
             <div key={id} className="soft lines">{message}</div>
