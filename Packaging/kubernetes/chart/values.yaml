@@ -21,7 +21,7 @@ members: {}
 # Settings of every member.
 member:
   storage: {size: 100Gi, className: ""}
-  # /readyz while a member runs the release 8853c88, which has no /healthz.
+  # /readyz while a member runs release 0.2.0, which has no /healthz.
   readinessPath: /healthz
   resources:
     requests: {cpu: "2", memory: 4Gi}
