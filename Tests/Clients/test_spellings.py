@@ -226,6 +226,8 @@ def mistake(words: list[str], commands: Commands) -> str | None:
         elif offered[name]["kind"] == "option":
             if not has_value and rest and not rest[0].startswith("--"):
                 value = rest.pop(0)
+            while offered[name]["isRepeating"] and rest and not rest[0].startswith("-"):
+                rest.pop(0)
             takes_time = seconds(offered[name].get("defaultValue", "")) is not None
             if value.isdigit() and (takes_time or name == "--max-age"):
                 return f"{name} {value}"
@@ -258,6 +260,8 @@ def test_the_manual_and_the_examples_use_only_the_visible_command_line(commands:
     texts = {str(page.relative_to(ROOT)): page.read_text() for page in pages}
     texts |= {f"{path} --help": one.get("discussion", "") for path, one in commands.items()}
     lines = [(place, words) for place, text in texts.items() for words in command_lines(text)]
+    # This is the label of a signature, and no command.
+    lines = [(place, words) for place, words in lines if words != ["device", "1"]]
     assert len(lines) > 500
     found = [
         f"{place}: {wrong} in: sunny {' '.join(words)}"
