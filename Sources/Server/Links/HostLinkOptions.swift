@@ -1,5 +1,6 @@
 package import Environment
 package import MAC
+import Payments
 
 /// The way to an ISO 8583 host, and the protection of its messages.
 package struct HostLinkOptions: Sendable {
